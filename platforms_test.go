@@ -19,9 +19,9 @@ import (
 	"testing"
 )
 
-// TestPlatforms type-checks this module, its tests and all dependencies for other platforms.
-// That takes seconds for each platform, and compiling takes minutes. Only `make release`
-// finds errors of the assembler and the linker.
+// TestPlatforms type-checks this module, its tests and all dependencies for other platforms. Type-checking
+// takes seconds per platform, whereas compiling takes minutes. Assembler and linker errors are only found by
+// `make release`.
 func TestPlatforms(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-long runs this test")
@@ -41,7 +41,7 @@ func TestPlatforms(t *testing.T) {
 					Importer:         importer{p, checked},
 					Error:            func(err error) { t.Error(err) },
 				}
-				path, _, _ := strings.Cut(p.ImportPath, " ") // A variant for tests is "path [path.test]".
+				path, _, _ := strings.Cut(p.ImportPath, " ") // The import path of a test variant is "path [path.test]".
 				checked[p.ImportPath], _ = config.Check(path, positions, p.parse(t, positions), nil)
 			}
 		})

@@ -1,5 +1,5 @@
-// These tests check the structure of the repository: which package may import which,
-// and that links in the documentation lead somewhere.
+// These tests check the structure of the repository: which package may import which, and that the links in the
+// documentation are valid.
 package meshwright_test
 
 import (
@@ -21,8 +21,8 @@ import (
 
 const module = "github.com/meshwright/meshwright"
 
-// folders are the top-level folders, with the folders that their packages may import. Imports
-// lead downward, from the command to the API.
+// folders maps each top-level folder to the folders that its packages may import. Imports point downward, from
+// the command to the API.
 var folders = map[string][]string{
 	"cmd":       {"intentapi", "server", "raftstore", "clusters", "snapshot", "internal", "api", "deploy"},
 	"intentapi": {"clusters", "snapshot", "internal", "api", "deploy"},
@@ -35,8 +35,7 @@ var folders = map[string][]string{
 	"deploy":    {},
 }
 
-// soleImporters says which package alone, with the packages below it, may import a
-// module.
+// soleImporters maps a module to the only package (including its subpackages) that may import it.
 var soleImporters = map[string]string{
 	"github.com/hashicorp/raft":   "raftstore",
 	"go.etcd.io/bbolt":            "raftstore/internal/logstore",
@@ -45,15 +44,15 @@ var soleImporters = map[string]string{
 	"istio.io/istio":              "snapshot/check",
 }
 
-// purePackages, with the packages below them, compute the same result from the same input on
-// each node, whatever its environment. They must not import impurePackages.
+// purePackages and their subpackages must compute the same result from the same input on every node, regardless
+// of the environment. They must not import impurePackages.
 var (
 	purePackages   = []string{"api/intent", "api/document", "internal/state", "internal/rules", "internal/timeline", "snapshot/plan", "snapshot/generate", "snapshot/affected", "snapshot/diff", "snapshot/admission", "snapshot/lint", "clusters/health"}
 	impurePackages = []string{"os", "math/rand", "math/rand/v2", "crypto/rand", "log", "log/slog", "net/http"}
 )
 
-// forbiddenImports keeps the plan between the intents and the objects: a plan has no type of
-// Istio or Kubernetes, and a renderer does not see the store.
+// forbiddenImports keeps the plan as the boundary between intents and generated objects: the plan must not use
+// Istio or Kubernetes types, and renderers must not read the store.
 var forbiddenImports = map[string][]string{
 	"snapshot/plan":             {"istio.io", "k8s.io", "sigs.k8s.io", "google.golang.org/protobuf", module + "/snapshot/resource"},
 	"snapshot/generate":         {module + "/internal/state"},
@@ -70,7 +69,7 @@ type listedPackage struct {
 	Error      *struct{ Err string }
 }
 
-// listPackages returns the packages of this module by their folders.
+// listPackages returns the packages of this module, keyed by folder.
 func listPackages(t *testing.T) map[string]listedPackage {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "go", "list", "-e", "-json=ImportPath,Doc,GoFiles,Imports,Error", "./...")
@@ -92,10 +91,10 @@ func listPackages(t *testing.T) map[string]listedPackage {
 	}
 }
 
-// isWithin reports whether a package is in a folder, or below it.
+// isWithin reports whether path is folder or is below folder.
 func isWithin(path, folder string) bool { return strings.HasPrefix(path+"/", folder+"/") }
 
-// TestImports checks the direction between folders, the sole importers, and purity.
+// TestImports checks the import rules in folders, soleImporters and purePackages.
 func TestImports(t *testing.T) {
 	for name, p := range listPackages(t) {
 		folder, _, _ := strings.Cut(name, "/")
@@ -148,13 +147,14 @@ func TestPackageComments(t *testing.T) {
 	}
 }
 
-// TestLinks checks that the Markdown files link only to files and headings that exist. They may
-// also name a Go file, by its path in the repository or in their own folder.
+// TestLinks checks that the Markdown files link only to files and headings that exist. Go files that they
+// mention must also exist, relative to either the repository root or the Markdown file's folder.
 func TestLinks(t *testing.T) {
 	link, goFile := regexp.MustCompile(`\]\(([^)#:]*)(?:#([^)]*))?\)`), regexp.MustCompile("`([a-z/]+\\.go)`")
 	for _, file := range listFiles(t, ".md") {
 		text := testfile.Read(t, file)
-		for _, m := range link.FindAllStringSubmatch(text, -1) {
+		// A list type in a code span, such as `[](string or object)`, is not a link.
+		for _, m := range link.FindAllStringSubmatch(strings.ReplaceAll(text, "`[](", "`("), -1) {
 			target := file
 			if m[1] != "" {
 				target = filepath.Join(filepath.Dir(file), m[1])
@@ -169,7 +169,8 @@ func TestLinks(t *testing.T) {
 	}
 }
 
-// TestPagesThatTheCodeNames checks the pages that messages, comments, charts and alerts refer to.
+// TestPagesThatTheCodeNames checks that the documentation pages referenced by messages, comments, charts and
+// alerts exist.
 func TestPagesThatTheCodeNames(t *testing.T) {
 	page := regexp.MustCompile(`\b(docs/[a-z/-]+\.md)(?:#([a-z0-9-]+))?`)
 	for _, file := range listFiles(t, ".go", ".html", ".js", ".json", ".service", ".sh", ".tpl", ".txt", ".yaml") {
@@ -179,7 +180,7 @@ func TestPagesThatTheCodeNames(t *testing.T) {
 	}
 }
 
-// TestDocsIndex checks that a reader can find each page.
+// TestDocsIndex checks that docs/README.md links to every page.
 func TestDocsIndex(t *testing.T) {
 	index := testfile.Read(t, "docs/README.md")
 	for _, file := range listFiles(t, ".md") {
@@ -189,8 +190,9 @@ func TestDocsIndex(t *testing.T) {
 	}
 }
 
-// TestConflictsRecordTheirMentions checks that the packages that find conflicts name objects with document.Mention.
-// A message with a plain name would not be withheld from the tenants of other projects.
+// TestConflictsRecordTheirMentions checks that the packages that detect conflicts name objects with
+// document.Mention. Otherwise, a message that names an object would not be hidden from tenants of other
+// projects.
 func TestConflictsRecordTheirMentions(t *testing.T) {
 	plainName := regexp.MustCompile(`document\.(Full|Qualified)?Name\(|Errorf\(.*\.Error\(\)`)
 	packages := listPackages(t)
@@ -203,7 +205,8 @@ func TestConflictsRecordTheirMentions(t *testing.T) {
 	}
 }
 
-// TestPagesHaveNoRESTPaths keeps the storage tree out of daily work. Only the pages about the REST API contain paths.
+// TestPagesHaveNoRESTPaths checks that only the pages about the REST API contain REST paths. Users should not
+// need to know the storage layout for everyday tasks.
 func TestPagesHaveNoRESTPaths(t *testing.T) {
 	pages, err := filepath.Glob("docs/*/*.md")
 	if err != nil {
@@ -224,7 +227,7 @@ var (
 	punctuation = regexp.MustCompile(`[^a-z0-9 _-]`)
 )
 
-// checkReference checks that a target exists, and has a heading with the anchor unless that is empty.
+// checkReference checks that target exists and, if anchor is not empty, that it has a heading with that anchor.
 func checkReference(t *testing.T, file, target, anchor string) {
 	t.Helper()
 	if !exists(target) {

@@ -8,9 +8,9 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// updateAcknowledged works out which version of a type all connections of a cluster
-// have: the oldest one that any of them acknowledged last. Nothing changes while a
-// connection has not acknowledged any version.
+// updateAcknowledged computes the cluster's acknowledged version of typeName: the oldest of its connections'
+// most recently acknowledged versions. It changes nothing while any subscribed connection has yet to
+// acknowledge a version.
 func (t *Tracker) updateAcknowledged(cluster intent.Path, typeName string) {
 	history := t.clusters[cluster]
 	if history == nil {
@@ -34,10 +34,11 @@ func (t *Tracker) updateAcknowledged(cluster intent.Path, typeName string) {
 	}
 	known := history.acknowledged[typeName].Version
 	history.acknowledged[typeName] = oldest
-	// After a restart, the first acknowledgment is often in the store already. A
-	// later change must be stored even if the store has the same version now: an
-	// older change may still be on its way there.
-	if (known == "" || known == oldest.Version) && t.store.State().ClusterStatus(cluster).Types[typeName].Version == oldest.Version {
+	// After a restart, the first acknowledgment is often already in the store and can be skipped. A later
+	// change must be stored even if the store currently holds the same version, because a write of an older
+	// change may still be in flight.
+	isFirstOrUnchanged := known == "" || known == oldest.Version
+	if isFirstOrUnchanged && t.store.State().ClusterStatus(cluster).Types[typeName].Version == oldest.Version {
 		return
 	}
 	pending := t.pending[cluster]
@@ -48,14 +49,15 @@ func (t *Tracker) updateAcknowledged(cluster intent.Path, typeName string) {
 	pending.Types[typeName] = intent.Acknowledgment(oldest)
 }
 
-// addPending replaces the pending reports that update sets. The caller holds mu.
+// addPending merges update into the cluster's pending status, replacing the reports that are set in update. The
+// caller must hold mu.
 func (t *Tracker) addPending(update intent.ClusterStatus) {
 	t.pending[update.Cluster] = t.pending[update.Cluster].With(update)
 }
 
-// updateConfirmed works out the last snapshot that all connections of a cluster had exactly. The
-// connection of an agent never has one: the store takes it from the agent's report.
-func (t *Tracker) updateConfirmed(cluster intent.Path) {
+// updateAcknowledgedSnapshot computes the latest snapshot that all of the cluster's connections have acknowledged in full.
+// Agent connections never record a snapshot, because the store derives it from the agent's report.
+func (t *Tracker) updateAcknowledgedSnapshot(cluster intent.Path) {
 	history := t.clusters[cluster]
 	if history == nil {
 		return
@@ -72,9 +74,9 @@ func (t *Tracker) updateConfirmed(cluster intent.Path) {
 	}
 }
 
-// TakeAcknowledgments returns the acknowledged versions and the reports of agents that the
-// store does not have yet: one update for each cluster, in a fixed order. Each
-// is returned once. A caller that fails to store them must call ReturnAcknowledgments.
+// TakeAcknowledgments returns the acknowledged versions and agent reports that have not been stored yet, as one
+// update per cluster, sorted by cluster. Each update is returned only once. A caller that fails to store the
+// updates must call ReturnAcknowledgments.
 func (t *Tracker) TakeAcknowledgments() []intent.ClusterStatus {
 	st := t.store.State()
 	t.mu.Lock()
@@ -85,7 +87,7 @@ func (t *Tracker) TakeAcknowledgments() []intent.ClusterStatus {
 	}
 	pending := t.pending
 	t.pending = map[intent.Path]intent.ClusterStatus{}
-	t.mu.Unlock() // every push needs it, and the rest takes long for a large fleet
+	t.mu.Unlock() // every push needs the lock, and the remaining work is slow for a large fleet
 	var out, notDue []intent.ClusterStatus
 	for cluster, due := range pending {
 		if st.Get(cluster) == nil {
@@ -113,8 +115,8 @@ func (t *Tracker) TakeAcknowledgments() []intent.ClusterStatus {
 	return out
 }
 
-// ReturnAcknowledgments takes back acknowledgments that could not be stored. It drops
-// those for which there is a later one.
+// ReturnAcknowledgments requeues acknowledgments that could not be stored. It drops any that a newer
+// acknowledgment has superseded.
 func (t *Tracker) ReturnAcknowledgments(acknowledgments []intent.ClusterStatus) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

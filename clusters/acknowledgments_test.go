@@ -47,18 +47,17 @@ func TestAcknowledgedByAllConnections(t *testing.T) {
 	}
 }
 
-// TestAcknowledgmentsSurviveRestart stores acknowledgments and reads them with a
-// new Tracker.
+// TestAcknowledgmentsSurviveRestart checks that a new Tracker reads the stored acknowledgments.
 func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 	m := newStore(t, map[string][]string{"a": nil, "b": nil})
 	tr := newTracker(m)
-	c := tr.Connect(clusterA, response.Peer{}) // second 1
+	c := tr.Connect(clusterA, response.Peer{}) // at second 1
 	c.Sent(virtualServices, "v1", 4)
 	c.Acknowledged(virtualServices, "v1")
 	c.Sent(virtualServices, "v2", 5)
-	c.Acknowledged(virtualServices, "v2") // 5
+	c.Acknowledged(virtualServices, "v2") // at second 5
 	c.Sent(serviceEntries, "s2", 5)
-	c.Acknowledged(serviceEntries, "s2") // 7
+	c.Acknowledged(serviceEntries, "s2") // at second 7
 	want := []intent.ClusterStatus{{Cluster: clusterA, Types: map[string]intent.Acknowledgment{
 		serviceEntries:  {Version: "s2", Revision: 5, At: at(7)},
 		virtualServices: {Version: "v2", Revision: 5, At: at(5)},
@@ -67,9 +66,9 @@ func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 	diff(t, "acknowledgments", want, taken)
 	diff(t, "acknowledgments taken twice", []intent.ClusterStatus(nil), tr.TakeAcknowledgments())
 
-	// They could not be stored, and there is a later one meanwhile.
+	// Storing the acknowledgments failed, and a newer acknowledgment arrives in the meantime.
 	c.Sent(virtualServices, "v3", 6)
-	c.Acknowledged(virtualServices, "v3") // 9
+	c.Acknowledged(virtualServices, "v3") // at second 9
 	tr.ReturnAcknowledgments(taken)
 	want[0].Types[virtualServices] = intent.Acknowledgment{Version: "v3", Revision: 6, At: at(9)}
 	taken = tr.TakeAcknowledgments()
@@ -85,7 +84,7 @@ func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 		},
 	}, tr.Status(clusterA))
 
-	// The istiod reconnects and acknowledges the version that the store has.
+	// istiod reconnects and acknowledges the version that is already stored.
 	c = tr.Connect(clusterA, response.Peer{})
 	c.Sent(virtualServices, "v3", 6)
 	c.Acknowledged(virtualServices, "v3")

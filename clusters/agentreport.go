@@ -10,23 +10,25 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// The numbers of proxies change all the time, and so do the ports in the text of a read error.
-// Such details alone are stored only once in detailInterval. A report without any news is stored
-// after repeatInterval, to show that the agent is alive.
+// Proxy counts change constantly, and so do the port numbers in the text of a read error. A report that differs
+// only in such details is stored at most once per detailInterval. An unchanged report is stored again after
+// repeatInterval, to show that the agent is alive.
 const (
 	detailInterval = time.Minute
 	repeatInterval = time.Hour
 )
 
-// MaxReportAge is the age at which a stored report shows that its agent has stopped reporting.
+// MaxReportAge is the age of the stored report after which an agent is considered to have stopped reporting.
 const MaxReportAge = 2 * repeatInterval
 
-// isReportDue reports whether it is time to store the report of an agent.
+// isReportDue reports whether the agent report next should be stored now.
 func isReportDue(st *state.State, cluster intent.Path, next intent.AgentStatus, now time.Time) bool {
 	last := st.AgentStatus(cluster)
 	age := now.Sub(last.At)
 	switch {
-	case last.Report == nil || next.Revision != last.Revision || next.Version != last.Version || !reflect.DeepEqual(withoutDetails(next.Report), withoutDetails(last.Report)):
+	case last.Report == nil || next.Revision != last.Revision || next.Version != last.Version:
+		return true
+	case !reflect.DeepEqual(withoutDetails(next.Report), withoutDetails(last.Report)):
 		return true
 	case next.Report.Digest != last.Report.Digest || !slices.Equal(next.Report.Istiods, last.Report.Istiods) || next.Report.ReadError != last.Report.ReadError:
 		return age >= detailInterval
@@ -34,21 +36,21 @@ func isReportDue(st *state.State, cluster intent.Path, next intent.AgentStatus, 
 	return age >= repeatInterval
 }
 
-// withoutDetails returns the report without the numbers of proxies and the text of a read error.
+// withoutDetails returns a copy of r without the proxy counts and the text of the read error.
 func withoutDetails(r *intent.AgentReport) intent.AgentReport {
 	out := *r
 	out.Digest = ""
 	out.ReadError = strconv.FormatBool(r.ReadError != "")
 	out.Istiods, out.Unused = nil, append([]intent.UnusedObject{}, r.Unused...) // not nil, even if the store has no list
-	out.SurplusObjects = append([]intent.FailedObject{}, r.SurplusObjects...)
+	out.ExtraneousObjects = append([]intent.FailedObject{}, r.ExtraneousObjects...)
 	for _, i := range r.Istiods {
 		out.Istiods = append(out.Istiods, intent.Istiod{Name: i.Name, Version: i.Version})
 	}
 	return out
 }
 
-// RecordReport records the report of a cluster's agent about the configuration with a hash and
-// a revision. It replaces the last one.
+// RecordReport records an agent's report on the configuration identified by hash and revision. It replaces the
+// cluster's previous report.
 func (t *Tracker) RecordReport(cluster intent.Path, hash string, revision intent.Revision, report *intent.AgentReport) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -62,7 +64,7 @@ func (t *Tracker) RecordReport(cluster intent.Path, hash string, revision intent
 	t.pending[cluster] = pending
 }
 
-// FindReport returns the last report of a cluster's agent if that has a digest.
+// FindReport returns the latest report from the cluster's agent if the report matches digest.
 func (t *Tracker) FindReport(cluster intent.Path, digest string) (intent.AgentStatus, bool) {
 	for _, a := range []*intent.AgentStatus{t.pendingStatus(cluster).Agent, t.store.State().ClusterStatus(cluster).Agent} {
 		if a != nil && a.Report != nil && a.Report.Digest == digest {
@@ -72,15 +74,15 @@ func (t *Tracker) FindReport(cluster intent.Path, digest string) (intent.AgentSt
 	return intent.AgentStatus{}, false
 }
 
-// RecordFacts records the facts of a cluster, which are nil if its agent has none. They are stored
-// only if the store has others.
+// RecordFacts records a cluster's facts. facts is nil if the agent has none to report. The facts are written to
+// the store only if they differ from the stored facts.
 func (t *Tracker) RecordFacts(cluster intent.Path, digest string, facts *intent.ClusterFacts) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.addPending(intent.ClusterStatus{Cluster: cluster, Facts: &intent.FactsStatus{Digest: digest, At: t.now(), Facts: facts}})
 }
 
-// FindFacts returns the last facts of a cluster if they have a digest, and otherwise nil.
+// FindFacts returns the cluster's latest facts if they match digest, and nil otherwise.
 func (t *Tracker) FindFacts(cluster intent.Path, digest string) *intent.ClusterFacts {
 	for _, a := range []*intent.FactsStatus{new(t.store.State().Facts(cluster)), t.pendingStatus(cluster).Facts} {
 		if a != nil && a.Digest == digest {

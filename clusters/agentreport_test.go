@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// TestAgentReports checks which reports of agents are stored, and when: a change at once,
-// other numbers of proxies after a minute, and no news after an hour.
+// TestAgentReports checks which agent reports are stored, and when: a changed report immediately, a report in
+// which only proxy counts changed after a minute, and an unchanged report after an hour.
 func TestAgentReports(t *testing.T) {
 	m, now := newStore(t, map[string][]string{"a": nil}), fleettest.Epoch
 	tr := NewTracker(TrackerConfig{Store: m, Now: func() time.Time { return now }})
@@ -31,8 +31,8 @@ func TestAgentReports(t *testing.T) {
 	}
 	for i, step := range []struct {
 		proxies, used int
-		after         time.Duration // since the step before
-		stored        int           // reports so far
+		after         time.Duration // time since the previous step
+		stored        int           // total number of reports stored so far
 	}{
 		{1, 2, 0, 1},
 		{1, 2, time.Minute, 1},

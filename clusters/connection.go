@@ -19,7 +19,7 @@ type Connection struct {
 	since   time.Time
 	types   []typeState // a slice, because a connection has few types
 
-	confirmed response.VersionAt // the last snapshot that an istiod had exactly; zero for an agent
+	confirmed response.VersionAt // the last snapshot that the istiod acknowledged in full; zero for an agent
 }
 
 // typeState is the ACK state of one type on one connection.
@@ -70,8 +70,8 @@ func (c *Connection) Sent(typeName, version string, revision intent.Revision) {
 	state.sent = response.VersionAt{Version: version, Revision: revision, At: t.now()}
 }
 
-// Acknowledged records that the client has a version of a type. It ignores a version
-// that is not the last one that was sent.
+// Acknowledged records that the client acknowledged version of typeName. It ignores any version other than the
+// one most recently sent.
 func (c *Connection) Acknowledged(typeName, version string) {
 	t := c.tracker
 	t.mu.Lock()
@@ -84,16 +84,16 @@ func (c *Connection) Acknowledged(typeName, version string) {
 	t.updateAcknowledged(c.cluster, typeName)
 }
 
-// Confirmed records that an istiod has exactly the snapshot with a hash and a revision.
+// Confirmed records that the istiod has acknowledged exactly the snapshot identified by hash and revision.
 func (c *Connection) Confirmed(hash string, revision intent.Revision) {
 	t := c.tracker
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	c.confirmed = response.VersionAt{Version: hash, Revision: revision, At: t.now()}
-	t.updateConfirmed(c.cluster)
+	t.updateAcknowledgedSnapshot(c.cluster)
 }
 
-// Rejected records that the client refused a version of a type, and its message.
+// Rejected records that the client rejected version of typeName, along with the client's error message.
 func (c *Connection) Rejected(typeName, version, message string) {
 	t := c.tracker
 	t.mu.Lock()
@@ -110,13 +110,13 @@ func (c *Connection) Close() {
 	defer t.mu.Unlock()
 	history := t.clusters[c.cluster]
 	if history == nil {
-		return // the cluster was deleted, and its history with it
+		return // the cluster and its history have been deleted
 	}
 	delete(history.connections, c)
 	for _, state := range c.types { // this connection may have been behind the others
 		t.updateAcknowledged(c.cluster, state.name)
 	}
-	t.updateConfirmed(c.cluster)
+	t.updateAcknowledgedSnapshot(c.cluster)
 	if len(history.connections) == 0 {
 		history.since = t.now()
 		t.dropDeleted(t.store.State(), c.cluster)
@@ -132,11 +132,11 @@ func (c *Connection) typeState(typeName string) *typeState {
 	return &c.types[i]
 }
 
-// maxTextLength limits the texts of clients that are kept.
+// maxTextLength limits the length of client-supplied strings that the Tracker retains.
 const maxTextLength = 1024
 
 func sanitizeName(s string) string {
-	return field.SanitizeName(strings.Clone(s[:min(len(s), maxTextLength)])) // the copy frees a long original
+	return field.SanitizeName(strings.Clone(s[:min(len(s), maxTextLength)])) // cloning lets a long original be garbage collected
 }
 
 func sanitizeText(s string) string {

@@ -8,8 +8,9 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// IsInstallerReportDue reports whether it is time to store a report about a bundle. Another repair of
-// the same objects is a detail: a controller may change them all the time.
+// IsInstallerReportDue reports whether the installer report next should be stored now. Repeated repairs of the
+// same objects are stored at most once per detailInterval, because another controller may keep modifying those
+// objects.
 func IsInstallerReportDue(st *state.State, cluster intent.Path, next intent.InstallerStatus, now time.Time) bool {
 	last := st.InstallerStatus(cluster)
 	isNew := func(r intent.Repair) bool {
@@ -29,8 +30,8 @@ func IsInstallerReportDue(st *state.State, cluster intent.Path, next intent.Inst
 	}
 }
 
-// RecordInstallation records an agent's report about the objects for its cluster's API server. It
-// replaces the last one, and that of an installer.
+// RecordInstallation records an agent's report on the objects that it applies to its cluster's API server. It
+// replaces the previous report, whether that came from the agent or from an installer.
 func (t *Tracker) RecordInstallation(cluster intent.Path, report intent.InstallerStatus) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -39,7 +40,7 @@ func (t *Tracker) RecordInstallation(cluster intent.Path, report intent.Installe
 	t.addPending(intent.ClusterStatus{Cluster: cluster, Installer: &report})
 }
 
-// FindInstallation returns the last such report of a cluster if that has a digest.
+// FindInstallation returns the cluster's latest installation report if the report matches digest.
 func (t *Tracker) FindInstallation(cluster intent.Path, digest string) (intent.InstallerStatus, bool) {
 	for _, a := range []*intent.InstallerStatus{t.pendingStatus(cluster).Installer, t.store.State().ClusterStatus(cluster).Installer} {
 		if a != nil && a.Digest == digest {

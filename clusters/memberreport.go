@@ -5,13 +5,13 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// MemberReport is one node's report to another: the status of each cluster
-// that has connected to it, or tried to, since it started.
+// MemberReport is the report that one node sends to another. It contains the status of each cluster that has
+// connected, or tried to connect, to the reporting node since that node started.
 type MemberReport map[intent.Path]response.XDSStatus
 
-// Report returns the statuses of some clusters, as this node's own connections
-// show them. Without any named cluster it returns those of all, with only the types that a
-// client has rejected, and only the connections that are behind the store's acknowledgments.
+// Report returns the status of the clusters listed in only, based on this node's own connections. If only is
+// empty, it returns an abbreviated status for every cluster, which includes only the types that a client has
+// rejected and the connections that lag behind the stored acknowledgments.
 func (t *Tracker) Report(only []intent.Path) MemberReport {
 	if len(only) == 0 {
 		return t.reportAll()
@@ -41,7 +41,7 @@ func (t *Tracker) reportAll() MemberReport {
 			}
 		}
 	}
-	t.mu.Unlock() // every push needs it, and the rest takes long for a large fleet
+	t.mu.Unlock() // every push needs the lock, and the remaining work is slow for a large fleet
 	st := t.store.State()
 	for _, c := range istiods {
 		stored := st.ClusterStatus(c.cluster).Types
@@ -56,9 +56,9 @@ func (t *Tracker) reportAll() MemberReport {
 	return report
 }
 
-// isBehind reports whether the connection lacks a version that the store has as acknowledged. The
-// store has the newest one of any node, which may be that of another replica. The caller holds the
-// Tracker's mu.
+// isBehind reports whether the connection has yet to acknowledge a version that the store records as
+// acknowledged. The store keeps the newest acknowledgment from any node, which may have come from another
+// istiod replica. The caller must hold the Tracker's mu.
 func (c *Connection) isBehind(stored map[string]intent.Acknowledgment) bool {
 	for name, a := range stored {
 		own := c.typeState(name)
@@ -73,8 +73,8 @@ func (c *Connection) isBehind(stored map[string]intent.Acknowledgment) bool {
 	return false
 }
 
-// rejectedTypes returns the types of which a client has rejected the last version. The
-// caller holds the Tracker's mu.
+// rejectedTypes returns the types whose latest version a client has rejected. The caller must hold the
+// Tracker's mu.
 func (h *connectionHistory) rejectedTypes() []response.TypeStatus {
 	var out []response.TypeStatus
 	for c := range h.connections {

@@ -6,7 +6,8 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// TestAgentAtOtherMember checks that even the brief report of a member says who acknowledges.
+// TestAgentAtOtherMember checks that even a member's brief report indicates whether the acknowledgments come
+// from an agent.
 func TestAgentAtOtherMember(t *testing.T) {
 	m := newStore(t, map[string][]string{"a": nil})
 	for protocol, want := range map[string]bool{AgentProtocol: true, "sotw": false} {

@@ -34,7 +34,7 @@ func Merge(s *response.XDSStatus, other response.XDSStatus) {
 		}
 		updateSent(known, t.Sent)
 		updateRejected(known, t.Rejected)
-		// The store may be lag behind the node that got the acknowledgment.
+		// The store may lag behind the node that received the acknowledgment.
 		if t.Acknowledged != nil && (known.Acknowledged == nil || known.Acknowledged.Revision <= t.Acknowledged.Revision) {
 			known.Acknowledged = t.Acknowledged
 		}
@@ -47,9 +47,9 @@ func Merge(s *response.XDSStatus, other response.XDSStatus) {
 	setTypes(s, types)
 }
 
-// oldestAcknowledged returns the oldest version of a type that a connection has
-// acknowledged last, which all connections have. It returns nil when a connection
-// has acknowledged none, and when no connection subscribes to the type.
+// oldestAcknowledged returns the oldest of the connections' most recently acknowledged versions of the named
+// type, that is, the version that every connection has reached. It returns nil if any subscribed connection has
+// yet to acknowledge a version, or if no connection subscribes to the type.
 func oldestAcknowledged(s *response.XDSStatus, name string) *response.VersionAt {
 	var oldest *response.VersionAt
 	for _, c := range s.Connections {

@@ -7,8 +7,8 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// RecordRefusal records, in memory only, that this node refused a connection of a cluster. It ignores
-// clusters that are not registered. The reason must be a constant, because one refusal is kept for each.
+// RecordRefusal records, in memory only, that this node refused a connection from cluster. It ignores clusters
+// that are not registered. The reason must be a constant, because one refusal is retained per distinct reason.
 func (t *Tracker) RecordRefusal(cluster intent.Path, refusal response.Refusal) {
 	if t.store.State().Get(cluster) == nil {
 		return

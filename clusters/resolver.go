@@ -14,17 +14,17 @@ type Store interface {
 	State() *state.State
 }
 
-// Resolver finds the cluster that a connection belongs to by the names that the
-// client dialed. A stock istiod sends nothing else to tell it by. These names are
-// addresses, not credentials: anybody can dial them.
+// Resolver identifies the cluster that a connection belongs to from the host names that the client dialed. An
+// unmodified istiod sends nothing else that identifies its cluster. These names are addresses, not credentials:
+// anyone can dial them.
 type Resolver struct {
 	store          Store
 	defaultCluster intent.Path // "" for none
 }
 
-// NewResolver returns a Resolver for the clusters in a store. Connections whose names
-// no cluster lists belong to defaultCluster, written provider/cluster, as long as it
-// exists. "" means that there is no default.
+// NewResolver returns a Resolver for the clusters in store. A connection whose host names match no cluster is
+// assigned to defaultCluster, if that cluster exists. defaultCluster has the form provider/cluster, or is ""
+// for no default.
 func NewResolver(store Store, defaultCluster string) (*Resolver, error) {
 	r := &Resolver{store: store}
 	if defaultCluster == "" {
@@ -43,13 +43,13 @@ func NewResolver(store Store, defaultCluster string) (*Resolver, error) {
 	return r, nil
 }
 
-// Resolve returns the cluster of a connection. sni is the server name in the TLS
-// handshake, "" for plaintext. authority is the one of HTTP/2. Both may have a port.
-// ok is false when no cluster is found.
+// Resolve returns the cluster that a connection belongs to. sni is the server name from the TLS handshake, or
+// "" for plaintext. authority is the HTTP/2 :authority header. Both may include a port. ok is false if no
+// cluster matches.
 //
-// The SNI decides when a cluster lists it, because the client has verified our
-// certificate for that name. Otherwise the authority decides: the SNI may be the
-// name of a load balancer in front of several nodes. The default cluster comes last.
+// The SNI takes precedence if a cluster lists it, because the client has verified our certificate for that
+// name. Otherwise authority is used, since the SNI may name a load balancer in front of several nodes. The
+// default cluster is the last resort.
 func (r *Resolver) Resolve(sni, authority string) (cluster intent.Path, ok bool) {
 	st := r.store.State()
 	for _, name := range []string{sni, authority} {

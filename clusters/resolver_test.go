@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// newStore returns a store with clusters, each with its authorities.
+// newStore returns a store with the given clusters. The map's values are each cluster's authorities.
 func newStore(t testing.TB, clusters map[string][]string) *fleettest.MemoryStore {
 	t.Helper()
 	m := fleettest.NewMemoryStore()

@@ -7,8 +7,8 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// Status returns the xDS status of a cluster: from this node's connections, and
-// from the acknowledgments of all nodes that are in the store.
+// Status returns a cluster's xDS status. It combines this node's connections with the acknowledgments that all
+// nodes have written to the store.
 func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 	stored := t.store.State().ClusterStatus(cluster).Types
 	t.mu.Lock()
@@ -17,14 +17,14 @@ func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 	for name, c := range stored {
 		out.Types = append(out.Types, response.TypeStatus{Type: name, Acknowledged: &response.VersionAt{Version: c.Version, Revision: c.Revision, At: c.At}})
 		out.Connectivity = response.Disconnected
-		if c.At.After(out.Since) { // the cluster's last sign of life
+		if c.At.After(out.Since) { // when the cluster was last seen
 			out.Since = c.At
 		}
 	}
 	if history := t.clusters[cluster]; history != nil {
 		own := history.status(t.member)
 		if own.Connectivity != response.NeverSeen {
-			out.Connectivity, out.Since = own.Connectivity, own.Since // newer than the stored ones
+			out.Connectivity, out.Since = own.Connectivity, own.Since // more recent than the stored values
 		}
 		Merge(&out, own)
 	}
@@ -32,7 +32,7 @@ func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 	return out
 }
 
-// connectivity tells whether the cluster is connected to this node.
+// connectivity returns the state of the cluster's connectivity to this node.
 func (h *connectionHistory) connectivity() response.Connectivity {
 	if len(h.connections) > 0 {
 		return response.Connected
@@ -83,7 +83,7 @@ func (h *connectionHistory) status(member string) response.XDSStatus {
 
 // status returns the status of one connection. The caller holds the Tracker's mu.
 func (c *Connection) status(member string) response.ConnectionStatus {
-	out := response.ConnectionStatus{Peer: c.peer, Member: member, Since: c.since, Types: make([]response.TypeStatus, 0, len(c.types)), ConfirmedRevision: c.confirmed.Revision}
+	out := response.ConnectionStatus{Peer: c.peer, Member: member, Since: c.since, Types: make([]response.TypeStatus, 0, len(c.types)), AcknowledgedRevision: c.confirmed.Revision}
 	for _, t := range c.types {
 		out.Types = append(out.Types, t.status())
 	}

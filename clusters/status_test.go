@@ -13,14 +13,14 @@ func TestStatusOfOneConnection(t *testing.T) {
 	none := response.XDSStatus{Connectivity: response.NeverSeen, Connections: []response.ConnectionStatus{}, Types: []response.TypeStatus{}}
 	diff(t, "status before", none, tr.Status(clusterA))
 
-	c := tr.Connect(clusterA, response.Peer{Address: "192.0.2.1:4000", Protocol: "sotw", Authority: "a.example:15010"}) // second 1
+	c := tr.Connect(clusterA, response.Peer{Address: "192.0.2.1:4000", Protocol: "sotw", Authority: "a.example:15010"}) // at second 1
 	c.Identify("sidecar~1.2.3.4~istiod-0.istio-system~x", "canary")
-	c.Sent(virtualServices, "v1", 4)                      // 2
-	c.Acknowledged(virtualServices, "v1")                 // 3
-	c.Sent(virtualServices, "v2", 7)                      // 4
-	c.Acknowledged(virtualServices, "v1")                 // stale: v2 was sent meanwhile
-	c.Sent(serviceEntries, "s1", 7)                       // 5
-	c.Rejected(serviceEntries, "s1", "it is no \xff use") // 6
+	c.Sent(virtualServices, "v1", 4)                      // at second 2
+	c.Acknowledged(virtualServices, "v1")                 // at second 3
+	c.Sent(virtualServices, "v2", 7)                      // at second 4
+	c.Acknowledged(virtualServices, "v1")                 // stale: v2 has already been sent
+	c.Sent(serviceEntries, "s1", 7)                       // at second 5
+	c.Rejected(serviceEntries, "s1", "it is no \xff use") // at second 6
 	types := []response.TypeStatus{
 		{Type: serviceEntries, Sent: &response.VersionAt{Version: "s1", Revision: 7, At: at(5)}, Rejected: &response.Rejection{Version: "s1", Message: "it is no � use", At: at(6)}},
 		{Type: virtualServices, Sent: &response.VersionAt{Version: "v2", Revision: 7, At: at(4)}, Acknowledged: &response.VersionAt{Version: "v1", Revision: 4, At: at(3)}},
@@ -38,8 +38,8 @@ func TestStatusOfOneConnection(t *testing.T) {
 	}
 	diff(t, "status while connected", want, tr.Status(clusterA))
 
-	c.Acknowledged(serviceEntries, "s1") // 7: after the rejection
-	c.Close()                            // 8
+	c.Acknowledged(serviceEntries, "s1") // at second 7, after the rejection
+	c.Close()                            // at second 8
 	diff(t, "status afterwards", response.XDSStatus{
 		Connectivity: response.Disconnected, Since: at(8), Connections: []response.ConnectionStatus{},
 		Types: []response.TypeStatus{

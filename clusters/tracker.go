@@ -9,18 +9,18 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Tracker records the versions that each cluster's connections were sent and have
-// acknowledged. The xDS server writes it, and package delivery reads it.
+// Tracker records the versions that each cluster's connections were sent and have acknowledged. The xDS server
+// updates the Tracker, and package delivery reads from it.
 //
-// Acknowledgments are also kept in the store, so that they survive a restart. The
-// owner of the Tracker regularly calls TakeAcknowledgments and proposes the result.
-// The Tracker's memory is limited by the number of clusters and live connections.
+// Acknowledgments are also persisted in the store, so that they survive a restart. The Tracker's owner
+// periodically calls TakeAcknowledgments and proposes the result to the store. Memory use is bounded by the
+// number of clusters and live connections.
 type Tracker struct {
 	store  Store
 	member string
 	now    func() time.Time
 
-	mu       sync.Mutex // guards the rest, and all histories and connections
+	mu       sync.Mutex // guards the fields below, and all histories and connections
 	clusters map[intent.Path]*connectionHistory
 	pending  map[intent.Path]intent.ClusterStatus // not in the store yet
 }
@@ -28,16 +28,16 @@ type Tracker struct {
 // TrackerConfig configures a Tracker.
 type TrackerConfig struct {
 	Store  Store
-	Member string           // the name of this node in a status
-	Now    func() time.Time // nil: time.Now
+	Member string           // this node's name, as shown in statuses
+	Now    func() time.Time // defaults to time.Now
 }
 
-// connectionHistory says when a cluster was connected since the process started, and
-// which versions it has.
+// connectionHistory tracks a cluster's connections since this process started, and the versions that the
+// cluster has acknowledged.
 type connectionHistory struct {
 	connections  map[*Connection]struct{}
-	since        time.Time                     // when the cluster was connected or disconnected; zero if it was only refused
-	acknowledged map[string]response.VersionAt // the version that all connections have, by type
+	since        time.Time                     // when the cluster last connected or disconnected; zero if all its connections were refused
+	acknowledged map[string]response.VersionAt // the version that all connections have acknowledged, by type
 	refusals     []response.Refusal            // replaced, never modified, because reports share it
 }
 
@@ -60,8 +60,7 @@ func (t *Tracker) ensureHistory(cluster intent.Path) *connectionHistory {
 	return t.clusters[cluster]
 }
 
-// dropDeleted deletes the history of a cluster that was deleted and has no more
-// connections.
+// dropDeleted discards the cluster's history if the cluster has been deleted and has no remaining connections.
 func (t *Tracker) dropDeleted(st *state.State, cluster intent.Path) {
 	history := t.clusters[cluster]
 	if history == nil || len(history.connections) > 0 || st.Get(cluster) != nil {

@@ -17,7 +17,7 @@ const virtualServices, serviceEntries = "networking.istio.io/VirtualService", "n
 
 var clusterA = intent.ClusterPath("edge", "a")
 
-// newClock returns a clock that moves on by a second at each call.
+// newClock returns a clock that advances by one second on each call.
 func newClock() func() time.Time {
 	now := fleettest.Epoch
 	return func() time.Time {
@@ -46,7 +46,7 @@ func diff(t *testing.T, what string, want, got any) {
 	}
 }
 
-// TestDeletedClustersAreForgotten checks that nothing is kept of deleted clusters.
+// TestDeletedClustersAreForgotten checks that the tracker keeps no state for deleted clusters.
 func TestDeletedClustersAreForgotten(t *testing.T) {
 	names := map[string][]string{"keep": nil}
 	for i := range 20 {
@@ -60,7 +60,7 @@ func TestDeletedClustersAreForgotten(t *testing.T) {
 		c := tr.Connect(fleettest.ClusterPath(i), response.Peer{})
 		c.Sent(virtualServices, "v1", 1)
 		c.Acknowledged(virtualServices, "v1")
-		if i%2 == 0 { // its connection ends before the cluster does
+		if i%2 == 0 { // the connection closes before the cluster is deleted
 			c.Close()
 			m.MustApply(t, fleettest.RemoveOp(fleettest.ClusterPath(i)))
 		} else {

@@ -2,7 +2,7 @@
 #
 #   kustomize build --enable-helm deploy
 #
-# An overlay lists this directory in its resources, and changes the objects with patches.
+# To customize it, list this directory in an overlay's resources, and patch the objects.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: meshwright

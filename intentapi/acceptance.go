@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
-// acceptTimeline lets the agents of some clusters take the store's configuration, whatever they
-// lose by it. Many clusters take several transactions, and the request can be repeated.
+// acceptTimeline lets the selected clusters' agents resume paused updates, even if that deletes or reverts
+// objects. A large selection is written in several transactions, and the request is safe to repeat.
 func acceptTimeline(r *request) (*rest.Response, error) {
 	if err := r.catchUp(); err != nil {
 		return nil, err
@@ -28,7 +28,7 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 	for batch := range slices.Chunk(clusters, intent.MaxOps) {
 		done, err := r.commitLatest(func() (ops []intent.Op, _ error) {
 			if r.State.Timeline().ID != answer.Timeline {
-				return nil, problem.New(http.StatusConflict, "the store was restored during the request: check the status of the clusters, and accept them again")
+				return nil, problem.New(http.StatusConflict, "the store was restored during the request; check the clusters' status and accept them again")
 			}
 			for _, cluster := range batch {
 				ops = append(ops, r.State.Accept(cluster, r.Now()))
@@ -44,11 +44,11 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: answer.Revision, Warnings: warnings}, nil
 }
 
-// clustersToAccept returns the clusters that the query names or selects, in path order. A report
-// selects only its own cluster, and only if it is about the store's current timeline.
+// clustersToAccept returns the clusters that the query names or selects, in path order. With paused=true, a
+// cluster is selected only if its own agent has reported a paused update for the store's current timeline.
 func (r *request) clustersToAccept() (clusters []intent.Path, err error) {
 	names, hasSelector := strings.FieldsFunc(r.Gin.Query("cluster"), func(c rune) bool { return c == ',' }), r.Gin.Query("labelSelector") != ""
-	onlyHeld, err := r.BoolParameter("held")
+	onlyPaused, err := r.BoolParameter("paused")
 	if err != nil {
 		return nil, err
 	}
@@ -56,13 +56,13 @@ func (r *request) clustersToAccept() (clusters []intent.Path, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if isSelecting := hasSelector || onlyHeld; isSelecting == (len(names) > 0) {
-		return nil, rest.InvalidParameter("cluster", "must be given, or else labelSelector or held=true")
+	if isSelecting := hasSelector || onlyPaused; isSelecting == (len(names) > 0) {
+		return nil, rest.InvalidParameter("cluster", "specify either this parameter, or labelSelector or paused=true")
 	}
 	for _, name := range names {
-		cluster := intent.ParseClusterName(name)
+		cluster := intent.ParseClusterName(intent.FullClusterName(name))
 		if cluster == "" {
-			return nil, rest.InvalidParameter("cluster", "must list clusters as provider/cluster, separated by commas")
+			return nil, rest.InvalidParameter("cluster", "must list clusters such as shop-1, separated by commas")
 		}
 		if r.State.Get(cluster) == nil {
 			return nil, r.notFound(referenceTo(cluster), response.WithoutDeleted)
@@ -74,8 +74,8 @@ func (r *request) clustersToAccept() (clusters []intent.Path, err error) {
 	}
 	for o := range r.State.List(intent.KindCluster, "") {
 		report := r.State.AgentStatus(o.Path).Report
-		isHeld := report != nil && report.Hold != nil && report.Hold.Timeline == r.State.Timeline().ID
-		if r.State.HasAgent(o.Path) && (isHeld || !onlyHeld) && selector.Matches(labels.Set(o.Metadata.Labels)) {
+		isHeld := report != nil && report.PausedUpdate != nil && report.PausedUpdate.Timeline == r.State.Timeline().ID
+		if r.State.HasAgent(o.Path) && (isHeld || !onlyPaused) && selector.Matches(labels.Set(o.Metadata.Labels)) {
 			clusters = append(clusters, o.Path)
 		}
 	}

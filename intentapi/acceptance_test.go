@@ -12,19 +12,19 @@ import (
 	"github.com/meshwright/meshwright/internal/timeline"
 )
 
-// TestAccept selects clusters in each way. Of seven shops with agents, four hold an update, and one
-// has held that of another timeline.
+// TestAccept selects clusters in every supported way. Of seven shops with agents, four have paused an update,
+// and one has paused an update from another timeline.
 func TestAccept(t *testing.T) {
 	s := start(t)
 	s.cluster("plain")
 	line := s.store.State().Timeline().ID
 	var reports []intent.ClusterStatus
-	for i, held := range []string{line, line, line, line, "earlier", "", ""} {
+	for i, pausedAt := range []string{line, line, line, line, "earlier", "", ""} {
 		name := fmt.Sprint("shop-", i)
 		s.must(201, "POST", clustersPath, fmt.Sprintf(`{"metadata":{"name":%q,"labels":{"half":"%d"}}}`, name, i%2))
 		report := &intent.AgentReport{}
-		if held != "" {
-			report.Hold = &intent.Hold{Timeline: held, Deleted: 1, Objects: []intent.HeldObject{{Effect: intent.Deleted, Kind: "Gateway", Namespace: "shop", Name: "web"}}}
+		if pausedAt != "" {
+			report.PausedUpdate = &intent.PausedUpdate{Timeline: pausedAt, Deleted: 1, Objects: []intent.PausedObject{{Effect: intent.Deleted, Kind: "Gateway", Namespace: "shop", Name: "web"}}}
 		}
 		reports = append(reports, intent.ClusterStatus{Cluster: intent.ClusterPath("acme", name), Agent: &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{At: time.Now()}, Report: report}})
 	}
@@ -32,14 +32,14 @@ func TestAccept(t *testing.T) {
 		t.Fatal(err)
 	}
 	agent := s.must(200, "GET", shortPath("status", clustersPath+"/shop-0"), "").decoded(t).(map[string]any)["agent"].(map[string]any)
-	diff(t, "the hold", parse(t, `{"timeline":"`+line+`","created":0,"replaced":0,"deleted":1,"objects":[{"effect":"deleted","kind":"Gateway","namespace":"shop","name":"web"}]}`), agent["hold"])
+	diff(t, "the paused update", parse(t, `{"timeline":"`+line+`","created":0,"replaced":0,"deleted":1,"objects":[{"effect":"deleted","kind":"Gateway","namespace":"shop","name":"web"}]}`), agent["pausedUpdate"])
 
 	for query, want := range map[string]string{
 		"cluster=acme/shop-6,acme/plain,acme/shop-6": "[plain shop-6]",
-		"held=true":                        "[shop-0 shop-1 shop-2 shop-3]",
-		"labelSelector=half%3D1":           "[shop-1 shop-3 shop-5]",
-		"labelSelector=half%3D0&held=true": "[shop-0 shop-2]",
-		"labelSelector=half%3D2":           "[]",
+		"paused=true":                        "[shop-0 shop-1 shop-2 shop-3]",
+		"labelSelector=half%3D1":             "[shop-1 shop-3 shop-5]",
+		"labelSelector=half%3D0&paused=true": "[shop-0 shop-2]",
+		"labelSelector=half%3D2":             "[]",
 	} {
 		before := s.store.State()
 		s.must(200, "POST", "/v2/accept?"+query, "")
@@ -56,10 +56,14 @@ func TestAccept(t *testing.T) {
 	record := s.must(200, "GET", clustersPath+"/shop-0/agent", "").decoded(t).(map[string]any)
 	at := s.store.State().AcceptedAt(intent.ClusterPath("acme", "shop-0")).Format(time.RFC3339Nano)
 	diff(t, "the record", parse(t, fmt.Sprintf(`{"accepted":{"timeline":%q,"at":%q}}`, line, at)), record["spec"])
-	for _, query := range []string{"", "held=false", "cluster=shop-0", "cluster=acme/shop-0&held=true", "labelSelector=%3D"} {
+	for _, query := range []string{"", "paused=false", "cluster=a/b/c", "cluster=acme/shop-0&paused=true", "labelSelector=%3D"} {
 		s.must(400, "POST", "/v2/accept?"+query, "")
 	}
 	s.must(404, "POST", "/v2/accept?cluster=acme/shop-0,acme/none", "")
+
+	s.must(404, "POST", "/v2/accept?cluster=shop-0", "") // shop-0 belongs to acme, not to the default provider
+	s.must(201, "POST", "/v2/cluster-providers/edge/clusters", `{"metadata":{"name":"shop-1"}}`)
+	diff(t, "a cluster without its provider", parse(t, `["edge/shop-1"]`), s.must(200, "POST", "/v2/accept?cluster=shop-1", "").member(t, "clusters"))
 }
 
 // TestBundlePosition checks that an installer learns of a restore that has not changed its bundle.

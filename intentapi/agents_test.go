@@ -19,8 +19,8 @@ func (s *server) cluster(name string) {
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"`+name+`"}}`)
 }
 
-// TestJoinToken makes a join token, and looks for it, for its hash and for the key of the
-// agent authority in everything that the server says afterwards.
+// TestJoinToken creates a join token, and checks that no later response contains the token, its hash or the
+// agent CA's key.
 func TestJoinToken(t *testing.T) {
 	s := start(t)
 	s.cluster("edge-1")
@@ -81,8 +81,8 @@ func TestJoinTokenRefuses(t *testing.T) {
 	s.must(400, "POST", "/v2/transactions", tx(op("PUT", agentPath, `,"body":{"metadata":{"name":"agent"},"spec":{}}`)))
 }
 
-// TestConcurrentJoinTokens makes many tokens at the same time in a store that has no agent
-// authority yet. None may be lost.
+// TestConcurrentJoinTokens creates many tokens concurrently in a store that has no agent CA yet. No token may
+// be lost.
 func TestConcurrentJoinTokens(t *testing.T) {
 	s := start(t)
 	s.cluster("edge-1")
@@ -99,8 +99,8 @@ func TestConcurrentJoinTokens(t *testing.T) {
 	diff(t, "tokens", n, len(s.store.State().Agent(intent.ClusterPath("acme", "edge-1")).JoinTokens))
 }
 
-// TestAgentDecisions revokes the agents of a cluster twice within a second, by a quarantine and its
-// end, and accepts the timeline.
+// TestAgentDecisions revokes a cluster's agents twice within one second, by quarantining and releasing the
+// cluster, and accepts the timeline.
 func TestAgentDecisions(t *testing.T) {
 	s := start(t)
 	s.cluster("edge-1")
@@ -128,8 +128,8 @@ func agentCABody(t testing.TB, spec *intent.AgentCASpec) string {
 	return encode(t, map[string]any{"metadata": map[string]any{"name": "agent-authority"}, "spec": spec})
 }
 
-// TestAgentCA brings an authority, and replaces it with another one while the
-// certificates of the first one still count.
+// TestAgentCA supplies an agent CA, and replaces it with a second CA while the first CA's certificates remain
+// valid.
 func TestAgentCA(t *testing.T) {
 	s := start(t)
 	first, second := newAgentCA(t), newAgentCA(t)
@@ -141,7 +141,7 @@ func TestAgentCA(t *testing.T) {
 	both := &intent.AgentCASpec{Certificate: second.Certificate + first.Certificate, PrivateKey: second.PrivateKey}
 	s.must(200, "PUT", "/v2/agent-authority", agentCABody(t, both))
 	diff(t, "the keys during the rotation", second.PrivateKey+first.PrivateKey, s.store.State().Get(intent.AgentCAPath).AgentCASpec().PrivateKey)
-	// Later the old certificate goes, by somebody who does not have the key.
+	// Later, a user who does not have the key removes the old certificate.
 	shown := s.must(200, "GET", "/v2/agent-authority", "").decoded(t).(map[string]any)
 	shown["spec"].(map[string]any)["certificate"] = second.Certificate
 	s.must(200, "PUT", "/v2/agent-authority", encode(t, shown))

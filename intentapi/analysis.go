@@ -11,7 +11,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/lint"
 )
 
-// maxAnalyzed bounds how many objects are analyzed for one request. That takes a second or two.
+// maxAnalyzed limits the number of objects that one request analyzes. Analyzing that many takes a second or
+// two.
 const maxAnalyzed = 100_000
 
 // getClusterAnalysis returns the findings of Istio's analyzers on one cluster.
@@ -32,7 +33,7 @@ func getFleetAnalysis(r *request) (*rest.Response, error) {
 	return r.analyze(clusters...)
 }
 
-// analyze lists the findings on some clusters that the caller may see.
+// analyze returns the findings on clusters, filtered to those that the caller may see.
 func (r *request) analyze(clusters ...intent.Path) (*rest.Response, error) {
 	out := response.Analysis{Revision: r.State.Revision(), FindingList: response.FindingList{Findings: []response.Finding{}}}
 	found, leftOut, err := lint.Findings(r.Context, r.State, clusters, maxAnalyzed)
@@ -41,7 +42,7 @@ func (r *request) analyze(clusters ...intent.Path) (*rest.Response, error) {
 	}
 	out.LeftOut = leftOut
 	indexes := map[[7]string]int{} // equal findings on several clusters are listed once
-	var having [][]intent.Path     // the clusters of each finding
+	var having [][]intent.Path     // the clusters on which each finding occurs
 	for _, cluster := range clusters {
 		canSee := func(origins ...intent.Path) bool { return r.CanSee(cluster, origins...) }
 		for _, f := range found[cluster] {

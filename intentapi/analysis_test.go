@@ -2,8 +2,8 @@ package intentapi_test
 
 import "testing"
 
-// TestAnalysis checks that a write returns the new findings of Istio's analyzers, and that the analysis
-// of a cluster and of the fleet has them until the cause is gone.
+// TestAnalysis checks that a write returns the new findings of Istio's analyzers, and that the cluster and
+// fleet analyses include them until the cause is removed.
 func TestAnalysis(t *testing.T) {
 	s := start(t)
 	s.fleet()

@@ -24,48 +24,49 @@ import (
 	"github.com/meshwright/meshwright/snapshot/bundle"
 )
 
-// DNSNames knows the external names that the server itself publishes.
+// DNSNames reports on the external names that the hub publishes in DNS.
 type DNSNames interface {
-	// Status returns the state of those names that the server publishes.
+	// Status returns the state of each of names that the hub publishes.
 	Status(ctx context.Context, st *state.State, names []string) []response.DNSName
 }
 
-// Config configures the API. The fields are required, except those that may be nil.
+// Config configures the API. All fields are required unless they are documented as optional or may be nil.
 type Config struct {
 	rest.Config
 	Snapshots *snapshot.Cache
 	Delivery  *delivery.Observer
 	Backups   Backups
 	Members   Members
-	DNSNames  DNSNames       // nil: the server publishes none
+	DNSNames  DNSNames       // nil if the hub publishes no names
 	Member    string         // the name of this node
 	Metrics   http.Handler   // serves /metrics
-	LogLevel  *slog.LevelVar // of all loggers of this node; admins may change it
+	LogLevel  *slog.LevelVar // the level of all of this node's loggers; admins may change it
 
-	// Orchestrators returns the reports of this node to orchestrators. nil: there are none.
+	// Orchestrators returns the status of this node's reports to orchestrators. It may be nil.
 	Orchestrators func() []response.OrchestratorStatus
 
-	// AgentHubs has the addresses at which agents reach the nodes. nil: they are not known.
+	// AgentHubs lists the addresses at which agents reach the nodes. It is nil if they are unknown.
 	AgentHubs []string
 
-	// HasSuccessor reports whether an agent has recently said that the store was replaced. It may be nil.
+	// HasSuccessor reports whether an agent has recently reported that this store was replaced by another
+	// store. It may be nil.
 	HasSuccessor func() bool
 
-	// SigningKey signs bundles. nil: they are not signed.
+	// SigningKey signs bundles. If it is nil, bundles are not signed.
 	SigningKey ed25519.PrivateKey
 
-	HasPrometheus       bool // rollouts can have a metric
+	HasPrometheus       bool // rollouts can use metrics
 	IsStoreEncrypted    bool // the store encrypts its files and backups
-	WarnUnencryptedKeys bool // a write of a private key warns that it does not
+	WarnUnencryptedKeys bool // warn that the store is unencrypted when a private key is written
 
-	MaxBackup         int64         // bytes of a backup to restore
-	MaxPage           int           // items on one page of a list
-	HoldTimeout       time.Duration // how long a request with watch=true or wait is held
-	KeepAliveInterval time.Duration // between the comments in an event stream without events
-	FleetInterval     time.Duration // between the events of those who watch the fleet
+	MaxBackup         int64         // maximum size of a backup to restore, in bytes
+	MaxPage           int           // maximum number of items on one page of a list
+	HoldTimeout       time.Duration // how long a long poll (watch=true or wait) stays open
+	KeepAliveInterval time.Duration // interval between keep-alive comments in an idle event stream
+	FleetInterval     time.Duration // interval between the events of a fleet watch
 }
 
-// DefaultConfig returns a Config with a clock and limits.
+// DefaultConfig returns a Config with the default clock and limits.
 func DefaultConfig() Config {
 	return Config{
 		Config:            rest.DefaultConfig(),
@@ -78,7 +79,7 @@ func DefaultConfig() Config {
 	}
 }
 
-// API answers REST requests. It is an http.Handler.
+// API serves the REST API. It implements http.Handler.
 type API struct {
 	Config
 	server       *rest.Server
@@ -111,7 +112,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if canonical := canonicalURLPath(r.URL.EscapedPath()); canonical != "" {
 		u := *r.URL
 		u.RawPath = canonical
-		u.Path, _ = url.PathUnescape(canonical) // net/http has unescaped it before
+		u.Path, _ = url.PathUnescape(canonical) // can't fail: net/http has already unescaped the path once
 		clone := *r
 		clone.URL = &u
 		r = &clone

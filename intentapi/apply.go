@@ -29,7 +29,7 @@ func applyDocuments(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	if err := docs.CheckComplete(); prune && err != nil {
-		return nil, problem.New(http.StatusBadRequest, "can't prune, because "+err.Error())
+		return nil, problem.New(http.StatusBadRequest, "cannot prune, because "+err.Error())
 	}
 	change, err := NewChangeSet(docs.Objects, set, r.readableIn(r.State))
 	if err != nil {
@@ -66,7 +66,7 @@ func (r *request) setParameters() (set string, prune bool, err error) {
 	}
 	prune, err = r.BoolParameter("prune")
 	if prune && set == "" {
-		return "", false, rest.InvalidParameter("prune", "requires set: it deletes the objects that only earlier documents of the same set described")
+		return "", false, rest.InvalidParameter("prune", "requires the set parameter, which names the apply set whose obsolete objects are deleted")
 	}
 	return set, prune, err
 }
@@ -80,7 +80,8 @@ func deleteDocuments(r *request) (*rest.Response, error) {
 	return r.deleteObjects(docs, options, "")
 }
 
-// deleteDocument deletes the object that the URL names, with the entries of its document.
+// deleteDocument deletes the object that the URL names, together with the child objects that its document
+// contains.
 func deleteDocument(r *request) (*rest.Response, error) {
 	p, err := r.namedObject(http.MethodDelete, response.WithoutDeleted)
 	if err != nil {
@@ -93,7 +94,8 @@ func deleteDocument(r *request) (*rest.Response, error) {
 	return r.deleteObjects(documents.Documents{Objects: []documents.Document{{Path: p, IsWhole: hasEntries(p)}}}, options, p)
 }
 
-// deleteObjects deletes objects, children first. If-Match applies to the document of named.
+// deleteObjects deletes the objects in docs, children first. The If-Match header is checked against the
+// document at the path named.
 func (r *request) deleteObjects(docs documents.Documents, options pipeline.Options, named intent.Path) (*rest.Response, error) {
 	cascade, err := r.BoolParameter("cascade")
 	if err != nil {
@@ -149,7 +151,7 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 // readDocuments parses the documents in the body, and returns the options for writing them.
 func (r *request) readDocuments() (docs documents.Documents, options pipeline.Options, err error) {
 	if r.Gin.GetHeader("If-Match")+r.Gin.GetHeader("If-None-Match") != "" {
-		return docs, options, problem.New(http.StatusBadRequest, "this path takes no conditions: send If-Match to /v2/documents/KIND/NAME")
+		return docs, options, problem.New(http.StatusBadRequest, "this path does not support conditional requests; send If-Match to /v2/documents/KIND/NAME")
 	}
 	isStrict, err := r.BoolParameter("strict")
 	if err != nil {
@@ -180,8 +182,8 @@ func skipWarnings(docs documents.Documents) (warnings []string) {
 	return warnings
 }
 
-// readableIn returns a function that looks up the objects which the caller may read. For any other object, an error
-// would reveal whether a fingerprint matches its private key.
+// readableIn returns a function that looks up an object in st, and returns nil unless the caller may read it.
+// Otherwise a validation error could reveal whether a fingerprint matches the object's private key.
 func (r *request) readableIn(st *state.State) func(intent.Path) *intent.Object {
 	return func(p intent.Path) *intent.Object {
 		if o := st.Get(p); o != nil && r.CanRead(p) {
@@ -191,8 +193,9 @@ func (r *request) readableIn(st *state.State) func(intent.Path) *intent.Object {
 	}
 }
 
-// authorizeEntries rejects the request unless the caller may write all entries. It must run before any other error can
-// reveal a stored object. The pipeline checks the roles again, also for the objects that it adds.
+// authorizeEntries rejects the request unless the caller may write all entries. It must run before any other
+// error can reveal a stored object. The pipeline checks the roles again, including for the objects that it
+// adds.
 func (r *request) authorizeEntries(entries []changeEntry) error {
 	var violations []field.Violation
 	for _, e := range entries {
@@ -205,20 +208,21 @@ func (r *request) authorizeEntries(entries []changeEntry) error {
 		}
 	}
 	if len(violations) > 0 {
-		return problem.New(http.StatusForbidden, r.Caller.Name+" may not write all of these objects, so nothing was changed", violations...)
+		return problem.New(http.StatusForbidden, r.Caller.Name+" is not allowed to write all of these objects, so nothing was changed", violations...)
 	}
 	return nil
 }
 
-// documentOptions returns the options for a write of documents. Its Idempotency-Key stands for the whole request.
+// documentOptions returns the options for writing documents. The Idempotency-Key is bound to the whole request:
+// its method, path, query and body.
 func (r *request) documentOptions(body any) (pipeline.Options, error) {
 	options, err := r.updateOptions([]any{r.Route.Method, r.Gin.Request.URL.Path, r.Gin.Request.URL.Query(), body})
 	options.RoleFor = r.RoleFor
 	return options, err
 }
 
-// commitDocuments is like [request.commit], but does not compute the operations of a repeated request. They would
-// differ or fail, because the first request has changed the state.
+// commitDocuments is like [request.commit], but does not call operations for a retried request. The operations
+// would differ or fail, because the first request has already changed the state.
 func (r *request) commitDocuments(operations pipeline.Operations, options pipeline.Options) (commitResult, error) {
 	return r.commit(func(st *state.State) (rules.Command, error) {
 		if key := options.IdempotencyKey; key != "" && !r.IsDryRun() && r.HasReceipt(st, key) {
@@ -236,7 +240,7 @@ func (c *commitResult) documentResponse(existing ...intent.Path) *rest.Response 
 	}
 	out := response.Transaction{Revision: c.Revision, Results: []response.OperationResult{}, Running: c.running, Warnings: c.Warnings}
 	if c.Repeated {
-		out.Warnings = append(out.Warnings, "a request with this Idempotency-Key was already carried out at revision "+c.Revision.String())
+		out.Warnings = append(out.Warnings, "a request with this Idempotency-Key was already applied at revision "+c.Revision.String())
 		return &rest.Response{Status: http.StatusOK, Body: out, Revision: c.Revision}
 	}
 

@@ -17,19 +17,19 @@ import (
 
 const guestBody = `{"metadata":{"name":"guest"},"spec":{"app":"web","appLabel":"app=guest","namespaces":[],"cidrs":[]}}`
 
-// basketURL is the short path of the fleet's service, and webEntry is its client as a document lists it.
+// basketURL is the short path of the test fleet's service. webEntry is its client, as listed in a document.
 const (
 	basketURL = "/v2/documents/services/basket"
 	webEntry  = `{"name":"web","appLabel":"app=web","accessPoints":[{"name":"read","action":"ALLOW","url":["/basket/*"],"access":["GET"]}]}`
 )
 
-// basketDocument returns the document of the fleet's service with some clients.
+// basketDocument returns the document for the test fleet's service with the given clients.
 func basketDocument(clients string) string {
 	return `{"apiVersion":"meshwright.io/v1","kind":"Service","metadata":{"name":"basket","project":"shop","group":"store/v1/production","trafficGroup":"traffic"},` +
 		`"spec":{"port":8080,"protocol":"HTTP","appLabel":"app=basket","clients":[` + clients + "]}}\n"
 }
 
-// groupDocuments returns the documents of some empty groups, one on each line.
+// groupDocuments returns the documents for empty groups with the given names, one per line.
 func groupDocuments(project string, names ...string) string {
 	var text strings.Builder
 	for _, name := range names {
@@ -38,7 +38,8 @@ func groupDocuments(project string, names ...string) string {
 	return text.String()
 }
 
-// multipartBody returns a body for multipartHeader. The arguments are the name and the content of each file.
+// multipartBody returns a body to send with multipartHeader. files contains alternating file names and
+// contents.
 func multipartBody(files ...string) (body string) {
 	for file := range slices.Chunk(files, 2) {
 		body += "--b\r\nContent-Disposition: form-data; name=file; filename=\"" + file[0] + "\"\r\n\r\n" + file[1] + "\r\n"
@@ -48,7 +49,7 @@ func multipartBody(files ...string) (body string) {
 
 const multipartHeader = "Content-Type: multipart/form-data; boundary=b"
 
-// report returns the results of a write of documents, or else its status and errors, one on each line.
+// report returns the results of writing documents, or the status and errors if the write failed, one per line.
 func (r reply) report(t testing.TB) string {
 	t.Helper()
 	var body struct {
@@ -94,7 +95,7 @@ func TestUnlistedChildrenAreDeleted(t *testing.T) {
 
 	s.must(201, "PUT", clientPath, `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`)
 	first := (before + 1).String()
-	diff(t, "a repeated request", parse(t, `{"revision":`+first+`,"results":[],"warnings":["a request with this Idempotency-Key was already carried out at revision `+first+`"]}`),
+	diff(t, "a repeated request", parse(t, `{"revision":`+first+`,"results":[],"warnings":["a request with this Idempotency-Key was already applied at revision `+first+`"]}`),
 		s.must(200, "POST", "/v2/apply?confirm=true", replace, "Idempotency-Key: k").decoded(t))
 	s.must(200, "GET", clientPath, "")
 	s.must(409, "POST", "/v2/apply?confirm=true", keep, "Idempotency-Key: k")
@@ -120,7 +121,7 @@ func TestRepeatedApplyAuditsNoDeletions(t *testing.T) {
 	for range 2 {
 		request := httptest.NewRequestWithContext(t.Context(), "POST", "/v2/apply", strings.NewReader(basketDocument(webEntry+`,"guest"`)))
 		request.Header.Set("Idempotency-Key", "k")
-		s.handler.ServeHTTP(httptest.NewRecorder(), request) // returns after the request is logged
+		s.handler.ServeHTTP(httptest.NewRecorder(), request) // returns only after the request has been logged
 	}
 	if log := s.log.String(); !strings.Contains(log, "PUT "+guestPath) || strings.Contains(log, "DELETE ") {
 		t.Errorf("the log should contain the new client, and no deletion:\n%s", log)
@@ -178,9 +179,9 @@ func TestApplyLocatesErrors(t *testing.T) {
 	before := s.store.State()
 	for _, c := range []struct{ old, mistake, want string }{
 		{"allow:", "alow:", "400 the documents are invalid\nshop/catalog.yaml:8 (document 1): spec.clients[0].alow: is not a known field: did you mean allow?"},
-		{"8080", "0", "422 the documents are invalid\nshop/catalog.yaml:5 (document 1): spec.port: must be from 1 to 65535, is 0"},
-		{"prod", "prd", "404 group shop/prd not found\nshop/catalog.yaml:3 (document 1): metadata.group: correct metadata.project and metadata.group, or add a document of the kind Group"},
-		{"8080", "8080\n  globalName: basket.shop.mesh.internal", "409 service shop/prod/catalog: it conflicts with another intent\nshop/catalog.yaml:6 (document 1): spec.globalName: " +
+		{"8080", "0", "422 the documents are invalid\nshop/catalog.yaml:5 (document 1): spec.port: must be from 1 to 65535, but is 0"},
+		{"prod", "prd", "404 group shop/prd not found\nshop/catalog.yaml:3 (document 1): metadata.group: correct metadata.project and metadata.group, or add a Group document"},
+		{"8080", "8080\n  globalName: basket.shop.mesh.internal", "409 service shop/prod/catalog: the object conflicts with another intent\nshop/catalog.yaml:6 (document 1): spec.globalName: " +
 			`host "basket.shop.mesh.internal" is claimed by ` + objectName(servicePath) + ": choose another globalName, or add the port to that intent's ports"},
 	} {
 		body := multipartBody("shop/catalog.yaml", strings.Replace(catalogDocument, c.old, c.mistake, 1), "group.json", groupDocuments("shop", "prod"))
@@ -210,7 +211,7 @@ func TestApplyHidesOtherProjects(t *testing.T) {
 func TestDocumentsOfServerObjects(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	for path, want := range map[string]string{"/v2/apply": " is written by the server only", "/v2/delete": " can't be deleted"} {
+	for path, want := range map[string]string{"/v2/apply": " can be written only by the hub", "/v2/delete": " can't be deleted"} {
 		diff(t, path, "400 the documents are invalid\nline 1 (document 1): "+objectName(agentPath)+want,
 			s.do("POST", path, documentAt(agentPath, `{"spec":{}}`)).report(t))
 	}
@@ -219,7 +220,7 @@ func TestDocumentsOfServerObjects(t *testing.T) {
 func TestApplyLimitsTenants(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	large := groupDocuments("shop", "a") + "# " + strings.Repeat("x", 4<<20)
-	diff(t, "a tenant", "413 the documents exceed the limit of 4 MiB, 524288 values or 10000 objects for one request: apply them in several sets",
+	diff(t, "a tenant", "413 the documents exceed the limit of 4 MiB, 524288 values or 10000 objects for one request; split them into several requests or apply sets",
 		s.withToken(issuer.Token("editor")).do("POST", "/v2/apply", large).report(t))
 	diff(t, "an admin", "created group shop/a", s.withToken(issuer.Token("root")).do("POST", "/v2/apply", large).report(t))
 }

@@ -26,7 +26,7 @@ func pendingObjects(st *state.State) map[intent.Path]*intent.Object {
 	return pending
 }
 
-// setOf returns the set to which an object belongs, or "". The object may be nil.
+// setOf returns the apply set that o belongs to, or "". o may be nil.
 func setOf(o *intent.Object) string {
 	if o == nil {
 		return ""
@@ -34,7 +34,7 @@ func setOf(o *intent.Object) string {
 	return o.Metadata.Labels[intent.SetLabel]
 }
 
-// checkSetOwnership rejects a write that would move an object from another set into set.
+// checkSetOwnership rejects a write that would move an object from another apply set into set.
 func checkSetOwnership(st *state.State, written []*documents.Document, set string) error {
 	if set == "" {
 		return nil
@@ -43,14 +43,14 @@ func checkSetOwnership(st *state.State, written []*documents.Document, set strin
 	for i, d := range written {
 		other := setOf(cmp.Or(pending[d.Path], st.Get(d.Path)))
 		if d.Part == "" && other != "" && other != set {
-			return &intent.Error{Kind: intent.Conflict, Op: i, Path: d.Path, Detail: "it belongs to the set " + other + ": describe it in one set only, or apply it once without a set"}
+			return &intent.Error{Kind: intent.Conflict, Op: i, Path: d.Path, Detail: "the object belongs to apply set " + other + "; describe it in only one apply set, or apply it once without an apply set"}
 		}
 	}
 	return nil
 }
 
-// pruneSet returns entries that delete the members of a change's set which it does not describe. Objects that only
-// a rollout contains count too. A member stays if it contains an object that stays, and a warning says so.
+// pruneSet returns entries that delete the objects in c's apply set that c does not describe, including objects
+// that exist only in a rollout. An object is kept, with a warning, if it contains an object that is kept.
 func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (deletions []changeEntry, warnings []string) {
 	pending := pendingObjects(st)
 	isDescribed, isReplaced := map[intent.Path]bool{}, map[intent.Path]bool{}
@@ -58,7 +58,7 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (de
 		isDescribed[e.Path], isReplaced[e.Path] = true, e.IsWhole
 	}
 
-	// Collect the members, and all objects that could keep a member from being deleted.
+	// Collect the objects in the apply set, and all objects that could prevent their deletion.
 	isCandidate := map[intent.Path]bool{}
 	paths := slices.Collect(maps.Keys(isDescribed))
 	for _, p := range slices.AppendSeq(slices.Collect(maps.Keys(pending)), st.Lookup(state.BySet, c.set)) {
@@ -88,7 +88,7 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (de
 			deletions = append(deletions, changeEntry{Document: &documents.Document{Path: p}, op: intent.Op{Method: intent.Delete, Path: p, Prune: true}})
 			continue
 		case isCandidate[p]:
-			warnings = append(warnings, fmt.Sprintf("%s is not pruned, because it still contains %s", document.Name(p), document.Name(keptFor[p])))
+			warnings = append(warnings, fmt.Sprintf("%s was not pruned, because it still contains %s", document.Name(p), document.Name(keptFor[p])))
 		}
 		for above := p.Parent(); above != ""; above = above.Parent() {
 			keptFor[above] = cmp.Or(keptFor[above], p)

@@ -24,10 +24,11 @@ func TestPrune(t *testing.T) {
 
 	pruned := s.do("POST", pruneMain, a)
 	diff(t, "results", "unchanged group shop/a\ndeleted group shop/b", pruned.report(t))
-	diff(t, "warnings", []any{"group shop/prod is not pruned, because it still contains accesspoint shop/prod/catalog/frontend/allow-get"}, pruned.warnings(t))
+	diff(t, "warnings", []any{"group shop/prod was not pruned, because it still contains rule shop/prod/catalog/frontend/allow-get"}, pruned.warnings(t))
 }
 
-// TestPruneMissesNoChange prunes on a node that has seen neither one object join the set, nor another leave it.
+// TestPruneMissesNoChange prunes on a lagging node that has missed one object joining the apply set and another
+// leaving it.
 func TestPruneMissesNoChange(t *testing.T) {
 	store, _, caller := startLagging(t)
 	root := caller("root")
@@ -51,17 +52,18 @@ func TestPruneSparesOtherTenants(t *testing.T) {
 	diff(t, "the shop", "created group shop/b\ndeleted group shop/a", shop.do("POST", pruneMain, groupDocuments("shop", "b")).report(t))
 }
 
-// TestPruneRequiresRoles prunes a set with a member that the caller may read, but not delete.
+// TestPruneRequiresRoles prunes an apply set that contains an object that the caller may read, but not delete.
 func TestPruneRequiresRoles(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	s.withToken(issuer.Token("root")).must(200, "POST", pruneMain, documentAt(clustersPath+"/new", `{"spec":{}}`))
 	before, name := s.store.State().Revision(), issuer.URL+"#editor"
-	diff(t, "rejection", "403 "+name+" may not write all of these objects, so nothing was changed\ncluster acme/new: "+name+" may not do this: the role admin is required",
+	diff(t, "rejection", "403 "+name+" is not allowed to write all of these objects, so nothing was changed\ncluster acme/new: "+name+" is not allowed to do this: the role admin is required",
 		s.withToken(issuer.Token("editor")).do("POST", pruneMain, groupDocuments("shop", "a")).report(t))
 	diff(t, "revision", before, s.store.State().Revision())
 }
 
-// TestPruneKeepsLimits prunes the last access point of a client that is not in the set, which must not allow it all requests.
+// TestPruneKeepsLimits prunes the last access point of a client that is not in the apply set. This must not
+// allow the client to make all requests.
 func TestPruneKeepsLimits(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -70,7 +72,7 @@ func TestPruneKeepsLimits(t *testing.T) {
 	diff(t, "whether the client has access", false, strings.Contains(s.must(200, "GET", edge1+"/bundle", "").body, "/sa/web"))
 }
 
-// TestPruneDuringRollout prunes a member that only a rollout contains.
+// TestPruneDuringRollout prunes an object that exists only in a rollout.
 func TestPruneDuringRollout(t *testing.T) {
 	s := start(t)
 	s.fleet()

@@ -12,30 +12,30 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// earlierState returns the State of a revision, or a problem if the history does not have all
-// that the bundle of a cluster depended on. If the cluster is "", only the intents must be known.
+// earlierState returns the State at revision. It returns a problem if the history no longer contains everything
+// that cluster's bundle depended on. If cluster is "", only the intents must be in the history.
 func (r *request) earlierState(cluster intent.Path, revision intent.Revision) (*state.State, error) {
-	if revision > r.State.Revision() { // the client may know it from another node
+	if revision > r.State.Revision() { // the client may have seen this revision on another node
 		if err := r.Barrier(); err != nil {
 			return nil, err
 		}
 		if r.State = r.Store.State(); revision > r.State.Revision() {
-			return nil, intent.Errorf(intent.NotFound, "revision %s does not exist yet: the store is at %s", revision, r.State.Revision())
+			return nil, intent.Errorf(intent.NotFound, "revision %s does not exist yet; the latest revision is %s", revision, r.State.Revision())
 		}
 	}
 	if since, _ := r.State.ExactSince(cluster); revision < since {
 		if cluster == "" {
-			return nil, problem.New(http.StatusGone, "the history goes back to revision "+since.String()+" only")
+			return nil, problem.New(http.StatusGone, "the history starts at revision "+since.String()+"; earlier revisions are no longer available")
 		}
-		return nil, problem.New(http.StatusGone, fmt.Sprintf("the bundle of cluster %s is known from revision %s on", cluster.ClusterName(), since),
+		return nil, problem.New(http.StatusGone, fmt.Sprintf("the bundle of cluster %s is available only from revision %s onward", cluster.ShortClusterName(), since),
 			field.Violation{Field: "?revision", Message: "must be at least " + since.String()})
 	}
 	st, _ := r.State.AsOf(revision)
 	return st, nil
 }
 
-// stateAt returns the State at a moment, which is a revision or a time (RFC 3339). place is the field
-// of the request that gives it.
+// stateAt returns the State at moment, which is a revision or an RFC 3339 time. place is the request field that
+// contains moment, for error messages.
 func (r *request) stateAt(cluster intent.Path, moment, place string) (*state.State, error) {
 	if revision, err := strconv.ParseUint(moment, 10, 64); err == nil {
 		return r.earlierState(cluster, intent.Revision(revision))

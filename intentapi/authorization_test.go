@@ -47,8 +47,7 @@ func istioResource(kind, namespace, spec string) string {
 		"resource":{"apiVersion":%q,"kind":%q,"metadata":{"name":"x","namespace":%q},"spec":%s}}}`, api, kind, namespace, spec)
 }
 
-// TestTransactionRoles checks that a transaction needs the roles of each of its
-// operations.
+// TestTransactionRoles checks that a transaction requires the roles for all of its operations.
 func TestTransactionRoles(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	editor := s.withToken(issuer.Token("editor"))
@@ -59,16 +58,15 @@ func TestTransactionRoles(t *testing.T) {
 		op("POST", "/v2/role-bindings", `,"body":{"metadata":{"name":"me"},"spec":{"role":"admin","subjects":[{"user":"me"}]}}`)))
 	editorName := issuer.URL + "#editor"
 	diff(t, "refusal", parse(t, `{"type":"urn:meshwright:problem:forbidden","title":"Forbidden","status":403,
-		"detail":"`+editorName+` may not do all of this, so nothing was changed","errors":[
-		{"field":"/operations/1/path","message":"`+editorName+` may not DELETE `+objectName(bankGroups+"/production")+`"},
-		{"field":"/operations/2/path","message":"`+editorName+` may not PUT `+objectName(edge1)+`"},
-		{"field":"/operations/3/path","message":"`+editorName+` may not POST rolebinding me"}]}`), r.problem(t))
+		"detail":"`+editorName+` is not allowed to perform all of these operations, so nothing was changed","errors":[
+		{"field":"/operations/1/path","message":"`+editorName+` is not allowed to DELETE `+objectName(bankGroups+"/production")+`"},
+		{"field":"/operations/2/path","message":"`+editorName+` is not allowed to PUT `+objectName(edge1)+`"},
+		{"field":"/operations/3/path","message":"`+editorName+` is not allowed to POST rolebinding me"}]}`), r.problem(t))
 	editor.must(404, "GET", groupPath+"/traffic-group-intents/more", "")
 	editor.must(200, "POST", "/v2/transactions", tx(own))
 }
 
-// TestWatchHidesOtherProjects watches as a viewer of one project, whose role changes
-// meanwhile.
+// TestWatchHidesOtherProjects watches as a viewer of one project, whose role changes during the watch.
 func TestWatchHidesOtherProjects(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root := s.withToken(issuer.Token("root"))
@@ -77,7 +75,7 @@ func TestWatchHidesOtherProjects(t *testing.T) {
 	root.must(201, "POST", bankGroups, group("production", "bank"))
 	root.must(204, "DELETE", accessPath, "")
 	root.must(200, "POST", "/v2/transactions", tx(
-		op("DELETE", bankGroups+"/production"), op("DELETE", clientPath), op("DELETE", "/v2/role-bindings/edge")))
+		op("DELETE", bankGroups+"/production"), op("DELETE", clientPath), op("DELETE", "/v2/role-bindings/cluster")))
 	root.must(204, "DELETE", "/v2/role-bindings/viewer-elsewhere", "")
 	root.must(201, "POST", bankGroups, group("production", "bank"))
 	var got []string
@@ -113,8 +111,7 @@ func TestWatchEndsWithCredential(t *testing.T) {
 	}
 }
 
-// TestPreviewHidesOtherProjects previews a write in one project that changes objects
-// of another one.
+// TestPreviewHidesOtherProjects previews a write in one project that changes another project's objects.
 func TestPreviewHidesOtherProjects(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root := s.withToken(issuer.Token("root"))
@@ -141,25 +138,23 @@ func TestPreviewHidesOtherProjects(t *testing.T) {
 	diff(t, "to an editor of one", []string{"added, of the bank: true"}, touched(s.withToken(issuer.Token("editor-elsewhere"))))
 }
 
-// TestInvalidCredential checks the responses to callers without a valid credential,
-// and without a role.
+// TestInvalidCredential checks the responses to callers that lack a valid credential or a role.
 func TestInvalidCredential(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	r := s.must(401, "GET", "/v2/status", "")
 	diff(t, "challenge", `Bearer realm="meshwright"`, r.header.Get("WWW-Authenticate"))
 	diff(t, "without a credential", parse(t, `{"type":"urn:meshwright:problem:unauthorized","title":"Unauthorized","status":401,
-		"detail":"the request has no credential: use a client certificate, or a token in the header Authorization: Bearer"}`), r.problem(t))
+		"detail":"the request has no credential: use a client certificate, or send a token in an Authorization: Bearer header"}`), r.problem(t))
 	claims := issuer.Claims("root")
 	claims["aud"] = "another"
 	r = s.withToken(accesstest.Sign(t, jose.ES256, issuer.Key(), claims)).must(401, "GET", "/v2/status", "")
 	diff(t, "challenge", `Bearer realm="meshwright", error="invalid_token"`, r.header.Get("WWW-Authenticate"))
 	stranger := s.withToken(issuer.Token("stranger"))
-	diff(t, "without a role", issuer.URL+"#stranger may not do this: the role editor of project shop or admin is required",
+	diff(t, "without a role", issuer.URL+"#stranger is not allowed to do this: the role editor of project shop or admin is required",
 		stranger.must(403, "DELETE", servicePath, "").problem(t).(map[string]any)["detail"])
 }
 
-// TestCrossOriginRequest checks that a web page of another site can't write through
-// the browser of its reader.
+// TestCrossOriginRequest checks that a page on another website can't write through a visitor's browser.
 func TestCrossOriginRequest(t *testing.T) {
 	s := start(t)
 	body := `{"metadata":{"name":"a"}}`
@@ -179,8 +174,7 @@ func TestEmptyNames(t *testing.T) {
 	}
 }
 
-// TestRateLimit checks that each tenant has a rate limit of its own. The test sets the
-// clock.
+// TestRateLimit checks that each tenant has its own rate limit. The test controls the clock.
 func TestRateLimit(t *testing.T) {
 	start, passed := time.Now(), atomic.Int64{}
 	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) {
@@ -192,7 +186,7 @@ func TestRateLimit(t *testing.T) {
 	}
 	r := viewer.must(429, "GET", clustersPath, "")
 	diff(t, "Retry-After", "1", r.header.Get("Retry-After"))
-	diff(t, "detail", "project shop has sent more than 40 requests a second, the limit of --rate-limit: send fewer", r.problem(t).(map[string]any)["detail"])
+	diff(t, "detail", "project shop exceeded the limit of 40 requests per second (--rate-limit); reduce the request rate", r.problem(t).(map[string]any)["detail"])
 	s.withToken(issuer.Token("editor")).must(429, "GET", clustersPath, "")
 	other.must(200, "GET", clustersPath, "")
 	viewer.must(200, "GET", "/healthz", "")
@@ -206,8 +200,8 @@ func TestRateLimit(t *testing.T) {
 	viewer.must(429, "GET", clustersPath, "")
 }
 
-// TestBundleWatchAfterRoleRemoval takes the role from an installer that waits for the next
-// bundle, which has private keys. The installer must not get it.
+// TestBundleWatchAfterRoleRemoval removes an installer's role while the installer waits for the next bundle,
+// which contains private keys. The installer must not receive the bundle.
 func TestBundleWatchAfterRoleRemoval(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer"))
@@ -237,7 +231,7 @@ func startWithIssuer(t testing.TB, configure ...func(*intentapi.Config, *raftsto
 	return s, issuer
 }
 
-// startWithAccess is like startWithIssuer, with the fleet that all tests use, and a caller for each role.
+// startWithAccess is like startWithIssuer, but also creates the standard test fleet and a caller for each role.
 func startWithAccess(t testing.TB, configure ...func(*intentapi.Config, *raftstore.Config)) (s *server, issuer *accesstest.Issuer) {
 	t.Helper()
 	s, issuer = startWithIssuer(t, configure...)
@@ -247,7 +241,7 @@ func startWithAccess(t testing.TB, configure ...func(*intentapi.Config, *raftsto
 		"viewer": `"viewer","project":"shop"`, "viewer-elsewhere": `"viewer","project":"bank"`, "viewer-everywhere": `"viewer","project":"*"`,
 		"editor": `"editor","project":"shop"`, "editor-elsewhere": `"editor","project":"bank"`, "editor-everywhere": `"editor","project":"*"`,
 		"installer": `"installer","cluster":"acme/edge-1"`, "installer-elsewhere": `"installer","cluster":"acme/edge-2"`,
-		"edge": `"edge","cluster":"acme/edge-1"`, "edge-elsewhere": `"edge","cluster":"acme/edge-2"`,
+		"cluster": `"cluster","cluster":"acme/edge-1"`, "cluster-elsewhere": `"cluster","cluster":"acme/edge-2"`,
 		"admin": `"admin"`,
 	} {
 		root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"`+name+`"},"spec":{"role":`+role+`,"subjects":[{"user":"`+issuer.URL+"#"+name+`"}]}}`)
@@ -257,7 +251,7 @@ func startWithAccess(t testing.TB, configure ...func(*intentapi.Config, *raftsto
 	return s, issuer
 }
 
-// grant writes a project that has all clusters, and some more members in its spec.
+// grant writes a project that may use all clusters. members contains additional JSON fields for its spec.
 func (s *server) grant(project, members string) {
 	s.t.Helper()
 	if r := s.do("PUT", "/v2/projects/"+project, `{"metadata":{"name":"`+project+`"},"spec":{"clusters":["*"],`+members+`}}`); r.status/100 != 2 {
@@ -265,14 +259,14 @@ func (s *server) grant(project, members string) {
 	}
 }
 
-// callers are the callers that startWithAccess gives a role, and others without one.
+// callers lists the callers to which startWithAccess gives a role, and some that have no role.
 var callers = []string{
 	"viewer", "viewer-elsewhere", "viewer-everywhere", "editor", "editor-elsewhere", "editor-everywhere",
-	"installer", "installer-elsewhere", "edge", "edge-elsewhere", "admin", "stranger",
+	"installer", "installer-elsewhere", "cluster", "cluster-elsewhere", "admin", "stranger",
 }
 
-// TestRoles sends every request of the OpenAPI document as every caller. A caller gets
-// the same status as an admin, or a 403. testdata/roles.txt has the permissions of each caller.
+// TestRoles sends every request in the OpenAPI document as every caller. Each caller must receive either the
+// same status as an admin, or 403. testdata/roles.txt records each caller's permissions.
 func TestRoles(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	tokens := map[string]string{}
@@ -287,7 +281,7 @@ func TestRoles(t *testing.T) {
 		for _, method := range slices.Sorted(maps.Keys(operations)) {
 			path, body := s.openapi.example(operations[method].(map[string]any), template, method)
 			method = strings.ToUpper(method)
-			root.status(method, path, body) // the first request may change the result of the next ones
+			root.status(method, path, body) // the first request may change the result of later requests
 			want := root.status(method, path, body)
 			var allowed []string
 			for _, name := range callers {
@@ -310,7 +304,7 @@ func TestRoles(t *testing.T) {
 			default:
 				t.Errorf("%s %s without a credential: %d, want %d or 401", method, path, got, want)
 			}
-			if strings.HasSuffix(template, "/quarantine") { // the cluster's roles must count for the other requests
+			if strings.HasSuffix(template, "/quarantine") { // release the cluster, so that its roles apply to the other requests
 				root.status("DELETE", path, "")
 			}
 			fmt.Fprintf(&table, "%s %s\n\t%s\n", method, template, strings.Join(allowed, " "))
@@ -320,7 +314,7 @@ func TestRoles(t *testing.T) {
 	golden.Check(t, file, table.String())
 }
 
-// TestShortPathRoles checks that a short path requires the same roles as EMCO's path of the object, for each kind.
+// TestShortPathRoles checks for each kind that an object's short path requires the same roles as its EMCO path.
 func TestShortPathRoles(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	for _, name := range callers {
@@ -329,7 +323,7 @@ func TestShortPathRoles(t *testing.T) {
 		for _, kind := range intent.Kinds {
 			path, _ := s.openapi.example(nil, kind.Template(), "get")
 			mayRead, mayWrite := isAllowed("GET", path, ""), isAllowed("PUT", path+"?dryRun=true", "[]")
-			isOfCluster := strings.HasPrefix(name, "installer") || strings.HasPrefix(name, "edge")
+			isOfCluster := strings.HasPrefix(name, "installer") || strings.HasPrefix(name, "cluster")
 			for request, want := range map[[3]string]bool{
 				{"GET", shortPath("status", path)}:                                        mayRead,
 				{"GET", shortPath("history", path)}:                                       mayRead,
@@ -347,8 +341,8 @@ func TestShortPathRoles(t *testing.T) {
 	}
 }
 
-// TestOperationsStateRoles checks that every operation of the OpenAPI document has
-// x-roles, and that only the expected ones are public.
+// TestOperationsStateRoles checks that every operation in the OpenAPI document has x-roles, and that only the
+// expected operations are public.
 func TestOperationsStateRoles(t *testing.T) {
 	s := start(t)
 	open := []string{}
@@ -367,8 +361,7 @@ func TestOperationsStateRoles(t *testing.T) {
 	diff(t, "for anybody", []string{"/docs", "/healthz", "/openapi.json", "/openapi.yaml", "/readyz", "/schema.json", "/v2/login"}, open)
 }
 
-// status sends a request and returns the status of the response. A rejection must give a
-// reason.
+// status sends a request and returns the response's status. A rejection must include a reason.
 func (s *server) status(method, path, body string) int {
 	s.t.Helper()
 	var headers []string
@@ -389,8 +382,8 @@ func (s *server) status(method, path, body string) int {
 	return resp.StatusCode
 }
 
-// example makes a request of an operation from the examples in the OpenAPI document,
-// for the fleet that all tests use. It is a dry run if the operation has one.
+// example builds a request for an operation from the examples in the OpenAPI document, using the standard test
+// fleet. The request is a dry run if the operation supports that.
 func (c *openapiChecker) example(operation map[string]any, template, method string) (path, body string) {
 	path = strings.NewReplacer("{provider}", "acme", "{cluster}", "edge-1", "{project}", "shop", "{compositeApp}", "store", "{version}", "v1",
 		"{group}", "production", "{tg}", "traffic", "{inbound}", "basket", "{client}", "web", "{ap}", "read", "{binding}", "viewer",
@@ -435,13 +428,13 @@ func (c *openapiChecker) example(operation map[string]any, template, method stri
 	}
 	text, err := json.Marshal(value)
 	if err != nil {
-		panic(err) // it was JSON
+		panic(err) // unreachable: the value was decoded from JSON
 	}
 	return path, string(text)
 }
 
-// startLagging starts an API whose node can be behind, with a clock that the test
-// sets.
+// startLagging starts an API whose node can be made to lag behind the store, with a clock that the test
+// controls.
 func startLagging(t *testing.T) (store *faultyStore, passed *atomic.Int64, caller func(name string) *server) {
 	t.Helper()
 	store, passed = &faultyStore{}, &atomic.Int64{}
@@ -453,13 +446,13 @@ func startLagging(t *testing.T) (store *faultyStore, passed *atomic.Int64, calle
 	return store, passed, func(name string) *server { return s.withToken(issuer.Token(name)) }
 }
 
-// TestWriteAfterRoleRemoval sends every write of the OpenAPI document to a node that does
-// not know yet that the caller has lost its role. Each must be refused, because a write
-// needs the role at the time when it is applied.
+// TestWriteAfterRoleRemoval sends every write in the OpenAPI document to a node that has not yet seen that the
+// caller lost its role. Each write must be rejected, because the caller must have the role when the write is
+// applied.
 func TestWriteAfterRoleRemoval(t *testing.T) {
 	store, _, caller := startLagging(t)
 	root := caller("root")
-	caller("viewer").must(200, "GET", servicePath, "") // from now on, the node trusts the roles that it knows
+	caller("viewer").must(200, "GET", servicePath, "") // from now on, the node trusts its local copy of the roles
 	paths := root.openapi.tree["paths"].(map[string]any)
 	for _, template := range slices.Sorted(maps.Keys(paths)) {
 		operations := paths[template].(map[string]any)
@@ -486,7 +479,7 @@ func TestWriteAfterRoleRemoval(t *testing.T) {
 				headers = []string{mergePatchHeader}
 			}
 			r := caller(role).do(method, path, body, headers...)
-			if r.status != 403 || !strings.Contains(r.body, "may not do this: the role") {
+			if r.status != 403 || !strings.Contains(r.body, "is not allowed to do this: the role") {
 				t.Errorf("%s %s, by a caller that has lost the role %s: status %d, want 403 for the missing role: %s"+
 					"If the handler proposes no command, it must call authorizeLatest. If the example is at fault, see writeExample.",
 					method, path, role, r.status, r.body)
@@ -498,8 +491,8 @@ func TestWriteAfterRoleRemoval(t *testing.T) {
 	}
 }
 
-// writeExample returns a request that would succeed in the fleet that all tests use: the
-// example in the OpenAPI document, or another one where the document has none that fits.
+// writeExample returns a request that would succeed in the standard test fleet. It uses the example in the
+// OpenAPI document if there is a suitable one.
 func (s *server) writeExample(operation map[string]any, template, method string) (path, body string) {
 	s.t.Helper()
 	path, body = s.openapi.example(operation, template, method)
@@ -532,9 +525,8 @@ func (s *server) writeExample(operation map[string]any, template, method string)
 	return path, body
 }
 
-// TestReadAfterRoleRemoval checks that a node that is behind answers a caller that has
-// lost its role for at most MaxRoleAge, and then refuses callers whose roles it can't
-// check.
+// TestReadAfterRoleRemoval checks that a lagging node serves a caller that has lost its role for at most
+// MaxRoleAge, and then refuses callers whose roles it can't verify.
 func TestReadAfterRoleRemoval(t *testing.T) {
 	store, passed, caller := startLagging(t)
 	root, viewer := caller("root"), caller("viewer")

@@ -52,7 +52,8 @@ func getBackup(r *request) (*rest.Response, error) {
 	}}, nil
 }
 
-// keysInBackup identifies the private keys in the backup of a State. Its history has earlier ones.
+// keysInBackup returns references to the private keys in a backup of st, including the earlier keys in its
+// history.
 func keysInBackup(st *state.State) (keys []intent.KeyRef) {
 	isListed := map[intent.KeyRef]bool{}
 	for record := range st.ForBackup().Records() {
@@ -82,12 +83,12 @@ func postBackup(r *request) (*rest.Response, error) {
 	switch id := r.State.StoreID(); r.Gin.Query("store") {
 	case id:
 	case "":
-		return nil, rest.InvalidParameter("store", "must be the id of the store that is to be replaced: this store has the id "+id)
+		return nil, rest.InvalidParameter("store", "must be the ID of the store to replace; this store's ID is "+id)
 	default:
-		return nil, problem.New(http.StatusConflict, "this store has the id "+id+", not the one in ?store=")
+		return nil, problem.New(http.StatusConflict, "this store's ID is "+id+", which does not match the store parameter")
 	}
 	if !r.restoring.CompareAndSwap(false, true) {
-		return nil, problem.New(http.StatusConflict, "another restore is running: wait until it has ended")
+		return nil, problem.New(http.StatusConflict, "another restore is in progress; wait for it to finish")
 	}
 	defer r.restoring.Store(false)
 	r.IsLongLived = true
@@ -120,23 +121,23 @@ func postBackup(r *request) (*rest.Response, error) {
 	return resp, nil
 }
 
-// readBackup reads the request's body, which may be larger and take longer than that of
-// other requests.
+// readBackup reads the backup in the request body. It allows a larger body and more time than other requests
+// do.
 func (r *request) readBackup() (*state.State, error) {
 	control := http.NewResponseController(r.Gin.Writer)
 	body := http.MaxBytesReader(r.Gin.Writer, r.Gin.Request.Body, r.MaxBackup)
 	backup, err := r.Backups.ReadBackup(&deadlineReader{body, control, r.WriteTimeout})
 	_ = control.SetReadDeadline(time.Time{})
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return nil, problem.New(http.StatusRequestEntityTooLarge, fmt.Sprintf("the backup has more than %d bytes, the limit of this server", r.MaxBackup))
+		return nil, problem.New(http.StatusRequestEntityTooLarge, fmt.Sprintf("the backup exceeds the hub's limit of %d bytes", r.MaxBackup))
 	}
 	if err != nil {
-		return nil, problem.New(http.StatusBadRequest, fmt.Sprintf("the backup can't be read: %v", err))
+		return nil, problem.New(http.StatusBadRequest, fmt.Sprintf("cannot read the backup: %v", err))
 	}
 	return backup, nil
 }
 
-// deadlineReader gives each read of a request's body a deadline of its own.
+// deadlineReader sets a new deadline before each read of a request body.
 type deadlineReader struct {
 	io.Reader
 	control *http.ResponseController

@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// restorePath returns the path for the restore of a backup.
+// restorePath returns the URL path for restoring a backup.
 func (s *server) restorePath() string { return "/v2/backup?store=" + s.store.State().StoreID() }
 
 // backup downloads a backup, and checks its checksum.
@@ -28,7 +28,7 @@ func (s *server) backup() string {
 	return r.body
 }
 
-// content returns the objects of a store, without the metadata that a restore changes.
+// content returns the store's objects, without the metadata that a restore changes.
 func (s *server) content() any {
 	s.t.Helper()
 	var out []string
@@ -45,7 +45,8 @@ func (s *server) content() any {
 	return out
 }
 
-// startWithHistoryGap restores a backup into another store that was in use, so that its history lacks the backup's past.
+// startWithHistoryGap restores a backup into a different store that is already in use, so that the store's
+// history does not include the backup's history.
 func startWithHistoryGap(t *testing.T, backup string) *server {
 	s := start(t)
 	s.fleet()
@@ -65,8 +66,8 @@ func TestRestore(t *testing.T) {
 
 	want := `{"revision":11,"backup":{"store":"` + id + `","revision":7},"created":2,"replaced":1,"deleted":1}`
 	undone := []string{
-		"accesspoint shop/store/v1/production/traffic/basket/web/read would be created again",
-		"client shop/store/v1/production/traffic/basket/web would be created again",
+		"accesspoint shop/store/v1/production/traffic/basket/web/read would be recreated",
+		"client shop/store/v1/production/traffic/basket/web would be recreated",
 		"cluster acme/new would be deleted",
 		"service shop/store/v1/production/traffic/basket would be reverted",
 	}
@@ -92,8 +93,7 @@ func TestRestore(t *testing.T) {
 		}
 	}
 
-	// The restore gives the object a new version: a client with an older one must read it
-	// again.
+	// The restore gives the object a new version, so a client with an older version must read it again.
 	s.must(412, "PUT", servicePath, serviceBody, `If-Match: "8"`)
 	if r := s.must(200, "GET", servicePath, "", `If-None-Match: "5"`); r.header.Get("ETag") != `"11"` || r.body == whole {
 		t.Errorf("the inbound is %s at %s", r.body, r.header.Get("ETag"))
@@ -105,12 +105,11 @@ func TestRestore(t *testing.T) {
 	empty := start(t)
 	r = empty.must(200, "POST", empty.restorePath()+"&confirm=true", backup)
 	diff(t, "into another store", parse(t, `{"revision":1000000008,"backup":{"store":"`+id+`","revision":7},"created":7,"replaced":0,"deleted":0,"warnings":["`+
-		"an agent that has later changes keeps them, and gets no updates, until you write them again or run `meshwright cluster accept`"+`"]}`), r.decoded(t))
+		"an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster accept`"+`"]}`), r.decoded(t))
 	diff(t, "another store's objects", content, empty.content())
 }
 
-// TestRestoreRefuses checks that a damaged backup, or one for another store, changes
-// nothing.
+// TestRestoreRefuses checks that a damaged backup, or a restore addressed to another store, changes nothing.
 func TestRestoreRefuses(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -121,7 +120,7 @@ func TestRestoreRefuses(t *testing.T) {
 		flipped := []byte(backup)
 		flipped[at] ^= 0x10
 		for what, body := range map[string]string{"cut": backup[:at], "flipped": string(flipped)} {
-			if r := s.do("POST", s.restorePath(), body); r.status != 400 || !strings.Contains(r.body, "the backup can't be read: ") {
+			if r := s.do("POST", s.restorePath(), body); r.status != 400 || !strings.Contains(r.body, "cannot read the backup: ") {
 				t.Errorf("%s at byte %d: %d %s", what, at, r.status, r.body)
 			}
 		}

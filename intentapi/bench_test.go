@@ -21,8 +21,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot"
 )
 
-// BenchmarkServe measures a write without the network, the log and the disk: of a
-// cluster, which generates nothing, and of intents whose objects Istio validates.
+// BenchmarkServe measures writes without the network, the log and the disk. It writes a cluster record, which
+// generates nothing, and intents whose objects Istio validates.
 func BenchmarkServe(b *testing.B) {
 	const tg = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g/traffic-group-intents/t"
 	fleet := []struct{ path, spec string }{
@@ -64,10 +64,10 @@ func BenchmarkServe(b *testing.B) {
 	}
 }
 
-// inMemory returns an API with a store that keeps nothing.
+// inMemory returns an API whose store persists nothing.
 func inMemory(b testing.TB) *intentapi.API {
 	m := &memory{state: state.New()}
-	var unused struct { // by writes
+	var unused struct { // not used by writes
 		backups
 		members
 	}
@@ -86,13 +86,13 @@ func inMemory(b testing.TB) *intentapi.API {
 	return api
 }
 
-// An interface can't be embedded under a name that one of its methods has.
+// These aliases are needed because an embedded interface's name must differ from the names of its methods.
 type (
 	backups = intentapi.Backups
 	members = intentapi.Members
 )
 
-// memory is a store that applies commands, but keeps nothing.
+// memory is a store that applies commands, but persists nothing.
 type memory struct {
 	rest.Store // for the methods that the benchmark doesn't use
 	state      *state.State

@@ -7,8 +7,8 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// requireBuild waits until the snapshot cache has reached a revision, for responses that can't say
-// "not yet", such as bundles. It returns a problem if the cache stays behind.
+// requireBuild waits until the snapshot cache has reached revision, and returns a problem if that times out. It
+// is for responses that have no pending state, such as bundles.
 func (r *request) requireBuild(revision intent.Revision) error {
 	if r.Delivery.WaitForBuild(r.Context, revision) {
 		return nil
@@ -16,5 +16,5 @@ func (r *request) requireBuild(revision intent.Revision) error {
 	if err := r.Context.Err(); err != nil {
 		return err
 	}
-	return problem.New(http.StatusGatewayTimeout, "this node has not built the configuration of revision "+revision.String()+" yet: try again, or ask another node")
+	return problem.New(http.StatusGatewayTimeout, "this node has not yet built the configuration for revision "+revision.String()+"; try again, or use another node")
 }

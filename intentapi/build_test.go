@@ -17,15 +17,15 @@ import (
 	"github.com/meshwright/meshwright/snapshot"
 )
 
-// gatedSource holds the snapshot cache back. While the gate is closed, the cache makes a round
-// only when the test lets it.
+// gatedSource delays the snapshot cache. While the gate is closed, the cache runs a round only when the test
+// allows it.
 type gatedSource struct {
 	snapshot.Source
-	arrived chan struct{} // the cache waits at the gate
+	arrived chan struct{} // signals that the cache is waiting at the gate
 	pass    chan struct{}
 	open    func()
 
-	mu       sync.Mutex // guards the rest
+	mu       sync.Mutex // guards the fields below
 	isClosed bool
 	onSince  func()
 }
@@ -68,7 +68,7 @@ func startWithGate(t *testing.T) (*server, *gatedSource) {
 	return s, g
 }
 
-// close returns when the cache waits at the gate.
+// close closes the gate, and returns when the cache is waiting at it.
 func (g *gatedSource) close(s *server) {
 	g.mu.Lock()
 	g.isClosed = true
@@ -77,8 +77,8 @@ func (g *gatedSource) close(s *server) {
 	<-g.arrived
 }
 
-// publishRevision lets the cache reach the store's revision without building any new cluster. The
-// cache does that when a round has used up its time on a watched cluster.
+// publishRevision lets the cache advance to the store's revision without building any new cluster. The cache
+// does this when a round has spent all its time on a watched cluster.
 func (g *gatedSource) publishRevision(s *server) {
 	g.mu.Lock()
 	g.onSince = func() {
@@ -91,8 +91,8 @@ func (g *gatedSource) publishRevision(s *server) {
 	<-g.arrived
 }
 
-// walkReadRoutes sends each GET request of the OpenAPI document. It returns those that fail with a
-// status of 5xx, with the status.
+// walkReadRoutes sends every GET request in the OpenAPI document. It returns the paths that fail with a 5xx
+// status, mapped to that status.
 func (s *server) walkReadRoutes() map[string]int {
 	failed := map[string]int{}
 	paths := s.openapi.tree["paths"].(map[string]any)
@@ -107,21 +107,21 @@ func (s *server) walkReadRoutes() map[string]int {
 	return failed
 }
 
-// checkNotBuilt checks that no reader calls the two clusters of the fleet good.
+// checkNotBuilt checks that no endpoint reports the fleet's two clusters as being in a good state.
 func (s *server) checkNotBuilt(rollout string) {
 	t := s.t
 	t.Helper()
-	const unknown = "Unknown its configuration has not been built yet"
+	const unknown = "Unknown the cluster's configuration has not been built yet"
 	want := map[string]string{"acme/edge-1": unknown, "acme/edge-2": unknown}
 	diff(t, "the fleet", want, s.attention())
 	(&fleetWatcher{t: t.(*testing.T), events: s.stream(t.Context(), "/v2/status/watch")}).until(want)
 	for _, path := range []string{groupPath, tgPath, servicePath, clientPath, accessPath} {
 		for _, c := range s.must(200, "GET", shortPath("status", path), "").member(t, "clusters").([]any) {
 			on := c.(map[string]any)
-			diff(t, "the status of "+path, []any{"Pending", "its configuration has not been built yet"}, []any{syncOf(on)["state"], syncOf(on)["message"]})
+			diff(t, "the status of "+path, []any{"Pending", "the cluster's configuration has not been built yet"}, []any{syncOf(on)["state"], syncOf(on)["message"]})
 		}
 	}
-	diff(t, "the rollout", parse(t, `{"acme/edge-1":{"sync":{"state":"Pending","message":"its configuration has not been built yet"},"health":{"state":"Unknown"}}}`), s.must(200, "GET", rollout, "").member(t, "clusters"))
+	diff(t, "the rollout", parse(t, `{"acme/edge-1":{"sync":{"state":"Pending","message":"the cluster's configuration has not been built yet"},"health":{"state":"Unknown"}}}`), s.must(200, "GET", rollout, "").member(t, "clusters"))
 	metrics := s.must(200, "GET", "/metrics", "").body
 	for _, line := range []string{`cluster_states{state="Unknown"} 2`, `cluster_states{state="InSync"} 0`, "behind_clusters 1"} {
 		if !strings.Contains(metrics, "\nmeshwright_fleet_"+line+"\n") {
@@ -130,8 +130,8 @@ func (s *server) checkNotBuilt(rollout string) {
 	}
 }
 
-// TestNewClustersNotBuilt asks for everything when the cache is at the store's revision, and has
-// not come to the new clusters yet.
+// TestNewClustersNotBuilt calls every read endpoint while the cache is at the store's revision but has not
+// built the new clusters yet.
 func TestNewClustersNotBuilt(t *testing.T) {
 	s, gate := startWithGate(t)
 	gate.close(s)
@@ -147,11 +147,11 @@ func TestNewClustersNotBuilt(t *testing.T) {
 
 	gate.open()
 	wait.True(t, "the build", s.snapshots.IsComplete)
-	diff(t, "after the build", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "Pending"}, s.states(servicePath))
+	diff(t, "after the build", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "NeverSeen"}, s.states(servicePath))
 }
 
-// TestRevisionNotBuilt asks for everything when the cache still has the configuration before a
-// change, which a cluster has acknowledged.
+// TestRevisionNotBuilt calls every read endpoint after a change, while the cache still holds the previous
+// configuration, which a cluster has acknowledged.
 func TestRevisionNotBuilt(t *testing.T) {
 	s, gate := startWithGate(t)
 	s.fleet()
@@ -165,7 +165,7 @@ func TestRevisionNotBuilt(t *testing.T) {
 			t.Errorf("GET %s: %d", path, status)
 		}
 	}
-	s.must(504, "GET", edge1+"/bundle", "") // and never the old one
+	s.must(504, "GET", edge1+"/bundle", "") // the old bundle must never be served
 	s.checkNotBuilt(rollout)
 	diff(t, "the cluster", "Pending", syncOf(s.must(200, "GET", shortPath("status", edge1), "").decoded(t))["state"])
 }

@@ -38,7 +38,7 @@ func (r *request) bundleQuery() (bundle.Query, error) {
 	}
 	for _, k := range q.Kinds {
 		if !slices.ContainsFunc(resource.Types[:], func(t *resource.Type) bool { return t.Kind == strings.TrimPrefix(k, "-") }) {
-			return q, rest.InvalidParameter("kinds", fmt.Sprintf("%.60q is not a kind that bundles have", k))
+			return q, rest.InvalidParameter("kinds", fmt.Sprintf("unknown kind %.60q for a bundle", k))
 		}
 	}
 	switch q.Channel {
@@ -48,7 +48,7 @@ func (r *request) bundleQuery() (bundle.Query, error) {
 	return q, rest.InvalidParameter("channel", "must be xds, bundle or bundle-only")
 }
 
-// getBundle returns the objects that a cluster gets, or got at an earlier revision.
+// getBundle returns a cluster's bundle at the current or an earlier revision.
 func getBundle(r *request) (*rest.Response, error) {
 	p, err := r.existingPath()
 	if err != nil {
@@ -74,11 +74,11 @@ func getBundle(r *request) (*rest.Response, error) {
 		known = append(known, `"`+strings.Trim(etag, `"`)+`"`)
 	}
 	if id := r.Gin.Query("timeline"); id != "" && id != r.State.Timeline().ID {
-		known = nil // the installer has to learn that the new timeline has its objects too
+		known = nil // send the bundle anyway, so that the installer learns that the new timeline has the same objects
 	}
 	if isEarlier {
 		if hold {
-			return nil, rest.InvalidParameter("watch", "makes no sense with a revision, whose bundle never changes")
+			return nil, rest.InvalidParameter("watch", "cannot be used with revision, because an earlier bundle never changes")
 		}
 		return r.buildEarlierBundle(p, q, known, revision)
 	}
@@ -91,8 +91,7 @@ func getBundle(r *request) (*rest.Response, error) {
 	return r.buildBundle(p, q, known)
 }
 
-// waitForNewBundle waits until the bundle differs from the known ones. After HoldTimeout
-// it returns a 304.
+// waitForNewBundle waits until the bundle's ETag is not in known. After HoldTimeout, it returns a 304.
 func (r *request) waitForNewBundle(p intent.Path, q bundle.Query, known []string) (*rest.Response, error) {
 	release, err := r.AddWatcher()
 	if err != nil {
@@ -102,7 +101,7 @@ func (r *request) waitForNewBundle(p intent.Path, q bundle.Query, known []string
 	defer r.LimitToCredential()()
 	limit := time.NewTimer(r.HoldTimeout)
 	defer limit.Stop()
-	watch := r.Snapshots.Watch(p) // so that the snapshot is kept
+	watch := r.Snapshots.Watch(p) // keeps the snapshot in the cache
 	defer watch.Stop()
 	var last *snapshot.Snapshot
 	var unchanged *rest.Response
@@ -141,7 +140,7 @@ func postBundle(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	if members, ok := body.(map[string]any); ok && members["spec"] == nil {
-		// The default spec has no gateways: it would remove those that the cluster has.
+		// The default spec has no gateways, so using it would remove the cluster's existing gateways.
 		return nil, problem.Malformed(field.Violation{Field: "/spec", Message: "is missing"})
 	}
 	keepsMetadata := completeMetadata(p, body)
@@ -151,9 +150,10 @@ func postBundle(r *request) (*rest.Response, error) {
 	}
 	done, err := r.updateObject(p, []any{"bundle", p, o}, pipeline.Consent{}, func(st *state.State, old *intent.Object) (*intent.Object, error) {
 		if old == nil && st.IsDeletedCluster(p) {
-			// It would come back without its labels, and its installer would delete all objects.
+			// The cluster would be recreated without its labels, and its installer would then delete all
+			// objects.
 			return nil, problem.New(http.StatusConflict, fmt.Sprintf(
-				"cluster %s was deleted, and may not register itself again: stop its installer, or have an admin create the cluster again, with its labels", p.ClusterName()))
+				"cluster %s was deleted and cannot register itself again; stop its installer, or ask an admin to recreate the cluster with its labels", p.ShortClusterName()))
 		}
 		next := *o
 		for _, text := range []*string{&next.Metadata.Description, &next.Metadata.UserData1, &next.Metadata.UserData2} {
@@ -181,8 +181,8 @@ func postBundle(r *request) (*rest.Response, error) {
 	return resp, nil
 }
 
-// completeMetadata adds the name in the path to the body of a cluster. It reports whether
-// the body has no metadata, which means that the cluster keeps its own.
+// completeMetadata fills in metadata.name in a cluster's request body from p. It reports whether the body had
+// no metadata, in which case the cluster keeps its stored metadata.
 func completeMetadata(p intent.Path, body any) (keepsMetadata bool) {
 	members, ok := body.(map[string]any)
 	if !ok {
@@ -200,9 +200,9 @@ func completeMetadata(p intent.Path, body any) (keepsMetadata bool) {
 	return false
 }
 
-// buildBundle returns the requested objects of a cluster, or a 304 if their ETag is known.
-// The ETag is a hash of the objects themselves: so it costs nothing to find out that
-// nothing has changed, and the status can tell whether an installer has the latest bundle.
+// buildBundle returns the cluster's requested objects, or a 304 if their ETag is in known. The ETag is a hash
+// of the objects, so detecting that nothing has changed is cheap, and the status can show whether an installer
+// has the latest bundle.
 func (r *request) buildBundle(p intent.Path, q bundle.Query, known []string) (*rest.Response, error) {
 	revision := r.Snapshots.Revision()
 	snap, err := r.deliverableSnapshot(p)
@@ -212,27 +212,27 @@ func (r *request) buildBundle(p intent.Path, q bundle.Query, known []string) (*r
 	return r.bundleResponse(snap, q, known, revision)
 }
 
-// deliverableSnapshot returns the current objects of a cluster. A quarantined one has none, and gets an error:
-// an empty bundle would take the policies from its pods.
+// deliverableSnapshot returns the cluster's current snapshot. For a quarantined or retired cluster it returns
+// an error, because an empty bundle would remove the policies from the cluster's pods.
 func (r *request) deliverableSnapshot(p intent.Path) (*snapshot.Snapshot, error) {
 	st := r.Store.State()
 	record := st.Get(p)
 	if record == nil {
 		return nil, objectNotFound(p)
 	}
-	if err := r.requireBuild(record.Revision()); err != nil { // that may be the revision of a release
+	if err := r.requireBuild(record.Revision()); err != nil { // this revision may have released the cluster from quarantine
 		return nil, err
 	}
 	snap := r.Delivery.Snapshot(st, p)
 	if snap == nil {
 		return nil, objectNotFound(p)
 	}
-	return snap, cmp.Or(st.CheckNotShutOut(p), r.Store.State().CheckNotShutOut(p)) // the snapshot may be newer than set
+	return snap, cmp.Or(st.CheckNotShutOut(p), r.Store.State().CheckNotShutOut(p)) // the snapshot may be newer than st
 }
 
 // bundleResponse returns the requested objects of a snapshot, or a 304.
 func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known []string, revision intent.Revision) (*rest.Response, error) {
-	st := r.Store.State()                   // after the snapshot, so that it is not the older one
+	st := r.Store.State()                   // read after the snapshot, so that st is at least as new
 	if err := r.Authorize(st); err != nil { // the caller may have lost its role while it waited
 		return nil, err
 	}
@@ -241,7 +241,7 @@ func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known 
 		return nil, problem.Unavailable(1, "the store was just restored, and the bundle has not been built yet")
 	}
 	if kept := r.Snapshots.Summary(snap.Cluster); kept != nil && kept.View() == snap.Summary().View() && kept.Delivery == snap.Delivery {
-		position.Changed = min(position.Changed, kept.Revision) // a snapshot that was built for this request does not know it
+		position.Changed = min(position.Changed, kept.Revision) // a snapshot built for this request doesn't record when the objects last changed
 	}
 	r.Gin.Header("Meshwright-Store", st.StoreID())
 	r.Gin.Header("Meshwright-Position", position.String())
@@ -260,7 +260,7 @@ func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known 
 	}
 	raw, err := bundle.Encode(q.Format, snap.Cluster, objects)
 	if err != nil {
-		return nil, fmt.Errorf("write the bundle of cluster %s: %w", snap.Cluster.ClusterName(), err)
+		return nil, fmt.Errorf("write the bundle of cluster %s: %w", snap.Cluster.ShortClusterName(), err)
 	}
 	r.AuditKeys(snap.Cluster, keys)
 	if r.SigningKey != nil {

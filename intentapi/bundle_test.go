@@ -72,7 +72,7 @@ func TestBundleConditions(t *testing.T) {
 	etag := first.header.Get("ETag")
 	s.must(304, "GET", edge1+"/bundle", "", "If-None-Match: "+etag)
 	s.must(304, "GET", edge1+"/bundle?etag="+strings.Trim(etag, `"`), "")
-	// A change that does not concern the cluster keeps the ETag.
+	// A change that does not affect the cluster does not change the ETag.
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
 	s.must(304, "GET", edge1+"/bundle", "", "If-None-Match: "+etag)
 	s.must(200, "PUT", servicePath, changedServiceBody)
@@ -86,11 +86,11 @@ func TestBundleWatch(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	etag := strings.Trim(s.must(200, "GET", edge1+"/bundle", "").header.Get("ETag"), `"`)
-	s.must(200, "GET", edge1+"/bundle?watch=true", "") // without a known ETag, the response comes at once
+	s.must(200, "GET", edge1+"/bundle?watch=true", "") // without a known ETag, the response is immediate
 	held := make(chan reply, 1)
 	go func() { held <- s.do("GET", edge1+"/bundle?watch=true&etag="+etag, "") }()
 	s.waitForHeldRequest()
-	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`) // does not concern edge-1
+	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`) // does not affect edge-1
 	select {
 	case r := <-held:
 		t.Fatalf("answered without a change: %d", r.status)
@@ -138,7 +138,7 @@ func TestBundleKindsAndChannels(t *testing.T) {
 	s.must(400, "GET", edge1+"/bundle?kinds=Gatewaay", "")
 	s.must(400, "GET", edge1+"/bundle?kinds=-Gatewaay", "")
 	s.must(400, "GET", edge1+"/bundle?channel=post", "")
-	// The Namespace is delivered in the bundle, whatever the cluster's delivery is.
+	// The Namespace is delivered in the bundle, regardless of the cluster's delivery setting.
 	for delivery, want := range map[string][2]int{"both": {len(all) - 1, len(all)}, "xds": {len(all) - 1, 1}, "bundle": {len(all) - 1, len(all)}} {
 		s.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"`+delivery+`","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 		xds, bundle := s.must(200, "GET", edge1+"/bundle?channel=xds", ""), s.must(200, "GET", edge1+"/bundle?channel=bundle", "")
@@ -178,19 +178,18 @@ func TestPostBundleSanitizesMetadata(t *testing.T) {
 	diff(t, "metadata", []any{"a; b", "?[2J", "?2J"}, []any{got["description"], got["userData1"], got["userData2"]})
 }
 
-// TestPostBundleKeepsMetadata changes a cluster's labels while an installer posts its
-// configuration without metadata. The labels must stay, and so must the apps that are
-// placed by them.
+// TestPostBundleKeepsMetadata changes a cluster's labels while an installer posts its configuration without
+// metadata. The labels must be preserved, along with the apps that they place on the cluster.
 func TestPostBundleKeepsMetadata(t *testing.T) {
 	s := start(t)
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1","labels":{"tier":"old"}}}`)
 	const bare = `{"spec":{"network":"n2"}}`
 	body, send := io.Pipe()
-	trace := &httptrace.ClientTrace{Got100Continue: func() { // the request has begun to be answered
+	trace := &httptrace.ClientTrace{Got100Continue: func() { // the server has started to handle the request
 		s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1","labels":{"tier":"new"}}}`)
 		go func() {
 			_, err := io.WriteString(send, bare)
-			send.CloseWithError(err) // nil: the end
+			send.CloseWithError(err) // a nil error signals EOF
 		}()
 	}}
 	req, err := http.NewRequestWithContext(httptrace.WithClientTrace(t.Context(), trace), "POST", s.url+edge1+"/bundle", body)
@@ -223,7 +222,7 @@ const templateResource = `{"metadata":{"name":"greeting"},"spec":{"clusters":{"c
 	"resource":{"apiVersion":"networking.istio.io/v1","kind":"VirtualService","metadata":{"name":"greeting","namespace":"shop"},"spec":
 	{"hosts":["greeting.example.com"],"http":[{"directResponse":{"status":200,"body":{"string":"{{{ .Values.x -}} {{- /* no */ }} {{{{"}}}]}}}}`
 
-// unpack returns the files of a compressed tar archive by their names.
+// unpack returns the files in a compressed tar archive, keyed by name.
 func unpack(t testing.TB, archive string) map[string]string {
 	t.Helper()
 	compressed, err := gzip.NewReader(strings.NewReader(archive))
@@ -308,7 +307,7 @@ func TestChart(t *testing.T) {
 		t.Errorf("the chart has no file for the greeting: %v", files)
 	}
 
-	// Another node that has the same objects packs the same bytes, after other writes.
+	// Another node with the same objects produces the same bytes, even after different writes.
 	other := start(t)
 	other.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
 	other.fleet()
@@ -360,8 +359,8 @@ func (s *server) fleetWithoutMesh() string {
 	return servicesPath + "/clock"
 }
 
-// TestBundleWithoutMesh checks that kinds which istiod does not take are delivered in
-// bundles, whatever the cluster's delivery is.
+// TestBundleWithoutMesh checks that kinds that istiod does not consume are delivered in bundles, regardless of
+// the cluster's delivery setting.
 func TestBundleWithoutMesh(t *testing.T) {
 	s := start(t)
 	s.fleet()

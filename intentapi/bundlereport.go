@@ -18,8 +18,8 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 )
 
-// postReport stores an installer's report about a bundle. The store keeps only the
-// objects that failed, and only changes: a report costs it little.
+// postReport stores an installer's report about a bundle. To keep reports cheap, the store records only the
+// failed objects, and only when the report has changed.
 func postReport(r *request) (*rest.Response, error) {
 	p, err := r.Path()
 	if err != nil {
@@ -42,7 +42,7 @@ func postReport(r *request) (*rest.Response, error) {
 		}
 		if st = r.State; next.Revision > st.Revision() {
 			return nil, problem.New(http.StatusUnprocessableEntity, "the report is about a bundle that was never sent",
-				field.Violation{Field: "/revision", Message: "is later than the store's: give the Meshwright-Revision of the bundle"})
+				field.Violation{Field: "/revision", Message: "is later than the store's revision; use the bundle's Meshwright-Revision header"})
 		}
 	}
 	updates := r.Delivery.Verify(st, intent.ClusterStatus{Cluster: p, Installer: &next})
@@ -54,7 +54,7 @@ func postReport(r *request) (*rest.Response, error) {
 	return done, err
 }
 
-// readReport returns the report in the request's body as the store keeps it.
+// readReport converts the report in the request body to its stored form.
 func (r *request) readReport() (intent.InstallerStatus, error) {
 	next := intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{At: r.CommandTime()}}
 	body, err := r.ReadForm("BundleReport")
@@ -67,9 +67,9 @@ func (r *request) readReport() (intent.InstallerStatus, error) {
 	}
 	var report response.BundleReport
 	if err := json.Unmarshal(text, &report); errors.As(err, new(*time.ParseError)) {
-		return next, problem.Malformed(field.Violation{Field: "/repairs", Message: "must have times in the format of RFC 3339"})
+		return next, problem.Malformed(field.Violation{Field: "/repairs", Message: "times must be in RFC 3339 format"})
 	} else if err != nil {
-		return next, problem.Malformed(field.Violation{Field: "/revision", Message: "must be a whole number from 0, and not so large"})
+		return next, problem.Malformed(field.Violation{Field: "/revision", Message: "must be a non-negative integer that fits in 64 bits"})
 	}
 	next.Revision, next.Repairs = report.Revision, report.Repairs
 	next.Version, _, _ = strings.Cut(strings.Trim(report.Hash, `"`), ".") // the same for all formats

@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// A sentBundle is the revision and the hash by which a report names a bundle.
+// A sentBundle is the revision and hash that identify a bundle in a report.
 type sentBundle struct{ revision, hash string }
 
 func (s *server) fetchBundle(cluster string) sentBundle {
@@ -22,8 +22,8 @@ func (s *server) reportBundle(status int, cluster string, b sentBundle, objects 
 	s.must(status, "POST", cluster+"/reports", `{"revision":`+b.revision+`,"hash":`+b.hash+`,"objects":[`+objects+`]}`)
 }
 
-// TestReportConfirmsOnlyASentBundle lets an installer report on bundles that it never got, during a rollout.
-func TestReportConfirmsOnlyASentBundle(t *testing.T) {
+// TestReportAcknowledgesOnlyASentBundle has an installer report bundles that it never received, during a rollout.
+func TestReportAcknowledgesOnlyASentBundle(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer"))
 	old := installer.fetchBundle(edge1)
@@ -52,7 +52,7 @@ func TestReportConfirmsOnlyASentBundle(t *testing.T) {
 
 	installer.reportBundle(204, edge1, sentBundle{sent.revision, old.hash}, "")
 	diff(t, "the state before the honest report", response.StateDisconnected, state())
-	// The honest report is late, as that of a busy cluster always is.
+	// The truthful report arrives after a newer write, as is usual for a busy cluster.
 	root.must(200, "PUT", accessPath, `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/other/*"],"access":["GET"]}}`)
 	if installer.fetchBundle(edge1).hash == sent.hash {
 		t.Fatal("the bundle has not changed")
@@ -61,8 +61,8 @@ func TestReportConfirmsOnlyASentBundle(t *testing.T) {
 	diff(t, "the state after the honest report", response.StateInSync, state())
 }
 
-// TestReportEndsNoDrainingRouteAndCompletesNoDeletion lets the installer of a caller report a revision whose bundle it
-// has not fetched.
+// TestReportEndsNoDrainingRouteAndCompletesNoDeletion has the installer of a caller's cluster report a revision
+// whose bundle it has not fetched.
 func TestReportEndsNoDrainingRouteAndCompletesNoDeletion(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	const edge2 = clustersPath + "/edge-2"
@@ -74,7 +74,7 @@ func TestReportEndsNoDrainingRouteAndCompletesNoDeletion(t *testing.T) {
 	progress := func() []bool {
 		return []bool{
 			strings.Contains(fmt.Sprint(root.must(200, "GET", shortPath("status", servicePath), "").member(t, "warnings")), "gateways keep the routes"),
-			strings.Contains(root.inForce(canaryPath)["acme/edge-2"], "VirtualService"),
+			strings.Contains(root.inEffect(canaryPath)["acme/edge-2"], "VirtualService"),
 		}
 	}
 	for _, hash := range []string{old.hash, `"0123"`} {

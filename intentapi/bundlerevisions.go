@@ -11,13 +11,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/bundle"
 )
 
-// maxRevisionsPerPage bounds the revisions for which one request builds a bundle.
+// maxRevisionsPerPage limits the number of revisions for which one request builds a bundle.
 const maxRevisionsPerPage = 500
 
-// getBundleRevisions lists the revisions at which the bundle of a cluster changed, the
-// newest first. It goes back through the history and rebuilds the objects that each change
-// affected, so that the store has to keep nothing for it. A page may have fewer revisions
-// than its limit, even none, and still have a next one.
+// getBundleRevisions lists the revisions at which a cluster's bundle changed, newest first. It walks back
+// through the history and rebuilds the objects that each change affected, so the store needs no extra data. A
+// page may contain fewer revisions than the limit, or none, and still have a next page.
 func getBundleRevisions(r *request) (*rest.Response, error) {
 	p, err := r.Path()
 	if err != nil {
@@ -43,7 +42,8 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 	since, isBeginning := st.ExactSince(p)
 	for range maxRevisionsPerPage {
 		last := st.LastChange()
-		if last == nil || last.Revision < since || last.Revision == since && !isBeginning || r.Context.Err() != nil {
+		isExhausted := last == nil || last.Revision < since || (last.Revision == since && !isBeginning)
+		if isExhausted || r.Context.Err() != nil {
 			return &rest.Response{Status: http.StatusOK, Body: page}, r.Context.Err()
 		}
 		if len(page) == limit {
@@ -54,7 +54,7 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 		if hash := q.Version(snap); before == nil || q.Version(before) != hash {
 			page = append(page, response.BundleRevision{Revision: last.Revision, At: last.At, Hash: hash, Objects: q.Count(snap)})
 		}
-		if before == nil { // the cluster was registered here
+		if before == nil { // the cluster was registered at this revision
 			return &rest.Response{Status: http.StatusOK, Body: page}, nil
 		}
 		st, snap = earlier, before
@@ -76,8 +76,8 @@ func (r *request) continuedState(cluster intent.Path) (*state.State, error) {
 	return r.earlierState(cluster, intent.Revision(revision))
 }
 
-// buildEarlierBundle returns the bundle that a cluster had at a revision, without the private keys that it
-// no longer gets: whoever has the cluster now may not have had it then.
+// buildEarlierBundle returns the cluster's bundle at revision. It omits the private keys that the cluster no
+// longer receives, because the cluster may have changed hands since then.
 func (r *request) buildEarlierBundle(p intent.Path, q bundle.Query, known []string, revision intent.Revision) (*rest.Response, error) {
 	st, err := r.earlierState(p, revision)
 	if err != nil {
@@ -91,7 +91,7 @@ func (r *request) buildEarlierBundle(p intent.Path, q bundle.Query, known []stri
 	r.State = st
 	resp, err := r.bundleResponse(snap, q, known, revision)
 	if err == nil && len(q.Withheld) > 0 {
-		resp.Warnings = []string{"the bundle lacks the Secrets that the cluster no longer gets: " + strconv.Itoa(len(q.Withheld))}
+		resp.Warnings = []string{"Secrets omitted from the bundle because the cluster no longer receives them: " + strconv.Itoa(len(q.Withheld))}
 	}
 	return resp, err
 }

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestBundleRevisions remembers the bundle of edge-1 after each write, and then asks for all of
-// them again. A service that is deleted and comes back has another address.
+// TestBundleRevisions records edge-1's bundle after each write, and then requests each of those revisions
+// again. A service that is deleted and recreated has a different address.
 func TestBundleRevisions(t *testing.T) {
 	s := start(t)
 	bundles := map[string]reply{}
@@ -65,7 +65,7 @@ func TestBundleRevisions(t *testing.T) {
 	diff(t, "pages", listed, paged)
 	diff(t, "only Namespaces", 3, len(s.must(200, "GET", edge1+"/bundle/revisions?kinds=Namespace", "").decoded(t).([]any)))
 
-	diff(t, "before the cluster", parse(t, `{"type":"urn:meshwright:problem:compacted","title":"Gone","status":410,"detail":"the bundle of cluster acme/edge-1 is known from revision 2 on",
+	diff(t, "before the cluster", parse(t, `{"type":"urn:meshwright:problem:compacted","title":"Gone","status":410,"detail":"the bundle of cluster acme/edge-1 is available only from revision 2 onward",
 		"errors":[{"field":"?revision","message":"must be at least 2"}]}`), s.must(410, "GET", edge1+"/bundle?revision=1", "").problem(t))
 	s.must(404, "GET", edge1+"/bundle?revision=1000", "")
 	s.must(400, "GET", edge1+"/bundle?revision=last", "")

@@ -18,10 +18,10 @@ import (
 // The errors of its methods are of type [problem.Problem].
 type Call struct {
 	API     *API
-	Request *http.Request // that carries the gRPC call
+	Request *http.Request // the HTTP request that carries the gRPC call
 }
 
-// run calls step if the caller may read a route in a project.
+// run calls step if the caller is authorized to GET the route template in project.
 func (c Call) run(ctx context.Context, template, project string, step func(*request) error) error {
 	route := rest.Route{Method: http.MethodGet, Template: template}
 	return c.API.server.Call(c.Request.WithContext(ctx), route, project, func(r *rest.Request) error {
@@ -34,7 +34,7 @@ func (c Call) Authenticate(ctx context.Context) error {
 	return c.run(ctx, "/v2/", "", func(*request) error { return nil })
 }
 
-// GroupStatus returns the delivery of a group's intents to each cluster.
+// GroupStatus returns the delivery status of a group's intents on each cluster.
 func (c Call) GroupStatus(ctx context.Context, group intent.Path) (status *response.IntentStatus, err error) {
 	err = c.run(ctx, intent.KindGroup.Template(), group.Segment(2), func(r *request) (err error) {
 		status, err = r.intentStatus(group, false)
@@ -43,11 +43,11 @@ func (c Call) GroupStatus(ctx context.Context, group intent.Path) (status *respo
 	return status, err
 }
 
-// errUnchanged ends a write that has no operations.
+// errUnchanged aborts a write that has no operations.
 var errUnchanged = errors.New("no group changes")
 
-// UpdateGroups replaces groups in one transaction, and consents to all losses. In each attempt, update returns
-// the new version of each group, or nil to leave the group unchanged.
+// UpdateGroups replaces groups in one transaction, as if with confirm=true. On each attempt, it calls update
+// for each group, which returns the new version, or nil to leave the group unchanged.
 func (c Call) UpdateGroups(ctx context.Context, groups []intent.Path, update func(*state.State, intent.Path) (*intent.Object, error)) error {
 	return c.run(ctx, intent.KindGroup.Template(), groups[0].Segment(2), func(r *request) error {
 		var puts []intent.Op

@@ -46,16 +46,16 @@ func (s *server) waitForSnapshots() {
 
 // connectInSync connects a cluster, which acknowledges its current configuration.
 func (s *server) connectInSync(cluster intent.Path) {
-	edge, summary := s.tracker.Connect(cluster, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"}), s.snapshots.Summary(cluster)
+	xdsClient, summary := s.tracker.Connect(cluster, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"}), s.snapshots.Summary(cluster)
 	for _, typ := range resource.XDSTypes {
 		version, _ := summary.XDSVersion(typ.ID)
-		edge.Sent(typ.GroupKind(), version, summary.Revision)
-		edge.Acknowledged(typ.GroupKind(), version)
+		xdsClient.Sent(typ.GroupKind(), version, summary.Revision)
+		xdsClient.Acknowledged(typ.GroupKind(), version)
 	}
 }
 
-// TestChainStatus checks that the answers about a chain say the same whatever its size, and that a
-// further shop costs a small part of the work that its configuration takes.
+// TestChainStatus checks that the responses about a chain are the same regardless of its size, and that an
+// additional shop costs only a fraction of the work of generating its configuration.
 func TestChainStatus(t *testing.T) {
 	const small, large = 20, 100
 	variable := regexp.MustCompile(`[0-9][-0-9.T:Z]*`)
@@ -96,12 +96,12 @@ func TestChainStatus(t *testing.T) {
 	}
 }
 
-// TestChainStatusGroups checks that a shop which differs is not hidden in the group of the others.
+// TestChainStatusGroups checks that a shop whose status differs is not grouped with the other shops.
 func TestChainStatusGroups(t *testing.T) {
 	s := startChain(t, fleettest.Chain{Shops: 6})
 	s.connectInSync(fleettest.ShopPath(2))
-	const others = "5 clusters with tier=shop (not edge/shop-2)"
-	diff(t, "the intent", map[string]string{others: "Pending", "edge/shop-2": "InSync"}, s.states(string(fleettest.ChainService("local-0"))))
+	const others = "5 clusters with tier=shop (not shop-2)"
+	diff(t, "the intent", map[string]string{others: "NeverSeen", "edge/shop-2": "InSync"}, s.states(string(fleettest.ChainService("local-0"))))
 	var fleet response.FleetStatus
 	parseInto(t, s.must(200, "GET", "/v2/status", "").body, &fleet)
 	var listed []string
@@ -111,7 +111,7 @@ func TestChainStatusGroups(t *testing.T) {
 	diff(t, "the fleet", []string{"edge/dc-0", "edge/dc-1", others}, listed)
 	diff(t, "members", []response.ClusterGroup{{Name: others, Clusters: []string{"edge/shop-0", "edge/shop-1", "edge/shop-3", "edge/shop-4", "edge/shop-5"}}}, fleet.ClusterGroups)
 
-	// All shops lose their way to the data centers, which is one problem for each of these.
+	// All shops lose their route to the data centers, which is reported as one problem per data center.
 	for i := range fleettest.DataCenters {
 		op := fleettest.PutOp(t, fleettest.DataCenterPath(i), &intent.ClusterSpec{Network: fmt.Sprint("dc-", i)}, "tier", "dc")
 		if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{op}}); err != nil {
@@ -122,8 +122,8 @@ func TestChainStatusGroups(t *testing.T) {
 	diff(t, "a shared problem", []any{3, "Incomplete"}, []any{len(states), states["6 clusters with tier=shop"]})
 }
 
-// BenchmarkChain reports the CPU time of the process for statuses and rollouts in a chain whose
-// shops are all connected. A write includes the build that follows it.
+// BenchmarkChain reports the process's CPU time for status requests and rollouts in a chain whose shops are all
+// connected. The time for a write includes the build that follows it.
 func BenchmarkChain(b *testing.B) {
 	for _, shops := range []int{100, 1000, 10000} {
 		b.Run(fmt.Sprint("shops=", shops), func(b *testing.B) {
@@ -182,7 +182,7 @@ func BenchmarkChain(b *testing.B) {
 	}
 }
 
-// chainGroupWithAccount returns the spec of a chain's group, with the service account of one app.
+// chainGroupWithAccount returns the spec of the chain's group, with a service account set for one app.
 func chainGroupWithAccount(b *testing.B, chain fleettest.Chain) string {
 	ops := chain.Ops(b)
 	spec := ops[slices.IndexFunc(ops, func(op intent.Op) bool { return op.Path == fleettest.ChainGroup })].Object.GroupSpec()
@@ -190,8 +190,9 @@ func chainGroupWithAccount(b *testing.B, chain fleettest.Chain) string {
 	return encode(b, spec)
 }
 
-// TestChainWithFleetScope lets each shop fail over to all others, so that the objects together grow with the
-// square of the fleet. The answers must not, with or without the gateways that such calls need.
+// TestChainWithFleetScope lets each shop fail over to all other shops, so that the total size of the objects
+// grows quadratically with the fleet. The responses must not grow quadratically, whether or not the clusters
+// have the gateways that such calls need.
 func TestChainWithFleetScope(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-long runs this test")
@@ -210,7 +211,7 @@ func TestChainWithFleetScope(t *testing.T) {
 				t.Errorf("with gateways: %t, the preview of %d shops has %d bytes, and the wrong warnings", hasGateways, shops, len(preview))
 			}
 			written := s.must(200, "PUT", string(service), body).body
-			if want := fmt.Sprintf("add one to its gateways (and the same for %d more)", shops-4); !hasGateways && !strings.Contains(written, want) {
+			if want := fmt.Sprintf("add an address to its gateways (and %d more like this)", shops-4); !hasGateways && !strings.Contains(written, want) {
 				t.Errorf("the warnings lack %q:\n%.2000s", want, written)
 			}
 			sizes[shops] = []int{len(preview), len(written), len(s.must(200, "GET", shortPath("status", string(service)), "").body)}
@@ -223,7 +224,8 @@ func TestChainWithFleetScope(t *testing.T) {
 	}
 }
 
-// TestChainFindings checks that a write's warning and the analysis state a finding of all shops once.
+// TestChainFindings checks that a finding that applies to all shops appears only once, both in a write's
+// warnings and in the analysis.
 func TestChainFindings(t *testing.T) {
 	s := startChain(t, fleettest.Chain{Shops: 6})
 	written := s.must(201, "PUT", chainGroup+"/traffic-group-intents/web/istio-resources/lost", `{"metadata": {"name": "lost"}, "spec": {
@@ -231,7 +233,7 @@ func TestChainFindings(t *testing.T) {
 		"resource": {"apiVersion": "networking.istio.io/v1", "kind": "VirtualService", "metadata": {"name": "lost", "namespace": "shop"},
 			"spec": {"hosts": ["lost.example"], "gateways": ["nowhere"], "http": [{"directResponse": {"status": 410}}]}}}}`).body
 	const shops = "6 clusters with tier=shop"
-	if !strings.Contains(written, "lost on "+shops+": IST0101") || strings.Contains(written, "edge/shop-") {
+	if !strings.Contains(written, "lost on "+shops+": IST0101") || strings.Contains(written, "shop-") {
 		t.Errorf("the warnings must name the shops as a group:\n%s", written)
 	}
 	var analysis response.Analysis

@@ -20,11 +20,11 @@ import (
 // A ChangeSet turns parsed documents into the operations of one write. It is not safe for concurrent use.
 type ChangeSet struct {
 	entries []changeEntry
-	set     string // that the objects join, or ""
+	set     string // the apply set that the objects join, or ""
 
 	// Each call of Operations sets these fields.
 	written  []*documents.Document // the source of each operation
-	existing []intent.Path         // described objects that are only created if absent, and exist
+	existing []intent.Path         // objects that are to be created only if absent, and already exist
 	Warnings []string
 }
 
@@ -35,8 +35,9 @@ type changeEntry struct {
 	update *update
 }
 
-// NewChangeSet decodes and validates each object by itself. The error is a [problem.Problem] that lists all mistakes
-// with their places. stored returns the current version of an object if the caller may read it, and otherwise nil.
+// NewChangeSet decodes and validates each object in isolation. The error is a [problem.Problem] that lists all
+// violations with their file positions. stored returns an object's current version if the caller may read it,
+// and nil otherwise.
 func NewChangeSet(objects []documents.Document, set string, stored func(intent.Path) *intent.Object) (*ChangeSet, error) {
 	contract, err := openapi.Load()
 	if err != nil {
@@ -73,7 +74,7 @@ func NewChangeSet(objects []documents.Document, set string, stored func(intent.P
 func decodeEntry(decoder codec.Decoder, d *documents.Document, set string, stored *intent.Object) (changeEntry, error) {
 	e, kind := changeEntry{Document: d, op: intent.Op{Method: intent.Put, Path: d.Path}}, d.Path.Kind()
 	if document.FormOf(kind) == nil || kind == intent.KindGeneratorResult && d.State == nil {
-		return e, intent.Errorf(intent.Malformed, "%s is written by the server only", document.Name(d.Path))
+		return e, intent.Errorf(intent.Malformed, "%s can be written only by the hub", document.Name(d.Path))
 	}
 	body, err := manifest.DecodeJSON(d.Body)
 	if err != nil {
@@ -98,7 +99,7 @@ func decodeEntry(decoder codec.Decoder, d *documents.Document, set string, store
 		return e, err
 	}
 
-	// The state requires the admin role, and counts only for a new object.
+	// Setting the state requires the admin role, so include it only where it has an effect.
 	if d.State != nil && (stored == nil || kind == intent.KindGeneratorResult) {
 		if e.op.State, err = decodeState(decoder, d); err != nil {
 			return e, inMember("/state", err)
@@ -124,7 +125,7 @@ func decodeState(decoder codec.Decoder, d *documents.Document) (*intent.ObjectSt
 	case saved == nil:
 		return nil, err
 	case err != nil:
-		return nil, problem.Malformed(field.Violation{Message: "has a time or an address that can't be read"})
+		return nil, problem.Malformed(field.Violation{Message: "contains an invalid time or address"})
 	}
 	return saved, saved.Validate(d.Path)
 }
@@ -163,8 +164,8 @@ func (c *ChangeSet) replaced() (paths []intent.Path) {
 	return paths
 }
 
-// Locate makes an error of the pipeline name the line and the field of the rejected object. It also returns that
-// object, or nil if the error concerns none of the documents.
+// Locate adds the rejected object's line and field to a pipeline error. It also returns that object's document,
+// or nil if the error does not concern any of the documents.
 func (c *ChangeSet) Locate(err error) (*documents.Document, error) {
 	return locateRejection(err, c.written)
 }
@@ -186,9 +187,9 @@ func locateRejection(err error, sources []*documents.Document) (*documents.Docum
 	}
 
 	p := problem.From(rejection)
-	if d != nil && d.IsImplied && rejection.Kind == intent.NotFound { // the user has not written the traffic group
+	if d != nil && d.IsImplied && rejection.Kind == intent.NotFound { // the traffic group is implicit, so report the missing group instead
 		p.Detail = document.Name(d.Path.Group()) + " not found"
-		p.Errors = []field.Violation{d.Place.Violation("/metadata/group", "correct metadata.project and metadata.group, or add a document of the kind Group")}
+		p.Errors = []field.Violation{d.Place.Violation("/metadata/group", "correct metadata.project and metadata.group, or add a Group document")}
 		return d, p
 	}
 	p.Detail = document.Name(rejection.Path) + ": " + p.Detail
@@ -201,7 +202,8 @@ func locateRejection(err error, sources []*documents.Document) (*documents.Docum
 	return d, p
 }
 
-// locateInDocument gives violations their places. Without violations, it reports detail at the start of the object.
+// locateInDocument adds file positions to violations. If there are no violations, it reports detail at the
+// start of the document.
 func locateInDocument(d *documents.Document, detail string, violations []field.Violation) (located []field.Violation) {
 	if len(violations) == 0 {
 		return []field.Violation{d.Place.Violation("", detail)}

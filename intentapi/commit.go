@@ -49,10 +49,10 @@ func (r *request) readOptions(options *pipeline.Options) (err error) {
 	return err
 }
 
-// impliedConsent is for the requests of EMCO's clients, which can't confirm.
+// impliedConsent is used for requests from EMCO's clients, which can't send the confirm parameter.
 var impliedConsent = pipeline.Consent{IsImplied: true}
 
-// commitOperation commits one operation, under the conditions of the request's headers.
+// commitOperation commits one operation, subject to the request's conditional headers.
 func (r *request) commitOperation(op intent.Op) (done commitResult, err error) {
 	if op.IfMatch, op.IfNoneMatch, err = r.readConditions(); err != nil {
 		return done, err
@@ -68,15 +68,15 @@ func (r *request) commitOperation(op intent.Op) (done commitResult, err error) {
 // commitResult is the result of a transaction, or of its dry run.
 type commitResult struct {
 	pipeline.Result
-	rollout *response.Rollout // that the transaction has started, or has only repeated
-	running []string          // rollouts that were delivering some of its operations already
-	preview *response.Preview // of a dry run
+	rollout *response.Rollout // the rollout that the transaction started, or that already contains it
+	running []string          // rollouts that were already delivering some of the operations
+	preview *response.Preview // set for a dry run
 }
 
-// isStored reports whether the objects are now as the command says.
+// isStored reports whether the transaction took effect, as opposed to being a dry run or starting a rollout.
 func (c *commitResult) isStored() bool { return c.preview == nil && c.rollout == nil }
 
-// pendingResponse returns the response to a dry run or to the start of a rollout, else nil.
+// pendingResponse returns the response for a dry run or for a started rollout, and nil otherwise.
 func (c *commitResult) pendingResponse() *rest.Response {
 	switch {
 	case c.preview != nil:

@@ -30,8 +30,8 @@ func TestIdempotencyKey(t *testing.T) {
 	diff(t, "repeated transaction", s.must(200, "POST", "/v2/transactions", tx, "Idempotency-Key: t1").body, s.must(200, "POST", "/v2/transactions", tx, "Idempotency-Key: t1").body)
 }
 
-// TestRepeatedWriteHasOldETag checks that a client which repeats a write gets the ETag
-// of that write. With a newer one it could overwrite the changes of others.
+// TestRepeatedWriteHasOldETag checks that a client that repeats a write receives the original write's ETag.
+// With a newer ETag, the client could overwrite other clients' changes.
 func TestRepeatedWriteHasOldETag(t *testing.T) {
 	s := start(t)
 	mine := clusterBody("mine")
@@ -51,7 +51,7 @@ func TestStoreErrors(t *testing.T) {
 	f := &faultyStore{}
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.Store = f })
 	unknown := `{"type":"urn:meshwright:problem:unavailable","title":"Service Unavailable","status":503,"outcome":"unknown",
-		"detail":"the write may or may not have been carried out: read before you write again, or repeat it with the same Idempotency-Key"}`
+		"detail":"the write may or may not have been applied: check the current state before you write again, or retry with the same Idempotency-Key"}`
 	for _, c := range []struct {
 		err    error
 		status int
@@ -65,18 +65,18 @@ func TestStoreErrors(t *testing.T) {
 	}
 }
 
-// warnings returns the warnings of a response, nil if it has none.
+// warnings returns the response's warnings, or nil if there are none.
 func (r reply) warnings(t testing.TB) any { return r.member(t, "warnings") }
 
-// TestWarnings checks that every kind of write returns the warnings, and that the
-// status has them until the cause is gone.
+// TestWarnings checks that every kind of write returns warnings, and that the status includes them until the
+// cause is removed.
 func TestWarnings(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	diff(t, "status of a sound fleet", parse(t, `[]`), s.must(200, "GET", shortPath("status", servicePath), "").warnings(t))
 	diff(t, "status of its cluster", parse(t, `[]`), s.must(200, "GET", shortPath("status", edge1), "").warnings(t))
 
-	const text = "authorization of the service is open, so this access point has no effect: everybody may call"
+	const text = "this rule has no effect, because the service's authorization is open and allows all callers"
 	said := []any{"access point web/read: " + text}
 	open := strings.Replace(serviceBody, `"port"`, `"authorization":"open","port"`, 1)
 	diff(t, "dry run", any(said), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
@@ -96,15 +96,15 @@ func TestWarnings(t *testing.T) {
 	diff(t, "GET", nil, s.must(200, "GET", servicePath, "").warnings(t))
 }
 
-// TestWarningsAboutMissingObjects checks that a write names the objects that some clusters can't
-// get, and that the number of warnings is bounded.
+// TestWarningsAboutMissingObjects checks that a write warns about objects that can't be generated for some
+// clusters, and that the number of warnings is bounded.
 func TestWarningsAboutMissingObjects(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	r := s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1"}}`)
 	diff(t, "a lost gateway", any([]any{
-		"service shop/store/v1/production/traffic/basket on acme/edge-2: cluster acme/edge-1 has no east-west gateway address, so its instances can't be reached from here: add one to its gateways",
-		"service shop/store/v1/production/traffic/basket on acme/edge-1: this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add one to the cluster's gateways",
+		"service shop/store/v1/production/traffic/basket on acme/edge-2: cluster acme/edge-1 has no east-west gateway address, so its instances are unreachable from this cluster: add an address to its gateways",
+		"service shop/store/v1/production/traffic/basket on acme/edge-1: this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add an east-west gateway to the cluster record",
 	}), r.warnings(t))
 
 	var ops []string
@@ -116,7 +116,7 @@ func TestWarningsAboutMissingObjects(t *testing.T) {
 	if len(warnings) != 101 {
 		t.Fatalf("%d warnings", len(warnings))
 	}
-	diff(t, "first", any("service lone-000: the service runs on no cluster: add app lone to the placements of its group"), warnings[0])
+	diff(t, "first", any("service lone-000: the service does not run on any cluster: add app lone to its group's placements"), warnings[0])
 	diff(t, "last", any("and 20 more: see the status of each intent"), warnings[100])
 }
 
@@ -127,17 +127,17 @@ func TestEachWarning(t *testing.T) {
 	rule := func(name, spec string) string { return `{"metadata":{"name":"` + name + `"},"spec":` + spec + `}` }
 	for _, test := range []struct {
 		name             string
-		before           []string // collections and bodies, in pairs
+		before           []string // alternating collections and bodies
 		collection, body string
-		intent, message  string    // of the warning
-		other            [2]string // intent and message of another one that follows
+		intent, message  string    // the expected warning
+		other            [2]string // the intent and message of a second warning, if any
 	}{
 		{
 			name:       "a service with no placement",
 			collection: servicesPath,
 			body:       `{"metadata":{"name":"lone"},"spec":{"app":"lone","peers":"deny","appLabel":"app=lone","serviceName":"lone","port":80,"protocol":"HTTP"}}`,
 			intent:     servicesPath + "/lone",
-			message:    "the service runs on no cluster: add app lone to the placements of its group",
+			message:    "the service does not run on any cluster: add app lone to its group's placements",
 		},
 		{
 			name:       "a client of a service with no placement",
@@ -145,7 +145,7 @@ func TestEachWarning(t *testing.T) {
 			collection: servicesPath + "/lone/clients",
 			body:       `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`,
 			intent:     servicesPath + "/lone",
-			message:    "the service runs on no cluster: add app lone to the placements of its group",
+			message:    "the service does not run on any cluster: add app lone to its group's placements",
 		},
 		{
 			name: "ALLOW on a TCP service with HTTP fields",
@@ -156,7 +156,7 @@ func TestEachWarning(t *testing.T) {
 			collection: tcpPath + "/clients/web/access-points",
 			body:       `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/rows/*"],"access":["GET"]}}`,
 			intent:     tcpPath + "/clients/web/access-points/read",
-			message:    "methods and paths don't exist in a TCP or TLS service, so this access point allows nothing: set the service's protocol to HTTP if it speaks that, or give ports, or only * for url and access",
+			message:    "this rule allows nothing, because a TCP or TLS service has no methods or paths: set the service's protocol to HTTP if it uses HTTP, specify ports, or remove the limits on methods and paths",
 		},
 		{
 			name:       "ALLOW on a TCP port with HTTP fields",
@@ -164,7 +164,7 @@ func TestEachWarning(t *testing.T) {
 			collection: tcpPath + "/clients/web/access-points",
 			body:       `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/rows/*"],"access":["GET"],"ports":[5432]}}`,
 			intent:     tcpPath + "/clients/web/access-points/read",
-			message:    "methods and paths have no effect on TCP and TLS ports: every call is allowed on ports 5432",
+			message:    "methods and paths have no effect on TCP and TLS ports, so every call is allowed on ports 5432",
 		},
 		{
 			name:       "a route that shadows another",
@@ -172,8 +172,8 @@ func TestEachWarning(t *testing.T) {
 			collection: servicePath + "/routing-rules",
 			body:       rule("wide", `{"priority":10,"match":[{"path":{"prefix":"/v1"}}],"timeout":"2s"}`),
 			intent:     servicePath + "/routing-rules/narrow",
-			other:      [2]string{servicePath + "/routing-rules/wide", "no call reaches route narrow, because this rule comes first and matches every call that it matches"},
-			message:    "no call reaches it: route wide comes first and matches every call that it matches. Give this rule a higher priority, or make the other more specific",
+			other:      [2]string{servicePath + "/routing-rules/wide", "route narrow is unreachable, because this route comes first and matches all of its calls"},
+			message:    "this route is unreachable: route wide comes first and matches all of the same calls. Raise this route's priority, or make the other route more specific",
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -206,18 +206,18 @@ func TestEachWarning(t *testing.T) {
 	}
 }
 
-// TestDeletionWarnings checks that a deletion which affects who may call a service
-// returns warnings, although its response has no body.
+// TestDeletionWarnings checks that a deletion that affects who may call a service returns warnings, even though
+// its response has no body.
 func TestDeletionWarnings(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	r := s.must(204, "DELETE", accessPath, "")
 	diff(t, "warnings", []string{
-		`299 - "client web: it has no ALLOW access point, so it may call nothing: list its calls in allow, or set its access to all"`,
+		`299 - "client web: the client has no allow rules, so all of its calls are refused: list its calls in allow, or set access: all"`,
 	}, r.header.Values("Warning"))
 	r = s.must(204, "DELETE", servicePath+"?cascade=true", "")
 	diff(t, "warnings", []string{
-		`299 - "on acme/edge-1, acme/edge-2: no intent would be left"`,
+		`299 - "on acme/edge-1, acme/edge-2: no intents would remain"`,
 		`299 - "` + basketOpen + `"`,
 	}, r.header.Values("Warning"))
 }

@@ -9,7 +9,8 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
-// parseConfirm parses the query parameter confirm, which consents to all losses or to the losses of some objects.
+// parseConfirm parses the confirm query parameter, which confirms a destructive change for all objects or for
+// the listed objects.
 func parseConfirm(value string) (all bool, objects []intent.Path, err error) {
 	switch value {
 	case "", "false":

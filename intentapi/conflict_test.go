@@ -16,11 +16,12 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// A rival is one side of a conflict, in a project whose app runs on the clusters with the project's name as a label.
+// A rival is one side of a conflict. It belongs to a project whose app runs on the clusters that are labeled
+// with the project's name.
 type rival struct {
-	group   string      // more members of the group's spec
-	intents [][2]string // the path below the traffic group, and the members; PROJECT stands for the project
-	loses   string      // the kinds of objects that it loses if it is the newer one
+	group   string      // additional JSON fields of the group's spec
+	intents [][2]string // pairs of a path below the traffic group and spec fields; PROJECT is replaced with the project's name
+	loses   string      // the kinds of objects that the rival loses if it is the newer side
 }
 
 func (r rival) operations(project string) string {
@@ -47,13 +48,13 @@ func externalServiceRival(protocol string) rival {
 	return rival{intents: [][2]string{{"outbound-intents/x", `"app":"web","externalServiceName":"api.example","port":8443,"protocol":"` + protocol + `"`}}, loses: "ServiceEntry"}
 }
 
-// labelCluster returns the operation for a cluster with an ingress gateway and some labels.
+// labelCluster returns the operation that writes a cluster record with an ingress gateway and the given labels.
 func labelCluster(cluster string, labels ...string) string {
 	members := repeat(len(labels), func(i int) string { return `"` + labels[i] + `":"x"` })
 	return op("PUT", cluster, `,"body":{"metadata":{"name":"`+path.Base(cluster)+`","labels":{`+members+`}},"spec":{`+mallGateway+`}}`)
 }
 
-// lostKinds lists the kinds of a project's objects that are only in the first of two sets.
+// lostKinds lists the kinds of the project's objects that are in before but not in after.
 func lostKinds(project string, before, after fleetObjects) string {
 	var kinds []string
 	for key, o := range before {
@@ -65,9 +66,9 @@ func lostKinds(project string, before, after fleetObjects) string {
 	return strings.Join(slices.Compact(kinds), " ")
 }
 
-// TestClusterWriteLeavesOutNewerIntent gives a cluster a label that brings two conflicting intents together.
+// TestClusterWriteLeavesOutNewerIntent adds a label that places two conflicting intents on the same cluster.
 func TestClusterWriteLeavesOutNewerIntent(t *testing.T) {
-	const ingress = "AuthorizationPolicy Gateway VirtualService" // the policy admits the gateway
+	const ingress = "AuthorizationPolicy Gateway VirtualService" // the policy allows calls from the gateway
 	exposed := func(name string) rival {
 		return serviceRival(serviceSpec("PROJECT", httpPort, `,"externalSupport":true,"externalName":"`+name+`"`), ingress)
 	}
@@ -102,16 +103,17 @@ func checkConflict(t *testing.T, older, newer rival) {
 	onMall, elsewhere := s.watchObjects(mall), s.watchObjects(onlyNew)
 	before, beforeElsewhere := onMall(), elsewhere().of("new")
 	hasProblem := func(project string) bool {
-		return strings.Contains(s.must(200, "GET", shortPath("status", mainGroup(project)), "").body, "is left out on this cluster")
+		return strings.Contains(s.must(200, "GET", shortPath("status", mainGroup(project)), "").body, "is omitted on this cluster")
 	}
 
-	diff(t, "without confirmation", problem.UnconfirmedType, s.transact(409, "", labelCluster(mall, "new", "old")).member(t, "type"))
+	diff(t, "without confirmation", problem.UnacknowledgedType, s.transact(409, "", labelCluster(mall, "new", "old")).member(t, "type"))
 	s.transact(200, "?confirm=true", labelCluster(mall, "new", "old"))
 	diff(t, "the lost objects", newer.loses, lostKinds("new", before, onMall()))
 	diff(t, "the objects of another cluster", beforeElsewhere, elsewhere().of("new"))
 	diff(t, "whether the older and the newer intent have a problem", []bool{false, true}, []bool{hasProblem("old"), hasProblem("new")})
 
-	// A new cluster has nothing to lose. Both sides stay editable, but neither may spread the conflict.
+	// A new cluster has nothing to lose. Both sides remain editable, but neither may extend the conflict to
+	// more clusters.
 	s.transact(200, "", labelCluster(late, "new", "old"))
 	for project, side := range map[string]rival{"old": older, "new": newer} {
 		s.transact(200, "", strings.ReplaceAll(side.operations(project), `"body":{"metadata":{`, `"body":{"metadata":{"description":"edited",`))
@@ -122,7 +124,7 @@ func checkConflict(t *testing.T, older, newer rival) {
 	diff(t, "the objects after the end of the conflict", before.of("new"), onMall().of("new"))
 }
 
-// TestClusterRecordContradictsIntent changes a record so that the cluster can no longer use an intent.
+// TestClusterRecordContradictsIntent changes a cluster record so that the cluster can no longer use an intent.
 func TestClusterRecordContradictsIntent(t *testing.T) {
 	n := startNeighbors(t)
 	service := intentOf("games", "inbound-intents/db")
@@ -138,7 +140,7 @@ func TestClusterRecordContradictsIntent(t *testing.T) {
 	}
 
 	expectConfirmation(`"gateways":[{"name":"ingress","role":"ingress","addresses":["192.0.2.9"],"ports":{"https":5432}}]`,
-		"on acme/mall: spec.port of service games/app/v1/main/tg/db would conflict with the cluster's record, so the external exposure would be left out")
+		"on acme/mall: spec.port of service games/app/v1/main/tg/db would conflict with the cluster record, so the external exposure would be omitted")
 	n.games.put(200, mainGroup("games"), "?confirm=true", `"namespace":"games","dataPlane":"ambient","placements":[{"app":"web","clusters":[`+onMall+`]}]`)
 	expectConfirmation(mallGateway+`,"delivery":"xds"`,
 		"on acme/mall: delivery: xds removes Istio objects from the API server, and no agent has reported that every istiod receives them over xDS, "+
@@ -151,11 +153,12 @@ func inZone(cluster string, labels ...string) string {
 	return strings.Replace(labelCluster(cluster, labels...), `"spec":{`, `"spec":{"dns":{"provider":"external-dns","zone":"example"},`, 1)
 }
 
-// TestNewClusterTakesDNSName registers a cluster on which an older intent publishes a name that another cluster has.
+// TestNewClusterTakesDNSName registers a cluster on which an older intent publishes a DNS name that another
+// cluster already publishes.
 func TestNewClusterTakesDNSName(t *testing.T) {
-	s := start(t, at("2026-01-02T03:04:05Z")) // the paths decide
-	site := serviceRival(serviceSpec("PROJECT", httpPort, `,"externalSupport":true,"externalName":"www.example"`), "")
-	s.transact(200, "", inZone(mall, "b"), site.operations("a"), site.operations("b"))
+	s := start(t, at("2026-01-02T03:04:05Z")) // with equal creation times, the paths break the tie
+	website := serviceRival(serviceSpec("PROJECT", httpPort, `,"externalSupport":true,"externalName":"www.example"`), "")
+	s.transact(200, "", inZone(mall, "b"), website.operations("a"), website.operations("b"))
 	objects := s.watchObjects(mall)
 	before := objects()
 
@@ -166,18 +169,18 @@ func TestNewClusterTakesDNSName(t *testing.T) {
 	diff(t, "the objects afterwards", before.of("b"), objects().of("b"))
 }
 
-// TestWhyNamesConflict asks about a call to a service that is left out.
+// TestWhyNamesConflict asks about a call to a service that is omitted because of a conflict.
 func TestWhyNamesConflict(t *testing.T) {
 	s := start(t, at("2026-01-02T03:04:05Z"))
 	db := serviceRival(serviceSpec("db", httpPort, `,"globalName":"PROJECT.mall.example"`), "")
 	s.transact(200, "", db.operations("a"), db.operations("b"))
 	s.transact(200, "", labelCluster(mall, "a", "b"))
 	s.visit("mall")
-	diff(t, "why", "unknown NotEvaluated: service b/app/v1/main/tg/x has a conflict in spec.serviceName, so the service, except its policies, is left out on acme/mall",
+	diff(t, "why", "unknown NotEvaluated: service b/app/v1/main/tg/x has a conflict in spec.serviceName, so the service, except its policies, is omitted on acme/mall",
 		s.why("/v2/why?client=web&cluster=acme/mall&service="+intentOf("b", "inbound-intents/x")))
 }
 
-// TestDeleteNamedCluster deletes a cluster that a tenant's intents name, and registers it again.
+// TestDeleteNamedCluster deletes a cluster that a tenant's intents refer to, and then registers it again.
 func TestDeleteNamedCluster(t *testing.T) {
 	n := startNeighbors(t)
 	group, service := mainGroup("games"), intentOf("games", "inbound-intents/web")
@@ -194,10 +197,10 @@ func TestDeleteNamedCluster(t *testing.T) {
 	var status response.IntentStatus
 	parseInto(t, n.games.must(200, "GET", shortPath("status", group), "").body, &status)
 	diff(t, "the first warning", response.IntentProblem{
-		Intent: intent.Path(group), Message: "it names cluster acme/mall, which does not exist: remove the name, or it will apply to a new cluster of that name",
+		Intent: intent.Path(group), Message: "cluster acme/mall does not exist: remove the reference, or it will apply to any new cluster with that name",
 	}, status.Warnings[0])
 
-	// The intents may keep the name, but no other intent may start to use it.
+	// Existing intents may keep referring to the cluster, but no new references are allowed.
 	n.games.put(200, group, "?dryRun=true", placements+`,"sidecarScope":true`)
 	n.games.put(200, service+"/routing-rules/split", "?dryRun=true", split+`,"timeout":"1s"`)
 	n.games.put(409, group+"2", "", placements)
@@ -209,7 +212,7 @@ func TestDeleteNamedCluster(t *testing.T) {
 
 // startWithRivals stores rivals in the projects a, b and so on, each older than the next.
 func startWithRivals(t *testing.T, rivals ...rival) *server {
-	s := start(t, at("2026-01-02T03:04:05Z")) // the paths decide
+	s := start(t, at("2026-01-02T03:04:05Z")) // with equal creation times, the paths break the tie
 	for i, r := range rivals {
 		s.transact(200, "", r.operations(string(rune('a'+i))))
 	}
@@ -247,7 +250,7 @@ func TestTCPServiceCannotTakeDNSName(t *testing.T) {
 	s.put(201, intentOf("a", "inbound-intents/y"), "", serviceSpec("cache", strings.ReplaceAll(tcpPort, "5432", "6379"), name))
 }
 
-// TestLoserCannotBorrowAge adds an old service intent to a service that has lost its port.
+// TestLoserCannotBorrowAge adds an old service intent to a service that has lost a port conflict.
 func TestLoserCannotBorrowAge(t *testing.T) {
 	s := start(t, tickingClock)
 	s.transact(200, "", rival{intents: [][2]string{{"inbound-intents/old", serviceSpec("old", httpPort, "")}}}.operations("loser"))
@@ -273,7 +276,8 @@ func TestPoliciesWithOneNameBothApply(t *testing.T) {
 	}
 }
 
-// TestLoserTrustsNoForeignKeys checks that a token with the winner's signature opens nothing of the loser.
+// TestLoserTrustsNoForeignKeys checks that a token signed with the keys of a conflict's winner grants no access
+// to the loser's service.
 func TestLoserTrustsNoForeignKeys(t *testing.T) {
 	side := serviceRival(`"app":"web","appLabel":"app=web","serviceName":"PROJECT",`+httpPort+`,"jwt":[{"issuer":"i","jwksUri":"https://PROJECT.example/keys"}]`, "")
 	side.intents = append(side.intents, [2]string{"inbound-intents/x/clients/web/access-points/admin", `"action":"ALLOW","url":["/*"],"access":["GET"],"users":[{"issuer":"i","subjects":["admin"]}]`})
@@ -301,7 +305,8 @@ func TestCallersAvoidLeftOutService(t *testing.T) {
 	diff(t, "the shop's entries", withOne, entries())
 }
 
-// TestOldestSidecarScopeStays brings together a raw Sidecar, and an older and a newer group with sidecarScope.
+// TestOldestSidecarScopeStays places a Sidecar IstioResource on the same cluster as two groups with
+// sidecarScope, one older and one newer than the Sidecar.
 func TestOldestSidecarScopeStays(t *testing.T) {
 	s, scoped := start(t, tickingClock), rival{group: `,"sidecarScope":true`}
 	s.transact(200, "", scoped.operations("z"))

@@ -13,7 +13,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// hasIntent reports whether an intent exists, or for a project whether it has any.
+// hasIntent reports whether the intent at p exists or, if p is a project, whether the project contains any
+// group.
 func hasIntent(st *state.State, p intent.Path) bool {
 	if p != p.Project() {
 		return st.Get(p) != nil
@@ -24,31 +25,31 @@ func hasIntent(st *state.State, p intent.Path) bool {
 	return false
 }
 
-// deletionStatus returns the clusters on which a deleted intent is still in force.
+// deletionStatus returns the clusters on which a deleted intent is still in effect.
 func (r *request) deletionStatus(p intent.Path, marksOffline bool) (*response.IntentStatus, error) {
 	for _, o := range r.State.ActiveRollouts() {
 		if spec := o.RolloutSpec(); spec.HasProject(p.Project()) && slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return op.Object != nil && op.Path.IsWithin(p) }) {
-			return nil, intent.Errorf(intent.NotFound, "only rollout %s has %s so far: see the status of the rollout", o.Path.Name(), document.Name(p))
+			return nil, intent.Errorf(intent.NotFound, "rollout %s has not finished creating %s; check the rollout's status", o.Path.Name(), document.Name(p))
 		}
 	}
 	last := r.State.LastDeletion(p)
 	if last == nil {
 		if suggestion := r.suggestNames(referenceTo(p), response.WithDeleted); suggestion != "" {
-			return nil, intent.Errorf(intent.NotFound, "%s does not exist, and the history has no deletion of it%s", document.Name(p), suggestion)
+			return nil, intent.Errorf(intent.NotFound, "%s does not exist, and the history has no record of its deletion%s", document.Name(p), suggestion)
 		}
-		return nil, problem.New(http.StatusNotFound, fmt.Sprintf("%s does not exist, and the history has no deletion of it: check the name. If it was deleted long ago, only a cluster that is in sync is sure to have lost it", document.Name(p)))
+		return nil, problem.New(http.StatusNotFound, fmt.Sprintf("%s does not exist, and the history has no record of its deletion; check the name. If it was deleted long ago, it may still be in effect on clusters that are not in sync", document.Name(p)))
 	}
 	out := &response.IntentStatus{
 		Path: p, Revision: r.State.Revision(), Warnings: []response.IntentProblem{},
 		Deleted: &response.Deletion{Revision: last.Revision, At: last.At, By: last.By},
 	}
 	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.State, p, last.Revision, marksOffline, r.CanRead)
-	out.Message = fmt.Sprintf("it was deleted at revision %s, and is in force on no registered cluster", last.Revision)
+	out.Message = fmt.Sprintf("deleted at revision %s, and no longer in effect on any registered cluster", last.Revision)
 	if len(out.Clusters) > 0 {
-		out.Message = fmt.Sprintf("it was deleted at revision %s, and is still in force on these clusters", last.Revision)
+		out.Message = fmt.Sprintf("deleted at revision %s, but still in effect on these clusters", last.Revision)
 	}
 	if gone := delivery.DeletedClusters(r.State, p, last.Revision); len(gone) > 0 {
-		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "it may stay in force on " + nameSome(gone) + ": a deleted cluster keeps its configuration"})
+		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "the deleted intent may remain in effect on " + nameSome(gone) + ", because a deleted cluster keeps its configuration"})
 	}
 	return out, nil
 }

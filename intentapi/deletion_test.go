@@ -12,7 +12,8 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 )
 
-// confirmAll has an istiod take exactly the current configuration of its cluster, and stores that.
+// confirmAll has an istiod acknowledge exactly its cluster's current configuration, and stores the
+// acknowledgment.
 func (s *server) confirmAll(c *clusters.Connection, cluster string) {
 	s.t.Helper()
 	s.acknowledgeAll(c, cluster)
@@ -23,7 +24,8 @@ func (s *server) confirmAll(c *clusters.Connection, cluster string) {
 	}
 }
 
-// visit has the istiods of some clusters connect, confirm their configuration, and leave.
+// visit simulates an istiod in each named cluster that connects, acknowledges its configuration, and
+// disconnects.
 func (s *server) visit(names ...string) {
 	s.t.Helper()
 	for _, name := range names {
@@ -39,13 +41,14 @@ func (s *server) intentStatus(path string) (status response.IntentStatus) {
 	return status
 }
 
-// inForce returns the state of each cluster in the status of an intent, and the kinds that are still in force there.
-func (s *server) inForce(path string) map[string]string {
+// inEffect returns each cluster's state in an intent's status, followed by the kinds of the objects that are
+// still in effect there.
+func (s *server) inEffect(path string) map[string]string {
 	s.t.Helper()
 	out := map[string]string{}
 	for _, c := range s.intentStatus(path).Clusters {
 		out[c.Cluster] = string(c.Sync.State)
-		for _, o := range c.StillInForce {
+		for _, o := range c.StillInEffect {
 			if !strings.Contains(out[c.Cluster], o.Kind) {
 				out[c.Cluster] += " " + o.Kind
 			}
@@ -54,7 +57,7 @@ func (s *server) inForce(path string) map[string]string {
 	return out
 }
 
-// TestDeletionStatus deletes each kind of intent while the clusters are away, and lets them return.
+// TestDeletionStatus deletes each kind of intent while the clusters are offline, and then reconnects them.
 func TestDeletionStatus(t *testing.T) {
 	const (
 		rule, external, raw = servicePath + "/routing-rules/slow", tgPath + "/outbound-intents/pay", tgPath + "/istio-resources/logs"
@@ -106,13 +109,13 @@ func TestDeletionStatus(t *testing.T) {
 			diff(t, "when they have confirmed it, left and fallen behind again", response.IntentStatus{
 				Path: intent.Path(test.asked), Revision: deletedAt + 1, Clusters: []response.IntentDelivery{}, Warnings: []response.IntentProblem{},
 				Deleted: &response.Deletion{Revision: deletedAt, At: got.Deleted.At},
-				Message: fmt.Sprintf("it was deleted at revision %s, and is in force on no registered cluster", deletedAt),
+				Message: fmt.Sprintf("deleted at revision %s, and no longer in effect on any registered cluster", deletedAt),
 			}, got)
 		})
 	}
 }
 
-// TestIntentLeavesClusters moves an app away from like clusters that are not connected.
+// TestIntentLeavesClusters moves an app away from several identical clusters that are not connected.
 func TestIntentLeavesClusters(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -138,22 +141,22 @@ func TestIntentLeavesClusters(t *testing.T) {
 	diff(t, "when most have returned", map[string]string{"acme/shop-1": "Disconnected"}, s.states(servicePath))
 
 	s.must(204, "DELETE", clustersPath+"/edge-1", "")
-	diff(t, "a deleted cluster", []response.IntentProblem{{Intent: servicePath, Message: "it may stay in force on acme/edge-1: a deleted cluster keeps its configuration"}}, s.intentStatus(servicePath).Warnings)
+	diff(t, "a deleted cluster", []response.IntentProblem{{Intent: servicePath, Message: "the deleted intent may remain in effect on acme/edge-1, because a deleted cluster keeps its configuration"}}, s.intentStatus(servicePath).Warnings)
 }
 
-// TestUnknownDeletion checks that nothing counts as deleted everywhere without evidence.
+// TestUnknownDeletion checks that nothing is reported as deleted on all clusters without evidence.
 func TestUnknownDeletion(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	for _, path := range []string{servicePath + "/clients/typo", "/v2/projects/typo"} {
-		if detail := s.must(404, "GET", shortPath("status", path), "").member(t, "detail").(string); !strings.Contains(detail, "the history has no deletion of it") {
+		if detail := s.must(404, "GET", shortPath("status", path), "").member(t, "detail").(string); !strings.Contains(detail, "the history has no record of its deletion") {
 			t.Errorf("%s: %s", path, detail)
 		}
 	}
 	s.must(204, "DELETE", accessPath, "")
 	diff(t, "a cluster that has never reported", map[string]string{"acme/edge-1": "NeverSeen"}, s.states(accessPath))
 
-	// The history stays exact after a restore in place.
+	// The history remains accurate after an in-place restore.
 	s.visit("edge-1", "edge-2")
 	backup := s.must(200, "GET", "/v2/backup", "").body
 	s.must(201, "PUT", servicesPath+"/more", strings.NewReplacer("basket\"}", "more\"}", "8080", "8081").Replace(serviceBody))
@@ -168,7 +171,7 @@ func TestUnknownDeletion(t *testing.T) {
 	diff(t, "in another store", map[string]string{"acme/edge-1": "Unknown", "acme/edge-2": "Unknown"}, other.states(clientPath))
 }
 
-// TestDeletionOfRolloutOnlyIntent aborts the rollout of a new intent, which the store never had.
+// TestDeletionOfRolloutOnlyIntent aborts the rollout of a new intent that only ever existed in the rollout.
 func TestDeletionOfRolloutOnlyIntent(t *testing.T) {
 	const path = clientPath + "/access-points/write"
 	s := start(t)
@@ -177,10 +180,11 @@ func TestDeletionOfRolloutOnlyIntent(t *testing.T) {
 	s.visit("edge-1", "edge-2")
 	s.must(404, "GET", shortPath("status", path), "")
 	s.must(204, "DELETE", path, "")
-	diff(t, "after its deletion", map[string]string{"acme/edge-1": "Disconnected AuthorizationPolicy"}, s.inForce(path))
+	diff(t, "after its deletion", map[string]string{"acme/edge-1": "Disconnected AuthorizationPolicy"}, s.inEffect(path))
 }
 
-// TestViewsOfOfflineCluster checks that the status and the call graph show what a cluster has confirmed.
+// TestViewsOfOfflineCluster checks that the status and the call graph show the configuration that a cluster
+// last acknowledged.
 func TestViewsOfOfflineCluster(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -194,8 +198,8 @@ func TestViewsOfOfflineCluster(t *testing.T) {
 		return g
 	}
 	const ofCaller = "?cluster=acme/edge-2"
-	diff(t, "never seen", &response.PendingChanges{Message: "it has confirmed no configuration"}, pending())
-	diff(t, "its graph", "these are the calls that acme/edge-2 should have, because it has confirmed no configuration", graph(ofCaller).Note)
+	diff(t, "never seen", &response.PendingChanges{Message: "no istiod or installer there has acknowledged a configuration"}, pending())
+	diff(t, "its graph", "this graph shows the desired calls for acme/edge-2, because no istiod or installer there has acknowledged a configuration", graph(ofCaller).Note)
 
 	s.visit("edge-1", "edge-2")
 	confirmed, had := s.store.State().Revision(), graph(ofCaller)
@@ -206,11 +210,11 @@ func TestViewsOfOfflineCluster(t *testing.T) {
 	parseInto(t, s.must(200, "DELETE", clientPath+"?cascade=true&dryRun=true", "").body, &dryRun)
 	s.must(204, "DELETE", clientPath+"?cascade=true", "")
 	s.visit("edge-1")
-	want := &response.PendingChanges{ConfirmedRevision: confirmed, Intents: []intent.Path{servicePath}, Calls: dryRun.Traffic}
+	want := &response.PendingChanges{AcknowledgedRevision: confirmed, Intents: []intent.Path{servicePath}, Calls: dryRun.Traffic}
 	diff(t, "behind", want, pending())
-	had.Note = fmt.Sprintf("these are the calls at revision %s, the last one that acme/edge-2 has confirmed: its status lists the pending changes", confirmed)
+	had.Note = fmt.Sprintf("this graph shows the calls at revision %s, the last revision that acme/edge-2 acknowledged; the cluster's status lists the pending changes", confirmed)
 	diff(t, "the calls that it has", had, graph(ofCaller))
-	diff(t, "the fleet's graph", "these are the calls that the intents ask for, but they are not confirmed by acme/edge-2: choose one cluster to see the calls that it has", graph("").Note)
+	diff(t, "the fleet's graph", "this graph shows the calls that the stored intents allow, but they have not been acknowledged by acme/edge-2; specify a cluster to see the calls that are in effect there", graph("").Note)
 
 	s.visit("edge-2")
 	diff(t, "when it has returned", []any{(*response.PendingChanges)(nil), "", 0}, []any{pending(), graph(ofCaller).Note, len(graph(ofCaller).Calls)})

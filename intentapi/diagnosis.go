@@ -18,7 +18,7 @@ func getDiagnosis(r *request) (*rest.Response, error) {
 	out := response.Diagnosis{Cluster: status.Cluster, Sync: status.Sync, Health: status.Health}
 	out.Findings, out.Hidden = r.findingsOf(p)
 	if facts := r.State.Facts(p).Facts; facts != nil {
-		out.ReportedAt = r.State.AgentStatus(p).At // each report confirms the facts
+		out.ReportedAt = r.State.AgentStatus(p).At // each report implies that the facts are still current
 		if r.CanSee(p, "") {
 			out.Facts = facts
 		}

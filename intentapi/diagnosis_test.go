@@ -18,7 +18,7 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// healthyFacts are those of edge-1, as its agent would report them.
+// healthyFacts contains edge-1's facts, as its agent would report them.
 const healthyFacts = `{
 	"meshes":[{"release":"1.30.1","hasXdsSource":true,"trustDomain":"cluster.local","rootNamespace":"istio-system","dnsCapture":true,"pathNormalization":"DECODE_AND_MERGE_SLASHES"}],
 	"kubernetes":{"istiods":[{"namespace":"istio-system","clusterDomain":"cluster.local"}],"roots":["fleet"],"network":"n1","namespaces":[{"name":"shop","injection":"enabled"}],"workloads":[
@@ -41,7 +41,7 @@ func (s *server) reportFacts(cluster, text string) {
 	}
 }
 
-// diagnosis returns the diagnosis of edge-1, and its levels and checks in a line.
+// diagnosis returns edge-1's diagnosis, and a one-line summary of its findings' levels and checks.
 func (s *server) diagnosis() (d response.Diagnosis, summary string) {
 	s.t.Helper()
 	parseInto(s.t, s.must(200, "GET", edge1+"/diagnosis", "").body, &d)
@@ -52,8 +52,8 @@ func (s *server) diagnosis() (d response.Diagnosis, summary string) {
 	return d, summary
 }
 
-// TestDiagnosis checks that the diagnosis, the status of the cluster and that of the fleet agree, and
-// that no fact changes the configuration of a cluster or the delivery of an intent.
+// TestDiagnosis checks that the diagnosis, the cluster status and the fleet status agree, and that facts never
+// change a cluster's configuration or an intent's delivery.
 func TestDiagnosis(t *testing.T) {
 	var later atomic.Int64
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) {
@@ -74,7 +74,7 @@ func TestDiagnosis(t *testing.T) {
 		change                   func()
 		diagnosis, state, intent string
 	}{
-		{"no agent", func() {}, "Unknown: Unknown/Facts", "NeverSeen ", "Pending"},
+		{"no agent", func() {}, "Unknown: Unknown/Facts", "NeverSeen ", "NeverSeen"},
 		{"a peer without an agent", func() {
 			agent = s.connect("edge-1", clusters.AgentProtocol)
 			s.acknowledgeAll(agent, "edge-1")
@@ -93,7 +93,7 @@ func TestDiagnosis(t *testing.T) {
 		{"an agent that has stopped reporting", func() {
 			s.reportFacts("edge-2", healthyFacts)
 			later.Store(int64(3 * time.Hour))
-		}, "Unknown: Unknown/Facts Info/RootCA", "Unverified the cluster's agent has not reported", "Unverified"},
+		}, "Unknown: Unknown/Facts Info/RootCA", "Unverified the agent's report of istiod's status is overdue", "Unverified"},
 		{"an agent that has left", func() { later.Store(0); agent.Close() }, "Unknown: Unknown/Facts", "Disconnected ", "InSync"},
 	} {
 		step.change()
@@ -117,33 +117,33 @@ func TestDiagnosis(t *testing.T) {
 	}
 }
 
-// TestDiagnosisByRole checks that a reader learns only of the intents and clusters that it may read.
+// TestDiagnosisByRole checks that a diagnosis mentions only the intents and clusters that the caller may read.
 func TestDiagnosisByRole(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
 	s.reportFacts("edge-1", strings.Replace(healthyFacts, `"port":8080`, `"port":80`, 1))
 	s.reportFacts("edge-2", strings.Replace(healthyFacts, "fleet", "own", 1))
 	got := map[string]string{}
-	for _, caller := range []string{"admin", "edge", "viewer", "viewer-elsewhere"} {
+	for _, caller := range []string{"admin", "cluster", "viewer", "viewer-elsewhere"} {
 		reader := s.withToken(issuer.Token(caller))
 		d, summary := reader.diagnosis()
 		got[caller] = fmt.Sprintf("%s, hidden %d, facts %t", summary, d.Hidden, d.Facts != nil)
 		answers := encode(t, d) + reader.must(200, "GET", shortPath("status", edge1), "").body
-		for _, name := range []string{"shop/basket", "that of acme/edge-2"} {
+		for _, name := range []string{"shop/basket", "differs from the root CA of cluster acme/edge-2"} {
 			if strings.Contains(answers, name) {
 				got[caller] += ", " + name
 			}
 		}
 	}
 	diff(t, "the readers", map[string]string{
-		"admin":            "Degraded: Error/Service Error/RootCA, hidden 0, facts true, shop/basket, that of acme/edge-2",
-		"edge":             "Degraded: Error/RootCA, hidden 1, facts false",
-		"viewer":           "Degraded: Error/Service Error/RootCA, hidden 0, facts false, shop/basket, that of acme/edge-2",
-		"viewer-elsewhere": "Degraded: Error/RootCA, hidden 1, facts false, that of acme/edge-2",
+		"admin":            "Degraded: Error/Service Error/RootCA, hidden 0, facts true, shop/basket, differs from the root CA of cluster acme/edge-2",
+		"cluster":          "Degraded: Error/RootCA, hidden 1, facts false",
+		"viewer":           "Degraded: Error/Service Error/RootCA, hidden 0, facts false, shop/basket, differs from the root CA of cluster acme/edge-2",
+		"viewer-elsewhere": "Degraded: Error/RootCA, hidden 1, facts false, differs from the root CA of cluster acme/edge-2",
 	}, got)
 }
 
-// withProxyProblem returns healthyFacts with a problem of the basket's proxy.
+// withProxyProblem returns healthyFacts with a problem added for the basket service's proxy.
 func withProxyProblem(state intent.ProxyState, pod string) string {
 	return strings.Replace(healthyFacts, `"pods":`, fmt.Sprintf(`"proxies":[{"state":%q,"pod":%q}],"pods":`, state, pod), 1)
 }
@@ -182,13 +182,13 @@ func TestWriteWarnsOfFacts(t *testing.T) {
 	diff(t, "the repair", []string{}, warnings("editor", op("PUT", servicePath, `,"body":`+serviceBody)))
 }
 
-// TestRolloutHealth checks which problems of the basket's pods hold up a rollout.
+// TestRolloutHealth checks which problems with the basket service's pods block a rollout.
 func TestRolloutHealth(t *testing.T) {
 	t.Parallel()
-	const passes = "acme/edge-1 confirmed the change (evidence: proxies)"
+	const passes = "acme/edge-1 acknowledged the change (evidence: proxies)"
 	own := []string{op("PUT", clientPath+"/access-points/write", `,"body":{"spec":{"action":"ALLOW","url":["/basket"],"access":["POST"]}}`)}
 	absent, rejecting := withProxyProblem(intent.ProxyAbsent, "a"), withProxyProblem(intent.ProxyRejecting, "a")
-	const fails = "acme/edge-1 in wave 1 rejects the change: a proxy rejects its configuration"
+	const fails = "acme/edge-1 in wave 1 rejected the change: a proxy rejects its configuration"
 	for name, c := range map[string]struct {
 		ops           []string
 		before, after string
@@ -196,8 +196,8 @@ func TestRolloutHealth(t *testing.T) {
 		decision      string
 	}{
 		"no problem":                         {own, healthyFacts, healthyFacts, response.StateHealthy, passes},
-		"a proxy that is not up to date yet": {own, healthyFacts, withProxyProblem(intent.ProxyPending, ""), response.StateProgressing, "it waits for acme/edge-1"},
-		"a problem that may pass":            {own, healthyFacts, absent, response.StateDegraded, "it waits for acme/edge-1 to recover: a proxy has not received the configuration from istiod"},
+		"a proxy that is not up to date yet": {own, healthyFacts, withProxyProblem(intent.ProxyPending, ""), response.StateProgressing, "waiting for acme/edge-1"},
+		"a problem that may pass":            {own, healthyFacts, absent, response.StateDegraded, "waiting for acme/edge-1 to recover: a proxy has not received the configuration from istiod"},
 		"a new problem":                      {own, healthyFacts, rejecting, response.StateDegraded, fails},
 		"an old problem in a new pod":        {own, absent, withProxyProblem(intent.ProxyAbsent, "b"), response.StateHealthy, passes},
 		"a new problem after another one":    {own, absent, rejecting, response.StateDegraded, fails},

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
-// getDiff returns the differences between two moments: intents, calls, and the objects of clusters.
+// getDiff returns the differences in intents, calls and clusters' objects between two points in the history.
 func getDiff(r *request) (*rest.Response, error) {
 	cluster, err := r.clusterParameter()
 	if err != nil {
@@ -34,7 +34,7 @@ func getDiff(r *request) (*rest.Response, error) {
 		return (cluster == "" || c == cluster) && r.CanSee(c, intents...)
 	})
 	if err == nil && cluster == "" && r.State.Len(intent.KindGeneratorResult) > 0 {
-		out.Warnings = append(out.Warnings, "the objects of external generators have no history, and are not compared")
+		out.Warnings = append(out.Warnings, "objects from external generators are not compared, because they have no history")
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out}, err
 }

@@ -1,27 +1,26 @@
-// Package intentapi is the REST API. It decodes writes and submits them to package pipeline, and it
-// serves the stored objects, the bundles of clusters, and their delivery status.
+// Package intentapi implements the REST API. It decodes writes and submits them to package pipeline, and it
+// serves the stored objects, the clusters' bundles, and their delivery status.
 //
-// Every request goes through package rest, which authenticates the caller, checks the
-// roles and the query, and calls the route's handler. A handler is a function from a
-// request to a response, and is in the file of its subject. Package codec turns bodies into
-// objects, and package response declares the bodies of responses.
+// Every request passes through package rest, which authenticates the caller, checks the caller's roles,
+// validates the query, and calls the route's handler. A handler is a function that takes a request and returns
+// a response, and is in the file named after its subject. Package codec decodes request bodies into objects,
+// and package response declares the response bodies.
 //
-// commit.go turns a request's query and headers into the options of a write, and violations.go points
-// errors into the request.
+// commit.go converts a request's query and headers into write options. violations.go maps validation errors to
+// the fields of the request.
 //
-// Some resources of EMCO are parts of our objects, such as a label of a cluster. parts.go
-// has their handlers, and package emco their forms.
+// Some EMCO resources, such as a cluster label, are stored as parts of Meshwright objects. parts.go contains
+// their handlers, and package emco defines their formats.
 //
 // To add a route:
 //
-//  1. Describe it in openapi/paths.yaml.tmpl, with the roles that may call it
-//     (x-roles). Query parameters are checked against the description. The
-//     handler reads a body with r.ReadForm, which checks it.
-//  2. Add it to routes in routes.go. Declare the body of its response in api/response.
-//  3. If the handler writes, call r.commit or r.Submit: the
-//     pipeline then checks the caller's roles, and the audit log gets the outcome. Any
-//     other write, such as a change of the members, must call r.AuthorizeLatest before
-//     and r.RecordOutcome after it.
-//  4. Run go test ./intentapi: it names whatever is still missing. With -update,
-//     TestRoles writes down who may call the route, for review.
+//  1. Describe it in openapi/paths.yaml.tmpl, including the roles that may call it (x-roles). Query parameters
+//     are validated against that description. The handler reads the body with r.ReadForm, which validates it
+//     too.
+//  2. Add it to routes in routes.go. Declare its response body in api/response.
+//  3. If the handler writes, call r.commit or r.Submit. The pipeline then checks the caller's roles, and the
+//     outcome is recorded in the audit log. Any other write, such as a membership change, must call
+//     r.AuthorizeLatest before the write and r.RecordOutcome after it.
+//  4. Run go test ./intentapi, which reports anything that is still missing. With -update, TestRoles records
+//     who may call the route, for review.
 package intentapi

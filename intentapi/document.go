@@ -39,10 +39,11 @@ func getDocument(r *request) (*rest.Response, error) {
 
 // describeUngranted explains why a project that contains intents has no document.
 func describeUngranted(p intent.Path) string {
-	return document.Name(p) + " has no document, because nothing is granted to it"
+	return document.Name(p) + " has no document, because it has no grants"
 }
 
-// maxPageObjects ends a page of large documents early.
+// maxPageObjects is the number of objects after which a page of documents ends, even if its limit has not been
+// reached.
 const maxPageObjects = 10_000
 
 // listDocuments returns a page of the documents of a kind, or watches them.
@@ -81,7 +82,7 @@ func listDocuments(r *request) (*rest.Response, error) {
 	return r.asYAMLIfAccepted(resp, list.Items...)
 }
 
-// asYAMLIfAccepted replaces the body of a response with a YAML stream if the request prefers that.
+// asYAMLIfAccepted replaces resp's body with docs as a YAML stream if the Accept header prefers YAML.
 func (r *request) asYAMLIfAccepted(resp *rest.Response, docs ...map[string]any) (_ *rest.Response, err error) {
 	r.Gin.Header("Vary", "Accept")
 	if r.Gin.NegotiateFormat("application/json", "application/yaml") == "application/yaml" {
@@ -91,10 +92,10 @@ func (r *request) asYAMLIfAccepted(resp *rest.Response, docs ...map[string]any) 
 	return resp, err
 }
 
-// documentEvents yields an event with the current version of each document that some transactions have changed.
+// documentEvents yields an event with the current version of each document that transactions changed.
 func (r *request) documentEvents(q *listQuery, transactions []state.Transaction) eventSeq {
 	matches := func(o *intent.Object) bool { return o != nil && q.selector.Matches(labels.Set(o.Metadata.Labels)) }
-	hasMatched := map[intent.Path]bool{} // contains all changed documents
+	hasMatched := map[intent.Path]bool{} // for each changed document, whether it matched the selector before
 	for _, t := range transactions {
 		for _, c := range t.Changes {
 			for p := c.Path; isInDocument(c.Path, p); p = p.Parent() {
@@ -124,15 +125,15 @@ func (r *request) documentEvents(q *listQuery, transactions []state.Transaction)
 	}
 }
 
-// hasEntries reports whether the document of an object contains its children.
+// hasEntries reports whether the document for p embeds the object's children.
 func hasEntries(p intent.Path) bool {
 	return p.Kind() == intent.KindService || p.Kind() == intent.KindClient
 }
 
-// isInDocument reports whether the document of top contains the object at p.
+// isInDocument reports whether the document for top contains the object at p.
 func isInDocument(p, top intent.Path) bool { return p == top || hasEntries(top) && p.IsWithin(top) }
 
-// documentObjects returns the objects in the document of o, which may be nil, without their private keys.
+// documentObjects returns the objects in o's document, without their private keys. o may be nil.
 func documentObjects(st *state.State, o *intent.Object) []*intent.Object {
 	if o == nil {
 		return nil
@@ -148,7 +149,8 @@ func encodeDocument(st *state.State, o *intent.Object) (map[string]any, error) {
 	return document.EncodeOne(document.FromStored(documentObjects(st, o)...))
 }
 
-// documentVersion returns the ETag of a document. Writing an entry raises the revision, and deleting one lowers the count.
+// documentVersion returns a document's ETag, which consists of the newest revision and the number of its
+// objects. Writing a child object raises the revision, and deleting one lowers the count.
 func documentVersion(st *state.State, o *intent.Object) string {
 	objects := documentObjects(st, o)
 	newest := slices.MaxFunc(objects, func(a, b *intent.Object) int { return cmp.Compare(a.Revision(), b.Revision()) })
@@ -166,12 +168,12 @@ func (r *request) checkDocumentVersion(st *state.State, p intent.Path) error {
 	}
 	switch o := st.Get(p); {
 	case o != nil && ifNoneMatch:
-		return intent.Errorf(intent.Precondition, "If-None-Match: %s exists", document.Name(p))
+		return intent.Errorf(intent.Precondition, "If-None-Match: %s already exists", document.Name(p))
 	case len(ifMatch) == 0:
 	case o == nil:
 		return intent.Errorf(intent.Precondition, "If-Match: %s does not exist", document.Name(p))
 	case !slices.Contains(ifMatch, "*") && !slices.Contains(ifMatch, documentVersion(st, o)):
-		return intent.Errorf(intent.Precondition, "If-Match: %s has changed: read it again and repeat the change", document.Name(p))
+		return intent.Errorf(intent.Precondition, "If-Match: %s has been modified; read it again and reapply your change", document.Name(p))
 	}
 	return nil
 }

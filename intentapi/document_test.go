@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestDocumentETag checks that each change of an entry changes the ETag of its document.
+// TestDocumentETag checks that any change to an entry changes its document's ETag.
 func TestDocumentETag(t *testing.T) {
 	s := start(t)
 	s.fleet()

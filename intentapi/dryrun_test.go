@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// startWithViewer starts a store with the tenants of isolation_test.go. It returns a viewer of games, too, and a
-// function that removes from an answer the parts that differ between any two requests.
+// startWithViewer starts a store with the tenants from isolation_test.go. It also returns a viewer of the
+// project "games", and a function that strips the parts of a response that differ between requests.
 func startWithViewer(t *testing.T) (c *tenants, viewer *server, normalize func(reply) string) {
 	t.Helper()
 	s, issuer := startWithAccess(t)
@@ -24,8 +24,8 @@ func startWithViewer(t *testing.T) (c *tenants, viewer *server, normalize func(r
 	return c, s.withToken(issuer.Token("reviewer")), func(r reply) string { return fmt.Sprint(r.status, " ", varying.ReplaceAllString(r.body, "")) }
 }
 
-// TestViewerDryRun sends each write of a hostile tenant as a dry run of a viewer first. The viewer must get the answer of
-// the project's editor, learn nothing about the other project, and change nothing.
+// TestViewerDryRun first sends each of a hostile tenant's writes as a dry run by a viewer. The viewer must
+// receive the same response as the project's editor, learn nothing about the other project, and change nothing.
 func TestViewerDryRun(t *testing.T) {
 	history := recordHistory(t, fleettest.SeededDice(1))
 	hostile := newHostileTenant(t, fleettest.SeededDice(2), history)
@@ -36,7 +36,7 @@ func TestViewerDryRun(t *testing.T) {
 	statuses := map[int]int{}
 	for i := range 80 {
 		method, path, body, _ := hostile.nextRequest(c.hostile)
-		if strings.HasPrefix(path, "/v2/rollouts/") { // an action has no dry run
+		if strings.HasPrefix(path, "/v2/rollouts/") { // rollout actions don't support dry runs
 			diff(t, path, 400, viewer.raw(method, path+"?dryRun=true", body).status)
 			continue
 		}
@@ -96,7 +96,8 @@ func TestViewerChangesNothing(t *testing.T) {
 	}
 }
 
-// TestViewerDryRunLimits checks the rejections that a viewer must get like a tenant, even if it may read all projects.
+// TestViewerDryRunLimits checks the rejections that apply to a viewer as they do to a tenant, even if the
+// viewer may read all projects.
 func TestViewerDryRunLimits(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, viewer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer-everywhere"))
@@ -110,19 +111,20 @@ func TestViewerDryRunLimits(t *testing.T) {
 	for _, operation := range []string{
 		op("DELETE", "/v2/role-bindings/admin"), op("DELETE", "/v2/role-bindings/none"), op("DELETE", edge1), op("DELETE", "/v2/projects/shop"),
 	} {
-		diff(t, operation, name+" may not do all of this, so nothing was changed", detail(403, "POST", "/v2/transactions?dryRun=true", tx(operation)))
+		diff(t, operation, name+" is not allowed to perform all of these operations, so nothing was changed", detail(403, "POST", "/v2/transactions?dryRun=true", tx(operation)))
 	}
-	diff(t, "a state", name+" may not write all of these objects, so nothing was changed",
+	diff(t, "a state", name+" is not allowed to write all of these objects, so nothing was changed",
 		detail(403, "POST", "/v2/apply?dryRun=true", documentAt(tgPath+"-old", `{"state":{"createdAt":"2020-01-01T00:00:00Z"}}`)))
 
 	root.grant("shop", `"namespaces":["shop"],"quota":{"intents":1}`)
 	rejection := detail(422, "POST", servicesPath+"?dryRun=true", strings.ReplaceAll(serviceBody, "basket", "web"))
-	if !strings.HasSuffix(rejection, "its quota.intents is 1: delete some intents, or ask an admin for a larger quota") {
+	if !strings.HasSuffix(rejection, "its quota.intents of 1: delete some intents, or ask an admin for a larger quota") {
 		t.Errorf("a dry run beyond the quota: %s", rejection)
 	}
 }
 
-// TestViewerDryRunAndKeys checks that a dry run shows no private key, and does not confirm a fingerprint that the viewer can't read.
+// TestViewerDryRunAndKeys checks that a dry run shows no private key, and does not reveal whether a fingerprint
+// matches one that the viewer can't read.
 func TestViewerDryRunAndKeys(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root := s.withToken(issuer.Token("root"))

@@ -50,7 +50,7 @@ func jsonFile(value any) ([]document.File, error) {
 }
 
 // editDocument edits the document that the URL names. It writes only the objects that the edit changes, because
-// writing the other objects would take them out of their rollouts.
+// writing the other objects would remove them from their rollouts.
 func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) {
 	p, err := r.namedObject(http.MethodPut, response.WithoutDeleted)
 	if err != nil {
@@ -74,7 +74,7 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 		staged, changesRollout := withRollouts(st, p), isChanged
 		if err == nil && staged != st && r.Route.Method == http.MethodPatch {
 			stagedObjects, changesRollout, err = r.compareEdit(staged, p, edit)
-			maps.Copy(isChanged, changesRollout) // a patch that reverts a rollout is written
+			maps.Copy(isChanged, changesRollout) // write a patch that reverts a rollout, even if the stored object is unchanged
 		}
 		if err != nil {
 			return command, err
@@ -89,7 +89,7 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 		sources = change.written
 		for i, op := range command.Ops {
 			if o := staged.Get(op.Path); o != nil && !changesRollout[op.Path] {
-				command.Ops[i].Object = o // the rollout already satisfies the patch, and keeps the object
+				command.Ops[i].Object = o // the rollout's version already satisfies the patch, so leave the object in the rollout
 			}
 		}
 		for _, d := range slices.Concat(objects, stagedObjects) {
@@ -106,7 +106,8 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 	return done.documentResponse(), nil
 }
 
-// withRollouts returns the state after the rollout that is changing a document, or st if there is no such rollout.
+// withRollouts returns the state as it will be after the rollout that is changing the document at p, or st if
+// no rollout is changing it.
 func withRollouts(st *state.State, p intent.Path) *state.State {
 	for _, o := range rolloutsWithin(st, p) {
 		spec := o.RolloutSpec()
@@ -163,7 +164,7 @@ func (r *request) parseEdit(st *state.State, p intent.Path, edit editFunc) ([]do
 	isOutside := func(d documents.Document) bool { return d.Action != documents.Put || !isInDocument(d.Path, p) }
 	describesWhole := len(objects) > 0 && objects[0].Path == p && objects[0].IsWhole == hasEntries(p)
 	if !describesWhole || len(docs.Skipped) > 0 || slices.ContainsFunc(objects, isOutside) {
-		return nil, problem.New(http.StatusBadRequest, "the document must describe "+document.Name(p)+", and nothing else")
+		return nil, problem.New(http.StatusBadRequest, "the document must describe only "+document.Name(p)+", and must describe it completely")
 	}
 	return objects, nil
 }

@@ -9,7 +9,8 @@ import (
 
 const mergePatchHeader = "Content-Type: application/merge-patch+json"
 
-// TestPatch checks that a patch changes only the fields that it names, and that a refused patch changes nothing.
+// TestPatch checks that a patch changes only the fields that it names, and that a rejected patch changes
+// nothing.
 func TestPatch(t *testing.T) {
 	s := start(t)
 	path := clustersPath + "/shared"
@@ -60,11 +61,11 @@ func TestPutDocument(t *testing.T) {
 	s.must(412, "PUT", basketURL, read.body, ifMatch)
 
 	for _, other := range []string{strings.ReplaceAll(read.body, "basket", "cart"), read.body + "---\n" + documentAt(edge1, `{"spec":{}}`), documentAt(servicePath, serviceBody)} {
-		diff(t, other, "400 the document must describe "+objectName(servicePath)+", and nothing else", s.do("PUT", basketURL, other).report(t))
+		diff(t, other, "400 the document must describe only "+objectName(servicePath)+", and must describe it completely", s.do("PUT", basketURL, other).report(t))
 	}
 }
 
-// TestEditDuringRollout checks that an edit leaves the other entries of a document in their rollout.
+// TestEditDuringRollout checks that editing a document does not remove its other entries from their rollout.
 func TestEditDuringRollout(t *testing.T) {
 	s := start(t)
 	s.fleet()

@@ -9,8 +9,8 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// readConditions reads the If-Match and If-None-Match headers of a write. Without
-// versions in ifMatch, the write is for any version.
+// readConditions reads the If-Match and If-None-Match headers of a write. An empty ifMatch means that the write
+// applies to any version.
 func (r *request) readConditions() (ifMatch []string, ifNoneMatch bool, err error) {
 	if given := r.Gin.Request.Header.Values("If-Match"); len(given) > 0 {
 		if ifMatch, err = parseIfMatch(strings.Join(given, ",")); err != nil {
@@ -23,12 +23,12 @@ func (r *request) readConditions() (ifMatch []string, ifNoneMatch bool, err erro
 	return ifMatch, ifNoneMatch, nil
 }
 
-// parseIfMatch returns the resourceVersions in an If-Match header. A weak tag keeps its
-// prefix, so that it matches none.
+// parseIfMatch returns the resourceVersions in an If-Match header. A weak tag keeps its W/ prefix, so it never
+// matches.
 func parseIfMatch(text string) ([]string, error) {
 	list := splitETags(text)
-	if len(list) == 0 { // a client that has lost the ETag must not overwrite the changes of others
-		return nil, errors.New("is empty: send the ETag of the object as you read it")
+	if len(list) == 0 { // a client that has lost the ETag must not overwrite other users' changes
+		return nil, errors.New("must not be empty; send the ETag that you received when you read the object")
 	}
 	for i, tag := range list {
 		list[i] = strings.Trim(tag, `"`)
@@ -57,7 +57,7 @@ func splitETags(header string) []string {
 	return tags
 }
 
-// matchesETag makes the weak comparison of RFC 9110, section 13.1.2.
+// matchesETag reports whether header matches etag, using the weak comparison of RFC 9110, section 13.1.2.
 func matchesETag(header, etag string) bool {
 	for _, tag := range splitETags(header) {
 		if tag == "*" || strings.TrimPrefix(tag, "W/") == strconv.Quote(etag) {

@@ -21,15 +21,15 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// exportQuery says which objects are requested, and for whom their private keys are sealed.
+// exportQuery selects the objects to export, and the recipients to encrypt their private keys for.
 type exportQuery struct {
 	top        intent.Path // only objects at or below this path
 	selector   labels.Selector
 	recipients []age.Recipient
 }
 
-// getExport returns objects with all that the configuration of clusters depends on. It
-// writes them one by one: a store can have a million.
+// getExport returns the requested objects, with all the data that the clusters' configuration depends on. It
+// streams the response, because a store can contain a million objects.
 func getExport(r *request) (*rest.Response, error) {
 	q, err := r.exportQuery()
 	if err != nil {
@@ -66,13 +66,13 @@ func (r *request) exportQuery() (q exportQuery, err error) {
 		return q, intent.MissingRole(r.Caller.Name, admin)
 	}
 	if q.recipients, err = age.ParseRecipients(strings.NewReader(text)); err != nil {
-		return q, rest.InvalidParameter("sealTo", "must be an age recipient, such as age1…: make a key with age-keygen")
+		return q, rest.InvalidParameter("sealTo", "must be an age recipient, such as age1…; generate a key with age-keygen")
 	}
 	return q, nil
 }
 
-// candidates yields the objects that may be requested. The export of one service or group does not
-// visit the others.
+// candidates yields the objects that might match q. For an export within one group, it visits only the objects
+// at or below q.top.
 func (q *exportQuery) candidates(st *state.State) iter.Seq[*intent.Object] {
 	if p, _, err := intent.ParsePath(string(q.top)); err != nil || p.Group() == "" {
 		return st.Exported()
@@ -84,7 +84,7 @@ func (q *exportQuery) candidates(st *state.State) iter.Seq[*intent.Object] {
 	}
 }
 
-// includes reports whether an object is requested: itself, or with one above it.
+// includes reports whether o is within q.top and the selector matches o or one of its ancestors.
 func (q *exportQuery) includes(st *state.State, o *intent.Object) bool {
 	if !o.Path.IsWithin(q.top) {
 		return false
@@ -101,10 +101,10 @@ func (q *exportQuery) includes(st *state.State, o *intent.Object) bool {
 func (r *request) writeExport(w io.Writer, q exportQuery) error {
 	warnings := []string{}
 	if suffix := r.State.Settings().HostSuffix; suffix != intent.DefaultSettings().HostSuffix {
-		warnings = append(warnings, "the global names of services end with ."+suffix+" only on a server with --host-suffix "+suffix)
+		warnings = append(warnings, "the services' global names keep the suffix ."+suffix+" only if you apply this export to a hub with --host-suffix "+suffix)
 	}
 	if q.top == "" && r.State.Len(intent.KindFormerDomain) > 0 {
-		warnings = append(warnings, "an export lacks the trust domains of deleted and stolen clusters, so another store with the same root CA may admit them: use a backup to move a hub")
+		warnings = append(warnings, "an export does not include the trust domains of deleted and stolen clusters, so another store with the same root CA may accept their calls; to move a hub, use a backup")
 	}
 	var batch []document.Object
 	separator := ""
@@ -141,7 +141,7 @@ func (r *request) writeExport(w io.Writer, q exportQuery) error {
 		case o.Kind() == intent.KindAgentCA:
 			continue // another store creates its own CA, and would reject this one
 		default:
-			warnings = append(warnings, document.Name(o.Path)+": the document lacks its private key: only an object that has the key takes it. --seal-to exports the key")
+			warnings = append(warnings, document.Name(o.Path)+": the private key was not exported, so the document can be applied only where the object already has that key; use --seal-to to export the key")
 		}
 		batch = append(batch, document.Object{Path: o.Path, Metadata: o.Metadata, Spec: shown.Spec, State: r.State.StateOf(o)})
 	}
@@ -153,9 +153,9 @@ func (r *request) writeExport(w io.Writer, q exportQuery) error {
 	return err
 }
 
-// canExport reports whether the caller may read an object. The result of a generator has no path
-// of its own for clients: it goes with its generator. Only admins export the grants of a project, so that
-// its editors can apply their own export.
+// canExport reports whether the caller may export the object at p. A generator result has no REST path of its
+// own, so it is authorized like its generator. Only admins export a project's grants, so that the project's
+// editors can apply their own export.
 func (r *request) canExport(p intent.Path) bool {
 	if p.Kind() == intent.KindProject {
 		return r.Caller.HasRole(r.State, intent.RoleRequirement{Roles: []intent.Role{intent.Admin}})

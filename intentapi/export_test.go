@@ -7,8 +7,8 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 )
 
-// TestExportAccess checks that callers export only objects that they may read, that only admins get
-// sealed keys, and that only they may give an object a state.
+// TestExportAccess checks that callers export only objects that they may read, and that only admins may export
+// sealed keys or set an object's state.
 func TestExportAccess(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, editor := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
@@ -40,21 +40,21 @@ func TestExportAccess(t *testing.T) {
 	older := withState("older", `{"createdAt":"2001-02-03T04:05:06Z"}`)
 	editor.must(403, "POST", "/v2/apply", older)
 	root.must(200, "POST", "/v2/apply", older)
-	editor.must(200, "POST", "/v2/apply", older) // the state does not count any more
+	editor.must(200, "POST", "/v2/apply", older) // the state is ignored now that the object exists
 	created := root.must(200, "GET", bankGroups+"/older", "").member(t, "metadata").(map[string]any)["createdAt"]
 	if created != "2001-02-03T04:05:06Z" {
 		t.Errorf("the group was created at %v", created)
 	}
 	for state, want := range map[string]string{
-		`{"createdAt":"soon"}`: "400 the documents are invalid\nline 1 (document 1): state: has a time or an address that can't be read",
+		`{"createdAt":"soon"}`: "400 the documents are invalid\nline 1 (document 1): state: contains an invalid time or address",
 		`{"created":"soon"}`:   "400 the documents are invalid\nline 1 (document 1): state.created: is not a known field",
-		`{"virtualAddresses":{"v4":"10.0.0.1","v6":"fd00::1"}}`: "422 the documents are invalid\nline 1 (document 1): state.virtualAddresses: must be the IPv4 and the IPv6 address of a service or an external service",
+		`{"virtualAddresses":{"v4":"10.0.0.1","v6":"fd00::1"}}`: "422 the documents are invalid\nline 1 (document 1): state.virtualAddresses: must be one IPv4 and one IPv6 address, and is valid only for a service or an external service",
 	} {
 		diff(t, state, want, root.do("POST", "/v2/apply", withState("other", state)).report(t))
 	}
 }
 
-// TestExportRoundTrip applies an export to its own store, and to an empty one.
+// TestExportRoundTrip applies an export to the store that it came from, and to an empty store.
 func TestExportRoundTrip(t *testing.T) {
 	s, other := start(t), start(t)
 	s.fleet()

@@ -11,8 +11,9 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// exposedKeys lists the private keys of all intents whose apps have run on a cluster, as far back as the history goes.
-// It builds no bundle, so it also has a key for which the cluster had no gateway.
+// exposedKeys lists the private keys of all intents whose apps have run on cluster, as far back as the history
+// goes. It does not build bundles, so it also lists keys that were never delivered because the cluster had no
+// gateway for them.
 func exposedKeys(ctx context.Context, st *state.State, cluster intent.Path) ([]response.ExposedKey, error) {
 	type exposure struct {
 		fingerprint string
@@ -74,7 +75,8 @@ func intentsWithKeysOn(st *state.State, cluster intent.Path) (out []*intent.Obje
 	return out
 }
 
-// isImported reports whether a cluster is older than the revision that has registered it, because it came from an export.
+// isImported reports whether the cluster was created before the revision that registered it, which means that
+// it came from an export.
 func isImported(st *state.State, record *intent.Object, registration intent.Revision) bool {
 	for e := range st.HistoryOf(record.Path) {
 		if e.Revision == registration {

@@ -19,38 +19,37 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// fleetMoment is the state of every cluster at one moment. It is immutable, but for next.
+// fleetMoment holds the state of every cluster at one point in time. It is immutable, except for next.
 type fleetMoment struct {
 	revision intent.Revision
 	states   map[string]response.FleetCluster // by provider/cluster
 	silent   []string
-	change   []byte       // the event that leads here from the moment before
-	next     *fleetMoment // nil: this is the latest. The feed's mu guards it
+	change   []byte       // the event that leads from the previous moment to this one
+	next     *fleetMoment // nil for the latest moment; guarded by the feed's mu
 }
 
-// fleetFeed keeps the states of all clusters for those who watch the fleet. All watchers
-// share one computation and its result, so a watcher costs only the changes that it is sent.
-// While nobody watches, nothing is computed.
+// fleetFeed computes the states of all clusters for fleet watchers. All watchers share one computation, so each
+// watcher adds only the cost of sending its events. Nothing is computed while there are no watchers.
 type fleetFeed struct {
 	mu       sync.Mutex // guards the rest
 	latest   *fleetMoment
 	computed time.Time
-	pause    time.Duration // until the next computation
+	pause    time.Duration // minimum time from computed until the next computation
 }
 
-// fleetPause bounds the work for large fleets: a computation is followed by a pause of at
-// least so many times its own duration.
+// fleetPause limits the load for large fleets. Each computation is followed by a pause of at least fleetPause
+// times its duration.
 const fleetPause = 20
 
-// advance returns the latest moment, and computes it if the last one is old. It asks the other
-// nodes while it holds mu, because all who wait need the answer.
+// advance returns the latest moment, after recomputing it if it is stale. It queries the other nodes while
+// holding mu, because all waiting callers need the result.
 func (f *fleetFeed) advance(a *API) *fleetMoment {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.latest != nil && time.Since(f.computed) < f.pause {
 		return f.latest
 	}
-	ctx, st := context.Background(), a.Store.State() // both calls have time limits of their own
+	ctx, st := context.Background(), a.Store.State() // both calls have their own timeouts
 	a.Delivery.WaitForBuild(ctx, st.Revision())
 	start := time.Now()
 	next := newFleetMoment(ctx, a.Delivery, st)
@@ -65,7 +64,7 @@ func (f *fleetFeed) advance(a *API) *fleetMoment {
 	return f.latest
 }
 
-// after returns the moment that follows another, nil if there is none yet.
+// after returns the moment that follows m, or nil if there is none yet.
 func (f *fleetFeed) after(m *fleetMoment) *fleetMoment {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -85,7 +84,7 @@ func newFleetMoment(ctx context.Context, observer *delivery.Observer, st *state.
 	return out
 }
 
-// eventTo returns the event that leads to a later moment, or nil if nothing has changed.
+// eventTo returns the event that leads from m to next, or nil if nothing has changed.
 func (m *fleetMoment) eventTo(next *fleetMoment) []byte {
 	e := response.FleetEvent{Revision: next.revision, Clusters: []response.FleetCluster{}, SilentMembers: next.silent}
 	for name, state := range next.states {
@@ -104,7 +103,7 @@ func (m *fleetMoment) eventTo(next *fleetMoment) []byte {
 	return encodeFleetEvent(e)
 }
 
-// all returns the event that has all clusters.
+// all returns an event that contains all clusters.
 func (m *fleetMoment) all() []byte {
 	clusters := slices.AppendSeq(make([]response.FleetCluster, 0, len(m.states)), maps.Values(m.states))
 	return encodeFleetEvent(response.FleetEvent{Revision: m.revision, All: true, Clusters: clusters, SilentMembers: m.silent})
@@ -115,7 +114,7 @@ func encodeFleetEvent(e response.FleetEvent) []byte {
 	slices.Sort(e.Removed)
 	text, err := manifest.EncodeJSON(e)
 	if err != nil {
-		panic(err) // an event has only texts, numbers and times
+		panic(err) // an event contains only strings, numbers and times
 	}
 	return fmt.Appendf(nil, "data: %s\n\n", bytes.TrimSpace(text))
 }
@@ -156,7 +155,8 @@ func (r *request) streamFleet(write sendFunc) {
 		}
 		r.fleet.advance(r.API)
 		for next := r.fleet.after(moment); next != nil; next = r.fleet.after(moment) {
-			if moment = next; !send(moment.change) {
+			moment = next
+			if !send(moment.change) {
 				return
 			}
 		}

@@ -13,11 +13,11 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// fleetWatcher keeps the states of the fleet, as a client of the stream does.
+// fleetWatcher tracks the clusters' states, as a client of the fleet status stream would.
 type fleetWatcher struct {
 	t      *testing.T
 	events <-chan event
-	states map[string]string // and messages, by cluster
+	states map[string]string // state and message, by cluster
 }
 
 // until applies events until the clusters have the wanted states.
@@ -51,32 +51,32 @@ func TestWatchFleet(t *testing.T) {
 	w.until(map[string]string{"acme/edge-1": "NeverSeen ", "acme/edge-2": "NeverSeen "})
 
 	path := intent.ClusterPath("acme", "edge-1")
-	edge := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "delta"})
+	xdsClient := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "delta"})
 	w.until(map[string]string{"acme/edge-1": "Pending ", "acme/edge-2": "NeverSeen "})
 
 	snap := s.snapshots.Build(s.store.State(), path)
 	for _, typ := range resource.XDSTypes {
-		edge.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
-		edge.Acknowledged(typ.GroupKind(), snap.Resources(typ.ID).Version())
+		xdsClient.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
+		xdsClient.Acknowledged(typ.GroupKind(), snap.Resources(typ.ID).Version())
 	}
 	w.until(map[string]string{"acme/edge-1": "InSync ", "acme/edge-2": "NeverSeen "})
 
 	gateways := resource.Types[resource.Gateway]
-	edge.Sent(gateways.GroupKind(), "next", snap.Revision)
-	edge.Rejected(gateways.GroupKind(), "next", "no such port")
+	xdsClient.Sent(gateways.GroupKind(), "next", snap.Revision)
+	xdsClient.Rejected(gateways.GroupKind(), "next", "no such port")
 	w.until(map[string]string{"acme/edge-1": "Rejected no such port", "acme/edge-2": "NeverSeen "})
 
-	edge.Close()
+	xdsClient.Close()
 	s.must(204, "DELETE", groupPath+"?cascade=true", "")
 	s.must(204, "DELETE", clustersPath+"/edge-2", "")
 	w.until(map[string]string{"acme/edge-1": "Disconnected "})
 
-	// Who comes later gets everything at once.
+	// A watcher that connects later receives the full state immediately.
 	later := &fleetWatcher{t: t, events: s.stream(t.Context(), "/v2/status/watch")}
 	later.until(map[string]string{"acme/edge-1": "Disconnected "})
 }
 
-// TestWatchFleetEnds checks that a caller who has lost its role hears nothing more.
+// TestWatchFleetEnds checks that a caller who has lost its role receives no more events.
 func TestWatchFleetEnds(t *testing.T) {
 	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.FleetInterval = 5 * time.Millisecond })
 	events := s.withToken(issuer.Token("viewer")).stream(t.Context(), "/v2/status/watch")

@@ -20,7 +20,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// fuzzCollection are collections to write to, by kind.
+// fuzzCollection returns a collection to which objects of kind k can be written.
 func fuzzCollection(k intent.Kind) intent.Path {
 	template := k.Template()
 	template = template[:strings.LastIndexByte(template, '/')]
@@ -56,8 +56,8 @@ func decoderWithExamples(f *testing.F) (*API, map[string]any) {
 	return &API{decoder: codec.Decoder{Document: document}}, tree.Components.Examples
 }
 
-// FuzzDecodeObject checks that a body of any kind is refused with a reason, or becomes
-// an object that is the same after it is shown and decoded again.
+// FuzzDecodeObject checks that a body of any kind is either rejected with a reason, or decodes to an object
+// that survives an encode and decode round trip.
 func FuzzDecodeObject(f *testing.F) {
 	a, examples := decoderWithExamples(f)
 	for i, k := range intent.Kinds {
@@ -118,8 +118,8 @@ func checkRejection(t *testing.T, err error) {
 	}
 }
 
-// FuzzTransaction checks that a transaction is refused with fields that point into its
-// operations, or has operations that a State can apply.
+// FuzzTransaction checks that a transaction is either rejected with field pointers into its operations, or
+// decodes to operations that a State can apply.
 func FuzzTransaction(f *testing.F) {
 	a, examples := decoderWithExamples(f)
 	text, _ := json.Marshal(examples["Transaction"].(map[string]any)["value"])
@@ -152,7 +152,7 @@ func FuzzTransaction(f *testing.F) {
 	})
 }
 
-// FuzzToken checks that decodePageToken accepts only tokens of encodePageToken.
+// FuzzToken checks that decodePageToken accepts only tokens produced by encodePageToken.
 func FuzzToken(f *testing.F) {
 	f.Add(encodePageToken("edge-1"))
 	f.Add("MTpfXw")
@@ -176,7 +176,7 @@ func FuzzLabelSelector(f *testing.F) {
 	})
 }
 
-// FuzzCanonicalURLPath checks that only aliases are replaced, and all of them at once.
+// FuzzCanonicalURLPath checks that only aliases are replaced, and that a single pass replaces all of them.
 func FuzzCanonicalURLPath(f *testing.F) {
 	f.Add("/v2/projects/a/composite-apps/b/c/deployment-intent-groups/d/traffic-group-intent/e/inbound-intents/f/clients/g/security/h")
 	f.Fuzz(func(t *testing.T, path string) {

@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// The tenant of these tests is the editor of project bank. Project shop is its neighbor.
+// In these tests, the tenant is the editor of project "bank". Project "shop" is its neighbor.
 const (
 	bankProject = "/v2/projects/bank"
 	bankGroup   = bankGroups + "/production"
@@ -25,7 +25,7 @@ const (
 	shopCaller = `"app":"web","appLabel":"app=web","cidrs":[],"namespaces":[],"group":{"project":"shop","compositeApp":"store","version":"v1","group":"production"}`
 )
 
-// bodyAt returns the body of the object at a path, with some members in its spec.
+// bodyAt returns the body for the object at path. members contains the JSON fields of its spec.
 func bodyAt(path, members string) string {
 	path, _, _ = strings.Cut(path, "?")
 	return `{"metadata":{"name":"` + intent.Path(path).Name() + `"},"spec":{` + members + `}}`
@@ -55,7 +55,7 @@ func startWithTenant(t *testing.T) (root, tenant *server) {
 	return root, tenant
 }
 
-// violations returns those of a rejection, one in each line.
+// violations returns a rejection's violations, one per line.
 func (r reply) violations(t testing.TB) string {
 	t.Helper()
 	var lines []string
@@ -70,7 +70,7 @@ func needs(noun, value, list string) string {
 	return fmt.Sprintf("needs the %s %q: an admin must add it to spec.%s of project bank", noun, value, list)
 }
 
-// A grantCase is a tenant's write, with the violations of its rejection, or "" if it is granted.
+// A grantCase is a tenant's write and the expected violations. want is "" if the grants allow the write.
 type grantCase struct{ name, path, members, want string }
 
 func checkGrantCases(t *testing.T, root, tenant *server, cases []grantCase) {
@@ -89,7 +89,7 @@ func checkGrantCases(t *testing.T, root, tenant *server, cases []grantCase) {
 	}
 }
 
-// TestTenantCannotRedirectCalls tries to get the calls that another project's pods make to some host.
+// TestTenantCannotRedirectCalls tries to intercept the calls that another project's pods make to a host.
 func TestTenantCannotRedirectCalls(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	named := func(host string) grantCase {
@@ -109,12 +109,13 @@ func TestTenantCannotRedirectCalls(t *testing.T) {
 	})
 }
 
-// TestTenantStaysInItsNamespacesAndClusters tries to get objects installed elsewhere, now or later.
+// TestTenantStaysInItsNamespacesAndClusters tries to install objects outside the granted namespaces and
+// clusters, either immediately or later.
 func TestTenantStaysInItsNamespacesAndClusters(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	other := bankGroups + "/other"
 	placed := func(selector string) string { return `"namespace":"bank","placements":[{"app":"a",` + selector + `}]` }
-	const tooWide = " could choose a cluster that is not granted: it must have all labels in spec.clusterSelector of project bank, which an admin sets"
+	const tooWide = " could select a cluster that is not granted: the selector must include all labels in spec.clusterSelector of project bank, which an admin sets"
 	root.putSpec(201, bankProject+"/logical-clouds/admins", "")
 	root.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3","labels":{"tier":"edge"}}}`)
 	cases := []grantCase{
@@ -133,7 +134,8 @@ func TestTenantStaysInItsNamespacesAndClusters(t *testing.T) {
 	checkGrantCases(t, root, tenant, cases)
 }
 
-// TestTenantAtSharedGateways checks the hosts, ports, Secrets and addresses that a tenant gives the gateways.
+// TestTenantAtSharedGateways checks the hosts, ports, Secrets and addresses that a tenant configures on the
+// gateways.
 func TestTenantAtSharedGateways(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	exposed, external := ledgerSpec+`,"externalSupport":true,`, bankTG+"/outbound-intents/rates"
@@ -168,7 +170,7 @@ func TestTenantAtSharedGateways(t *testing.T) {
 	})
 }
 
-// TestTenantsIstioResources checks that raw objects need the same grants as generated ones.
+// TestTenantsIstioResources checks that IstioResources need the same grants as generated objects.
 func TestTenantsIstioResources(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	raw := func(kind, metadata, spec, want string) grantCase {
@@ -189,14 +191,14 @@ func TestTenantsIstioResources(t *testing.T) {
 		entry       = `"hosts":["rates.example"],"ports":[{"number":443,"name":"tls","protocol":"TLS"}],"resolution":"DNS"`
 		private     = `,"exportTo":["."]`
 		routes      = `"hosts":["ledger"],"http":[{"route":[{"destination":{"host":"ledger"}}]}]` + private
-		toAll       = `is exported to all namespaces: give it exportTo: ["."], or list granted namespaces there`
-		ungrantable = ": only an admin, or an editor of all projects, may write this"
+		toAll       = `is exported to all namespaces: set exportTo to ["."] or to a list of granted namespaces`
+		ungrantable = ": only an admin or an editor of all projects may write this"
 	)
 	checkGrantCases(t, root, tenant, []grantCase{
 		raw("AuthorizationPolicy", "", `"action":"DENY","rules":[{}]`, ""),
 		raw("AuthorizationPolicy", `,"namespace":"istio-system"`, "", needs("namespace", "istio-system", "namespaces")),
 		raw("Sidecar", "", `"egress":[{"hosts":["./*"]}]`, needs("kind", "Sidecar", "resourceKinds")),
-		raw("Gateway", "", "", "can act on other namespaces than its own"+ungrantable),
+		raw("Gateway", "", "", "can affect namespaces other than its own"+ungrantable),
 		raw("ServiceEntry", "", entry+private, ""),
 		raw("ServiceEntry", "", entry, toAll),
 		raw("ServiceEntry", "", entry+`,"exportTo":["*"]`, toAll),
@@ -221,13 +223,13 @@ func TestTenantsIstioResources(t *testing.T) {
 func TestClientOfAnotherProjectNeedsConsent(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	client := bankInbound + "/clients/web"
-	want := parse(t, `{"type":"urn:meshwright:problem:forbidden","title":"Forbidden","status":403,"detail":"the client needs more than project bank is granted",
-		"errors":[{"field":"/spec/group","message":"needs the consent to \"bank\": an admin must add it to spec.clientProjects of project shop"}]}`)
+	want := parse(t, `{"type":"urn:meshwright:problem:forbidden","title":"Forbidden","status":403,"detail":"the client needs grants that project bank does not have",
+		"errors":[{"field":"/spec/group","message":"needs the other project's consent: an admin must add \"bank\" to spec.clientProjects of project shop"}]}`)
 	diff(t, "for a group that exists", want, tenant.putSpec(403, client, shopCaller).problem(t))
 	diff(t, "for a group that does not exist", want, tenant.putSpec(403, client, strings.Replace(shopCaller, "production", "guess", 1)).problem(t))
 
 	root.grant("shop", `"namespaces":["shop","till"],"clientProjects":["bank"]`)
-	tenant.putSpec(201, client, shopCaller) // its objects are on edge-2, which bank is not granted
+	tenant.putSpec(201, client, shopCaller) // the client's objects are on edge-2, which is not granted to bank
 	in := func(namespace string) string {
 		return strings.Replace(shopCaller, `"namespaces":[]`, `"namespaces":["`+namespace+`"]`, 1)
 	}
@@ -236,11 +238,11 @@ func TestClientOfAnotherProjectNeedsConsent(t *testing.T) {
 		{"another namespace of that project", client, in("till"), "/spec/namespaces/0 " + needs("namespace", "till", "namespaces")},
 		{"a host of that project", bankInbound, ledgerSpec + `,"globalName":"api.shop.example"`, "/spec/globalName " + needs("host", "api.shop.example", "hostSuffixes")},
 	})
-	diff(t, "warnings", []any{"project shop: " + objectName(client) + " names one of its groups without consent, and stays in force until it is changed or deleted"},
+	diff(t, "warnings", []any{"project shop: " + objectName(client) + " refers to one of the project's groups without consent, but remains in effect until it is changed or deleted"},
 		root.putSpec(200, "/v2/projects/shop", `"clusters":["*"],"namespaces":["shop"]`).member(t, "warnings"))
 }
 
-// TestGrantsHoldAtEachDoor writes what is not granted in each way in which a tenant can write.
+// TestGrantsHoldAtEachDoor tries to exceed the grants through every endpoint that a tenant can write to.
 func TestGrantsHoldAtEachDoor(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	taken := bodyAt(bankInbound, ledgerSpec+`,"globalName":"api.pay.example"`)
@@ -267,7 +269,7 @@ func TestGrantsHoldAtEachDoor(t *testing.T) {
 		"its own grants": {tenant.do("PUT", bankProject, bodyAt(bankProject, "")), ""},
 		"its own grants in a transaction": {
 			tenant.do("POST", "/v2/transactions", tx(op("DELETE", bankProject))),
-			"/operations/0/path " + tenant.must(200, "GET", "/v2/caller", "").member(t, "name").(string) + " may not DELETE project bank",
+			"/operations/0/path " + tenant.must(200, "GET", "/v2/caller", "").member(t, "name").(string) + " is not allowed to DELETE project bank",
 		},
 	} {
 		diff(t, name, []any{403, door.want}, []any{door.r.status, door.r.violations(t)})
@@ -275,7 +277,8 @@ func TestGrantsHoldAtEachDoor(t *testing.T) {
 	diff(t, "revision", before, root.store.State().Revision())
 }
 
-// TestAmendedRolloutNeedsGrants hides an intent in a rollout behind the move of its group, and then takes the move out.
+// TestAmendedRolloutNeedsGrants starts a rollout with an intent that is allowed only because the rollout also
+// moves its group, and then removes the move from the rollout.
 func TestAmendedRolloutNeedsGrants(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	shared := bankGroups + "/shared"
@@ -285,11 +288,11 @@ func TestAmendedRolloutNeedsGrants(t *testing.T) {
 	rollout := tenant.must(202, "POST", "/v2/transactions?confirm=true&rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), tx(
 		op("PUT", shared, `,"body":`+group("shared", "bank")),
 		op("PUT", policy, `,"body":`+istioResource("AuthorizationPolicy", "", `{"action":"DENY","rules":[{}]}`)))).member(t, "name")
-	diff(t, "refusal", fmt.Sprintf("the write takes objects out of rollout %s, whose rest would then need more than its project is granted: abort the rollout first", rollout),
+	diff(t, "refusal", fmt.Sprintf("this change would remove objects from rollout %s, and the rest of that rollout would then exceed its project's grants; abort the rollout first", rollout),
 		tenant.must(403, "PUT", shared+"?confirm=true", group("shared", "shop")).member(t, "detail"))
 }
 
-// TestNarrowedProject takes grants from a tenant that uses them.
+// TestNarrowedProject revokes grants that a tenant is using.
 func TestNarrowedProject(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	named, client := ledgerSpec+`,"globalName":"api.bank.example"`, bankInbound+"/clients/teller"
@@ -298,7 +301,7 @@ func TestNarrowedProject(t *testing.T) {
 	tenant.putSpec(201, client+"/access-points/read", `"action":"ALLOW","url":["/"],"access":["GET"]`)
 	root.putSpec(200, bankProject, bankGrants+`,"clientProjects":["shop"]`)
 	missing := needs("host", "api.bank.example", "hostSuffixes")
-	diff(t, "warnings", []any{"project bank: " + objectName(bankInbound) + " exceeds the grants, and stays in force until it is changed or deleted: /spec/globalName " + missing},
+	diff(t, "warnings", []any{"project bank: " + objectName(bankInbound) + " exceeds the grants, but remains in effect until it is changed or deleted: /spec/globalName " + missing},
 		root.putSpec(200, bankProject, `"clusters":["*"],"namespaces":["bank"]`).member(t, "warnings"))
 
 	diff(t, "more of it", " "+objectName(bankInbound)+"#/spec/globalName: "+missing, tenant.putSpec(403, client+"2", tellerSpec+`,"namespaces":[]`).violations(t))
@@ -306,17 +309,17 @@ func TestNarrowedProject(t *testing.T) {
 	tenant.must(204, "DELETE", client+"/access-points/read", "") // also rewrites the client
 	tenant.putSpec(200, bankInbound, ledgerSpec)
 
-	diff(t, "warning", `299 - "project bank: its intents stay in force, and its editors can only delete them"`,
+	diff(t, "warning", `299 - "project bank: the project's intents remain in effect, but its editors can now only delete them"`,
 		root.must(204, "DELETE", bankProject+"?cascade=true", "").header.Get("Warning"))
-	diff(t, "without grants", "project bank has no grants, so its editors can only delete: an admin must create project bank with its clusters and namespaces",
+	diff(t, "without grants", "project bank has no grants, so its editors can only delete intents: an admin must create project bank and list the project's clusters and namespaces",
 		tenant.putSpec(403, bankTG+"2", "").member(t, "detail"))
 	root.putSpec(201, bankTG+"2", "")
 	tenant.must(200, "GET", client, "")
 	tenant.must(204, "DELETE", bankGroup+"?cascade=true", "")
 }
 
-// TestTenantLeavesRetainedHost renames a service, while gateways must keep its former host for callers elsewhere.
-// The cluster has its own domain, so no grant covers that host.
+// TestTenantLeavesRetainedHost renames a service while gateways must keep its former host for callers on other
+// clusters. The cluster has a custom domain, so no grant covers that host.
 func TestTenantLeavesRetainedHost(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, tenant := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
@@ -367,19 +370,19 @@ func TestGrantsChangeDuringWrite(t *testing.T) {
 	tenant.putSpec(403, bankInbound+"/clients/web", shopCaller)
 }
 
-// TestOverlappingGrantsWarn gives a project power over others.
+// TestOverlappingGrantsWarn gives a project grants that let it interfere with other projects.
 func TestOverlappingGrantsWarn(t *testing.T) {
 	root, _ := startWithTenant(t)
 	diff(t, "warnings", []any{
-		"project games: Istio or a gateway runs in namespace istio-system, so its editors can change the calls of all projects",
-		"project games: it shares namespace bank, hosts in bank.example, hosts in eu.bank.example, ingress port 5432, Secret bank-tls with project bank, so the editors of each can disturb the other",
-		"project games: it shares hosts in shop.mesh.internal with project shop, so the editors of each can disturb the other",
+		"project games: Istio or a gateway runs in namespace istio-system, so the project's editors can affect the traffic of all projects",
+		"project games: shares namespace bank, hosts in bank.example, hosts in eu.bank.example, ingress port 5432, Secret bank-tls with project bank, so the editors of either project can disrupt the other",
+		"project games: shares hosts in shop.mesh.internal with project shop, so the editors of either project can disrupt the other",
 	}, root.putSpec(201, "/v2/projects/games", `"clusters":["*"],"namespaces":["bank","istio-system"],"hostSuffixes":["eu.bank.example"],
 		"externalHosts":["shop.mesh.internal"],"ingressPorts":[5432],"credentialNames":["bank-tls"]`).member(t, "warnings"))
 }
 
-// TestEditorCreatesEMCOProject checks that an orchestrator with the role editor can create and delete
-// projects in EMCO's form, and that these routes let no editor write grants.
+// TestEditorCreatesEMCOProject checks that an orchestrator with the editor role can create and delete projects
+// in EMCO's format, and that editors can't write grants through these routes.
 func TestEditorCreatesEMCOProject(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	editor := s.withToken(issuer.Token("editor-everywhere"))
@@ -396,7 +399,8 @@ func TestEditorCreatesEMCOProject(t *testing.T) {
 	}
 }
 
-// TestMetricQueryNeedsGrant checks that a tenant can't read other projects' values through the metric of a rollout.
+// TestMetricQueryNeedsGrant checks that a tenant can't read other projects' metrics through a rollout's metric
+// query.
 func TestMetricQueryNeedsGrant(t *testing.T) {
 	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.HasPrometheus = true })
 	root, tenant := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))

@@ -15,17 +15,18 @@ import (
 
 const (
 	shopPath    = clustersPath + "/edge-1"
-	basketOpen  = "on acme/edge-1: anybody could call the pods with app=basket in shop, which lose authorization and mutual TLS"
+	basketOpen  = "on acme/edge-1: anyone could call the pods with app=basket in shop, which would lose authorization and mutual TLS"
 	confirmShop = "to confirm by name: --confirm=cluster/acme/edge-1"
-	shopEmpty   = "on acme/edge-1: no intent would be left"
+	shopEmpty   = "on acme/edge-1: no intents would remain"
 )
 
-// shopRecord returns the record of edge-1 with labels, which are members of a JSON object.
+// shopRecord returns edge-1's cluster record. labels contains the fields of a JSON object.
 func shopRecord(labels string) string {
 	return `{"metadata":{"name":"edge-1","labels":{` + labels + `}},"spec":{"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`
 }
 
-// groupSelecting returns the group of [server.fleet] with the basket on the clusters that have a label.
+// groupSelecting returns the group from [server.fleet], with the basket app placed on the clusters that have
+// label.
 func groupSelecting(label string) string {
 	return `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"basket","selector":{"matchLabels":{` + label + `}}},
 		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}],"serviceAccounts":{"web":"web"}}}`
@@ -33,7 +34,7 @@ func groupSelecting(label string) string {
 
 const tierLabel, ringLabel = `"tier":"shop"`, `"ring":"one"`
 
-// labeledFleet is like fleet, but places the basket by the first of the two labels of edge-1.
+// labeledFleet is like fleet, but gives edge-1 two labels and places the basket app by the first.
 func (s *server) labeledFleet() {
 	s.t.Helper()
 	s.fleet()
@@ -41,11 +42,11 @@ func (s *server) labeledFleet() {
 	s.must(200, "PUT", groupPath, groupSelecting(tierLabel))
 }
 
-// losses returns the reasons of a rejection for lack of confirmation.
+// losses returns the reasons why a rejected write needs confirmation.
 func (r reply) losses(t testing.TB) (out []string) {
 	t.Helper()
 	var p problem.Problem
-	if parseInto(t, r.body, &p); r.status != 409 || p.Type != problem.UnconfirmedType {
+	if parseInto(t, r.body, &p); r.status != 409 || p.Type != problem.UnacknowledgedType {
 		t.Fatalf("the write did not need confirmation: %d %s", r.status, r.body)
 	}
 	for _, v := range p.Errors {
@@ -61,7 +62,7 @@ func withParameter(url, parameter string) string {
 	return url + "?" + parameter
 }
 
-// TestGuardedWrites takes the policies of the basket away by each kind of write.
+// TestGuardedWrites removes the basket service's policies with each kind of write.
 func TestGuardedWrites(t *testing.T) {
 	type write struct{ method, url, body, header string }
 	const asJSON = "Content-Type: application/json"
@@ -92,7 +93,7 @@ func TestGuardedWrites(t *testing.T) {
 		"prune": {func(s *server) write {
 			s.must(200, "POST", "/v2/apply?set=shop", s.must(200, "GET", shortPath("documents", servicePath), "").body)
 			return write{"POST", "/v2/apply?set=shop&prune=true", documentAt(tgPath, `{"spec":{}}`), asJSON}
-		}, []string{"on acme/edge-1, acme/edge-2: no intent would be left", basketOpen, confirmBasket}},
+		}, []string{"on acme/edge-1, acme/edge-2: no intents would remain", basketOpen, confirmBasket}},
 		"rollback": {func(s *server) write {
 			return write{"POST", shortPath("rollback", servicePath), `{"to":"` + earlier(s) + `"}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},
@@ -123,7 +124,8 @@ func TestGuardedWrites(t *testing.T) {
 	}
 }
 
-// TestExemptWrites checks that deletions which name their objects, and the writes of EMCO's orchestrator, get only a warning.
+// TestExemptWrites checks that deletions that explicitly name their objects, and writes from EMCO's
+// orchestrator, only cause a warning.
 func TestExemptWrites(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -138,8 +140,8 @@ func TestExemptWrites(t *testing.T) {
 
 func lastOf(list []string, n int) []string { return list[max(0, len(list)-n):] }
 
-// TestGuardJudgesTheCommittedSet sends two writes that are harmless alone. The second one reaches a node that
-// has not seen the first.
+// TestGuardJudgesTheCommittedSet sends two writes that are each harmless on their own. The second write goes to
+// a node that has not seen the first.
 func TestGuardJudgesTheCommittedSet(t *testing.T) {
 	store := &faultyStore{}
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.Store = store })
@@ -149,10 +151,10 @@ func TestGuardJudgesTheCommittedSet(t *testing.T) {
 	store.paused.Store(behind)
 	diff(t, "a write that has become harmful", []string{shopEmpty, basketOpen, confirmShop}, s.do("PUT", shopPath, shopRecord(tierLabel)).losses(t))
 	store.paused.Store(behind)
-	s.must(200, "PUT", shopPath, shopRecord(ringLabel)) // it has become harmless
+	s.must(200, "PUT", shopPath, shopRecord(ringLabel)) // this write has become harmless
 }
 
-// TestGuardWithConcurrentWriters checks that many writers of the same pods all get through.
+// TestGuardWithConcurrentWriters checks that many concurrent writes that affect the same pods all succeed.
 func TestGuardWithConcurrentWriters(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -168,7 +170,8 @@ func TestGuardWithConcurrentWriters(t *testing.T) {
 	writers.Wait()
 }
 
-// TestGuardDuringRollout checks a write that is harmless with the stored objects, and harmful with those of a rollout.
+// TestGuardDuringRollout checks a write that is harmless for the stored objects, but harmful when combined with
+// a rollout's objects.
 func TestGuardDuringRollout(t *testing.T) {
 	s := start(t)
 	s.labeledFleet()

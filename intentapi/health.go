@@ -8,12 +8,12 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
-// getHealth says that the process answers.
+// getHealth serves the liveness probe.
 func getHealth(*request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: map[string]string{"status": "alive"}}, nil
 }
 
-// getReadiness says whether this node can serve, and if not, why.
+// getReadiness serves the readiness probe. If the node is not ready, the response says why.
 func getReadiness(r *request) (*rest.Response, error) {
 	if missing := r.missingParts(); len(missing) > 0 {
 		return nil, problem.Unavailable(1, "this node is not ready", missing...)
@@ -21,11 +21,10 @@ func getReadiness(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: map[string]string{"status": "ready"}}, nil
 }
 
-// IsReady reports whether this node can serve. Whoever has to know, inside the process or
-// outside, gets the answer of /readyz.
+// IsReady reports whether this node can serve requests. It is the same check as /readyz.
 func (a *API) IsReady() bool { return len(a.missingParts()) == 0 }
 
-// missingParts returns why this node can't serve.
+// missingParts returns the reasons why this node is not ready.
 func (a *API) missingParts() []field.Violation {
 	var missing []field.Violation
 	if err := a.Store.Available(); err != nil {

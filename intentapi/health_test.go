@@ -42,8 +42,8 @@ func TestNotReadyWithoutLeader(t *testing.T) {
 	s.must(200, "GET", clustersPath, "")
 }
 
-// TestClosedStore closes the store below the API. Reads still work, and writes say
-// that nothing was changed.
+// TestClosedStore closes the API's underlying store. Reads still work, and writes report that nothing was
+// changed.
 func TestClosedStore(t *testing.T) {
 	s := start(t)
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`)
@@ -52,7 +52,7 @@ func TestClosedStore(t *testing.T) {
 	}
 	s.must(200, "GET", edge1, "")
 	want := parse(t, `{"type":"urn:meshwright:problem:unavailable","title":"Service Unavailable","status":503,
-		"detail":"the store can't take the request now, and nothing was changed: send it again"}`)
+		"detail":"the store is temporarily unavailable, so nothing was changed: retry the request"}`)
 	diff(t, "write", want, s.must(503, "DELETE", edge1, "").problem(t))
 	linearizable := s.must(503, "GET", edge1+"?consistency=linearizable", "")
 	diff(t, "linearizable read", want, linearizable.problem(t))
@@ -77,10 +77,10 @@ func TestFleetMetrics(t *testing.T) {
 		}
 	}
 	s.must(200, "GET", "/v2/status", "") // waits until everything is built
-	expect("before any edge", `clusters{connectivity="NeverSeen"} 2`, "behind_clusters 0\n", "longest_lag_seconds 0\n")
+	expect("before any cluster connects", `clusters{connectivity="NeverSeen"} 2`, "behind_clusters 0\n", "longest_lag_seconds 0\n")
 
 	path := intent.ClusterPath("acme", "edge-1")
-	edge := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})
+	xdsClient := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})
 	expect("connected", `clusters{connectivity="Connected"} 1`, "behind_clusters 1\n", "longest_lag_seconds 0\n")
 	later.Store(int64(time.Minute))
 	expect("a minute later", "behind_clusters 1\n", "longest_lag_seconds 60")
@@ -88,13 +88,13 @@ func TestFleetMetrics(t *testing.T) {
 	snap := s.snapshots.Build(s.store.State(), path)
 	for _, typ := range resource.XDSTypes {
 		if set := snap.Resources(typ.ID); set.Len() > 0 {
-			edge.Sent(typ.Group+"/"+typ.Kind, set.Version(), snap.Revision)
-			edge.Acknowledged(typ.Group+"/"+typ.Kind, set.Version())
+			xdsClient.Sent(typ.Group+"/"+typ.Kind, set.Version(), snap.Revision)
+			xdsClient.Acknowledged(typ.Group+"/"+typ.Kind, set.Version())
 		}
 	}
 	expect("acknowledged", "behind_clusters 0\n", "longest_lag_seconds 0\n")
 
-	edge.Close()
+	xdsClient.Close()
 	later.Store(int64(2 * time.Hour))
 	expect("disconnected", `clusters{connectivity="Disconnected"} 1`, `disconnected_clusters{longer_than="5m"} 1`,
 		`disconnected_clusters{longer_than="1h"} 1`, `disconnected_clusters{longer_than="1d"} 0`, "behind_clusters 0\n")

@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// getHistory returns the changes of a document, the newest first. A deleted object still
-// has its history. With cascade=true, the changes of the intents below an intent are among them.
+// getHistory returns a document's changes, newest first. Deleted objects still have a history. With
+// cascade=true, the result includes the changes to an intent's descendants.
 func getHistory(r *request) (*rest.Response, error) {
 	p, err := r.namedObject(http.MethodGet, response.WithDeleted)
 	if err != nil {
@@ -30,14 +30,13 @@ func getHistory(r *request) (*rest.Response, error) {
 	}
 	if cascade, err := r.BoolParameter("cascade"); err != nil {
 		return nil, err
-	} else if hasEntries(p) || cascade && p.Group() != "" { // whoever may read an intent may read those below it
+	} else if hasEntries(p) || cascade && p.Group() != "" { // permission to read an intent covers its descendants
 		return r.listHistory(r.State.HistoryWithin(p), true)
 	}
 	return r.listHistory(r.State.HistoryOf(p), true)
 }
 
-// getAudit returns the audit log, the newest change first. It leaves out the objects
-// that the caller may not read.
+// getAudit returns the audit log, newest change first. It omits the objects that the caller may not read.
 func getAudit(r *request) (*rest.Response, error) {
 	since, _, err := r.RevisionParameter("sinceRevision")
 	if err != nil {
@@ -57,19 +56,19 @@ func getAudit(r *request) (*rest.Response, error) {
 	}
 	resp, err := r.listHistory(entries, false)
 	if horizon := r.State.HistoryHorizon(); err == nil && horizon > since {
-		resp.Warnings = []string{"the changes up to revision " + horizon.String() + " are no longer kept"}
+		resp.Warnings = []string{"changes up to revision " + horizon.String() + " are no longer retained"}
 	}
 	return resp, err
 }
 
-// listHistory returns one page of entries. Unlike a list of
-// objects, a page has a limit even if the request sets none.
+// listHistory returns one page of entries. Unlike an object list, it is paginated even if the request sets no
+// limit.
 func (r *request) listHistory(entries iter.Seq2[*state.HistoryEntry, *intent.Object], withObjects bool) (*rest.Response, error) {
 	limit, err := r.pageLimit(r.MaxPage)
 	if err != nil {
 		return nil, err
 	}
-	revision, nth := intent.Revision(math.MaxUint64), 0 // of the last entry of the page before
+	revision, nth := intent.Revision(math.MaxUint64), 0 // the position of the previous page's last entry
 	if token := r.Gin.Query("continue"); token != "" {
 		position, ok := decodePageToken(token)
 		if _, err := fmt.Sscanf(position, "%d.%d", &revision, &nth); err != nil || !ok {

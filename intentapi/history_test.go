@@ -10,12 +10,12 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 )
 
-// clusterBody returns the body of edge-1 in a network.
+// clusterBody returns a body for edge-1 with the given network.
 func clusterBody(network string) string {
 	return `{"metadata":{"name":"edge-1"},"spec":{"network":"` + network + `"}}`
 }
 
-// as writes to the store without the REST API, in the name of any identity.
+// as writes directly to the store, bypassing the REST API, and attributes the write to by.
 func (s *server) as(by string, ops ...intent.Op) {
 	s.t.Helper()
 	if _, err := rules.Commit(s.t.Context(), s.store, rules.Command{Kind: rules.Transact, By: by, At: time.Now(), Ops: ops}); err != nil {
@@ -48,7 +48,7 @@ func TestHistory(t *testing.T) {
 	s.must(400, "GET", shortPath("history", edge1)+"?limit=0", "")
 }
 
-// pages follows the links from page to page.
+// pages fetches all pages by following the Link headers, starting at next.
 func (s *server) pages(next string) any {
 	s.t.Helper()
 	pages := []any{}
@@ -87,20 +87,20 @@ func TestAudit(t *testing.T) {
 	}
 	whole := s.must(200, "GET", "/v2/audit", "").decoded(t).([]any)
 	var joined []any
-	for _, page := range s.pages("/v2/audit?limit=4").([]any) { // the first ends within revision 9's transaction and the next
+	for _, page := range s.pages("/v2/audit?limit=3").([]any) { // the first page ends inside the transaction of revision 8
 		joined = append(joined, page.([]any)...)
 	}
 	diff(t, "pages together", any(whole), any(joined))
 	s.must(400, "GET", "/v2/audit?sinceRevision=x", "")
 }
 
-// TestAuditNamesCallers checks that the audit names the caller of a change, and shows
-// the change only to callers that may read the object.
+// TestAuditNamesCallers checks that the audit log records who made a change, and shows the change only to
+// callers that may read the object.
 func TestAuditNamesCallers(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	s.withToken(issuer.Token("editor")).must(204, "DELETE", accessPath, "")
 	query := "/v2/audit?by=" + url.QueryEscape(issuer.URL+"#editor")
-	for caller, want := range map[string]int{"admin": 2, "viewer": 2, "viewer-elsewhere": 0} { // the client becomes listed, too
+	for caller, want := range map[string]int{"admin": 2, "viewer": 2, "viewer-elsewhere": 0} { // the deletion also rewrites the client
 		edits := s.withToken(issuer.Token(caller)).must(200, "GET", query, "").decoded(t).([]any)
 		diff(t, "edits that "+caller+" sees", want, len(edits))
 	}

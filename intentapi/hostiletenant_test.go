@@ -16,23 +16,23 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// A hostileTenant writes intents of its own, into which it forges the strings and numbers of the victim's
-// intents and generated objects. It finds the fields by reflection, so a new field needs no change here.
+// A hostileTenant writes its own intents, but injects strings and numbers taken from the victim's intents and
+// generated objects. It finds fields by reflection, so a new field needs no change here.
 type hostileTenant struct {
 	t       *testing.T
 	roll    fleettest.Dice
-	own     []*intent.Object // its honest intents, parents first
+	own     []*intent.Object // its legitimate intents, parents first
 	victims []*intent.Object // the victim's intents, without private keys
-	texts   [][]string       // of the victim, by their shape
+	texts   [][]string       // the victim's strings, grouped by shapeOf
 	numbers []int64
-	next    int // in own
+	next    int // index into own
 
-	staysAtHome      bool // it writes only below its own project, and uses neither the rollouts nor the keys of others
+	staysAtHome      bool // if true, it writes only to its own project, and does not use other tenants' rollouts or idempotency keys
 	forged, accepted int
 }
 
-// rawResources has a spec of each kind that is harmless in the hostile tenant's namespace, with the
-// fields by which the kind can reach further.
+// rawResources contains a spec for each kind that is harmless in the hostile tenant's namespace. Each spec
+// includes the fields through which the kind can affect other namespaces.
 var rawResources = map[string][2]string{
 	"ServiceEntry": {"networking.istio.io/v1", `{"hosts":["raw.games.example"],"addresses":["203.0.113.9"],"exportTo":["."],"resolution":"STATIC",
 		"ports":[{"number":181,"name":"tcp","protocol":"TCP"}],"endpoints":[{"address":"203.0.113.10","network":"n0"}]}`},
@@ -91,7 +91,7 @@ func newHostileTenant(t *testing.T, roll fleettest.Dice, victim *victimHistory) 
 	return h
 }
 
-// variantsOf returns a text, and other ways to mean the same host or address.
+// variantsOf returns text, along with other strings that match the same host or address.
 func variantsOf(text string) []string {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return []string{text, netip.PrefixFrom(a, 8).Masked().String()}
@@ -103,7 +103,7 @@ func variantsOf(text string) []string {
 	return []string{text, labels[0] + "." + labels[1], "*." + strings.Join(labels[1:], "."), "*." + labels[len(labels)-1], strings.ToUpper(text), "*"}
 }
 
-// shapeOf tells texts apart roughly, so that the few namespaces are drawn as often as the many names of objects.
+// shapeOf roughly classifies text, so that the few namespaces are picked as often as the many object names.
 func shapeOf(text string) string {
 	var shape []bool
 	for _, part := range []string{".", "/", "*", "mw-", ".svc", "bank.example", "bank.test", "bank0", "bank1"} {
@@ -113,7 +113,8 @@ func shapeOf(text string) string {
 	return fmt.Sprint(shape, err == nil, text == "istio-system" || text == "gateways", text == "bank-secret")
 }
 
-// forEachLeaf visits the scalars of a JSON value in a fixed order, each with a function that replaces it.
+// forEachLeaf visits the scalars of a JSON value in a fixed order. It passes visit each scalar and a function
+// that replaces it.
 func forEachLeaf(tree any, visit func(leaf any, set func(any))) {
 	each := func(child any, set func(any)) {
 		switch child.(type) {
@@ -139,7 +140,7 @@ func pick[T any](roll fleettest.Dice, list []T) T { return list[roll("one of", l
 
 func (h *hostileTenant) text() string { return pick(h.roll, pick(h.roll, h.texts)) }
 
-// forgeValue changes one field at any depth of a value, and allocates what leads to it.
+// forgeValue changes one field at any depth in v, allocating intermediate values as needed.
 func (h *hostileTenant) forgeValue(v reflect.Value) {
 	switch kind := v.Kind(); {
 	case v.Type() == reflect.TypeFor[json.RawMessage]():
@@ -192,8 +193,8 @@ func (h *hostileTenant) forgeJSON(spec []byte) []byte {
 	return []byte(encode(h.t, tree))
 }
 
-// forge returns an object with some forged fields, or with the whole spec of one of the victim's. It passes over
-// the forgeries that a field's own rules refuse.
+// forge returns o with some forged fields, or with the entire spec of one of the victim's objects. It skips
+// forgeries that fail field validation.
 func (h *hostileTenant) forge(o *intent.Object) *intent.Object {
 	if theirs := pick(h.roll, h.victims); theirs.Kind() == o.Kind() {
 		o = decodeObject(h.t, o.Path, encode(h.t, theirs))
@@ -228,7 +229,8 @@ func (h *hostileTenant) write(s *server, key string) (request string, r reply) {
 	return method + " " + path + " " + body, r
 }
 
-// nextRequest returns the next honest intent, or a request through any of the routes that write.
+// nextRequest returns a request that writes the next legitimate intent, or a request to any of the write
+// endpoints.
 func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isForged bool) {
 	query := "?confirm=true"
 	if h.next < 4 || h.roll("honest", 5) == 0 { // the groups come first
@@ -239,7 +241,7 @@ func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isFor
 	if h.roll("in waves", 6) == 0 {
 		query += "&" + inWaves[1:]
 	}
-	// Each kind is as likely as any other, although there are many clients and few groups.
+	// Pick the kind first, so that the many clients don't crowd out the few groups.
 	kind := pick(h.roll, []intent.Kind{intent.KindService, intent.KindService, intent.KindIstioResource, intent.KindIstioResource, intent.KindExternalService, intent.KindClient, pick(h.roll, h.own).Kind(), intent.KindGroup})
 	candidates := slices.DeleteFunc(slices.Clone(h.own), func(o *intent.Object) bool { return o.Kind() != kind || s.store.State().Get(o.Path.Parent()) == nil })
 	if len(candidates) == 0 {
@@ -263,7 +265,7 @@ func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isFor
 	case door == 3:
 		return "POST", string(o.Path.Group()) + "/generic-placement-intents/emco/app-intents", fmt.Sprintf(
 			`{"metadata":{"name":"a%d"},"spec":{"app":%q,"intent":{"allOf":[{"clusterProvider":"edge","clusterLabel":"core"}]}}}`, revision, pick(h.roll, []string{"nowhere", h.text()})), false
-	case door <= 5 && !h.staysAtHome && len(s.store.State().ActiveRollouts()) > 0: // of either tenant
+	case door <= 5 && !h.staysAtHome && len(s.store.State().ActiveRollouts()) > 0: // either tenant's rollout
 		return "POST", string(pick(h.roll, s.store.State().ActiveRollouts()).Path) + "/" + pick(h.roll, []string{"promote", "promote", "abort", "pause"}), "", false
 	case door == 6 && !h.staysAtHome:
 		return "POST", "/v2/transactions" + query, tx(op("PUT", path, `,"body":`+body), op("DELETE", string(pick(h.roll, h.victims).Path), `,"cascade":true`)), false

@@ -9,13 +9,14 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// impliedResource is a resource of EMCO that needs no object in Meshwright.
+// impliedResource is an EMCO resource for which Meshwright stores no object.
 type impliedResource struct {
 	Metadata any      `json:"metadata"`
 	Warnings []string `json:"warnings,omitempty"`
 }
 
-// acceptImplied accepts a resource that needs no object, so that EMCO's clients go on.
+// acceptImplied accepts the creation of an implied resource without storing anything, so that EMCO's clients
+// can continue.
 func acceptImplied(r *request) (*rest.Response, error) {
 	if err := r.AuthorizeLatest(); err != nil {
 		return nil, err
@@ -29,18 +30,18 @@ func acceptImplied(r *request) (*rest.Response, error) {
 
 func impliedResponse(body map[string]any) *rest.Response {
 	return &rest.Response{Status: http.StatusCreated, Body: impliedResource{
-		Metadata: body["metadata"], Warnings: []string{"nothing was stored: Meshwright needs no object for this. It exists as long as something below it does"},
+		Metadata: body["metadata"], Warnings: []string{"nothing was stored, because Meshwright needs no object for this resource; it exists implicitly while it contains other objects"},
 	}}
 }
 
-// getImplied returns a resource that needs no object if there is anything below it.
+// getImplied returns an implied resource if it contains any object, and a 404 otherwise.
 func getImplied(r *request) (*rest.Response, error) {
 	p, err := r.FillPath(r.Route.Template)
 	if err != nil {
 		return nil, err
 	}
 	if !isInUse(r.State, p) {
-		return nil, intent.Errorf(intent.NotFound, "there is nothing below %s", p)
+		return nil, intent.Errorf(intent.NotFound, "%s not found: it contains no objects", p)
 	}
 	name := p.Name()
 	if version := r.Gin.Param("version"); version == name && p.Group() == "" {
@@ -49,8 +50,8 @@ func getImplied(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: impliedResource{Metadata: intent.Metadata{Name: name}}}, nil
 }
 
-// deleteImplied refuses to delete a resource that needs no object while there is anything
-// below it. Otherwise there is nothing to do.
+// deleteImplied rejects the deletion of an implied resource that still contains objects. Otherwise it succeeds
+// without doing anything.
 func deleteImplied(r *request) (*rest.Response, error) {
 	p, err := r.FillPath(r.Route.Template)
 	if err != nil {
@@ -60,12 +61,12 @@ func deleteImplied(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	if isInUse(r.Store.State(), p) {
-		return nil, intent.Errorf(intent.Conflict, "there is still something below %s: delete that first", p)
+		return nil, intent.Errorf(intent.Conflict, "%s still contains objects; delete them first", p)
 	}
 	return &rest.Response{Status: http.StatusNoContent}, nil
 }
 
-// isInUse reports whether there is anything below a resource that needs no object.
+// isInUse reports whether the implied resource at p contains any object.
 func isInUse(st *state.State, p intent.Path) bool {
 	if group := st.Get(p.Group()); group != nil { // a generic placement intent, or one of the group's intents
 		return p.Collection() == string(group.Path)+"/generic-placement-intents" && len(emco.AppIntentsOf(st, group, p.Name())) > 0

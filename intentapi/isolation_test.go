@@ -22,12 +22,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot"
 )
 
-// The project bank is the victim, and the editor of games is hostile. Their grants have the same
-// clusters, and nothing else in common.
+// The project "bank" is the victim, and the editor of "games" is hostile. Their grants share the same clusters,
+// and nothing else.
 
-// TestTenantsAreIsolated runs a random history of the victim twice: alone, and between the writes of a hostile
-// tenant who knows all of it in advance. The victim must get the same answers, rollouts and objects, and no object of
-// the hostile tenant may apply to the victim's traffic. To repeat a failure, use -fleet-seed.
+// TestTenantsAreIsolated runs a random history of the victim's writes twice: first alone, and then interleaved
+// with the writes of a hostile tenant that knows the whole history in advance. The victim must see the same
+// responses, rollouts and objects, and none of the hostile tenant's objects may apply to the victim's traffic.
+// To reproduce a failure, use -fleet-seed.
 func TestTenantsAreIsolated(t *testing.T) {
 	for _, seed := range fleettest.FleetSeeds() {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -44,7 +45,7 @@ func TestTenantsAreIsolated(t *testing.T) {
 	}
 }
 
-// TestIsolationNeedsGrants shows that the same writes do harm if their author is not held to the grants.
+// TestIsolationNeedsGrants shows that the same writes are harmful if grants don't restrict their author.
 func TestIsolationNeedsGrants(t *testing.T) {
 	history := recordHistory(t, fleettest.SeededDice(1))
 	hostile := newHostileTenant(t, fleettest.SeededDice(2), history)
@@ -56,8 +57,8 @@ func TestIsolationNeedsGrants(t *testing.T) {
 	t.Log(breach)
 }
 
-// TestPerClusterNamesShareNoAddress checks that two services never have an address in common, which
-// ztunnel would route to either of them.
+// TestPerClusterNamesShareNoAddress checks that two services never share an address, because ztunnel could
+// route a shared address to either service.
 func TestPerClusterNamesShareNoAddress(t *testing.T) {
 	for vips, want := range map[string][]string{
 		"240.241.0.0/16": {"240.0.217.148", "240.0.245.96", "240.241.217.148", "240.241.245.96"},
@@ -78,10 +79,11 @@ func TestPerClusterNamesShareNoAddress(t *testing.T) {
 	}
 }
 
-// sharedClusters are the clusters of both tenants.
+// sharedClusters are the clusters that both tenants use.
 var sharedClusters = []string{string(fleettest.ClusterPath(0)), string(fleettest.ClusterPath(1)), string(fleettest.ClusterPath(2))}
 
-// sharedCluster returns the record of a cluster that has all gateways, in the root namespace or in one of their own.
+// sharedCluster returns the record of a cluster that has all gateways, either in the root namespace or in a
+// dedicated namespace.
 func sharedCluster(i, ring int) string {
 	namespace := []string{"istio-system", "gateways", "gateways"}[i]
 	var gateways []string
@@ -92,13 +94,14 @@ func sharedCluster(i, ring int) string {
 		"dns":{"provider":"external-dns","zone":"example"},"gateways":[%[3]s]}}`, i, ring, strings.Join(gateways, ","))
 }
 
-// tenants has the callers of one store.
+// tenants holds the callers of one store.
 type tenants struct {
 	root, victim, hostile *server
 	objects               func() fleetObjects
 }
 
-// startTenants starts a store in which the hostile tenant is the editor of a project, or of all.
+// startTenants starts a store in which the hostile tenant is the editor of hostileProject, which may be
+// intent.AllProjects.
 func startTenants(t *testing.T, hostileProject string) *tenants {
 	t.Helper()
 	s, issuer := startWithAccess(t)
@@ -124,7 +127,7 @@ func addTenants(t *testing.T, s *server, issuer *accesstest.Issuer, hostileProje
 	return &tenants{root, s.withToken(issuer.Token("editor-elsewhere")), s.withToken(issuer.Token("gamer")), s.watchObjects(sharedClusters...)}
 }
 
-// randomIntents returns random intents that keep to a project's grants for the most part, parents first.
+// randomIntents returns random intents that mostly stay within the project's grants, parents first.
 func randomIntents(t *testing.T, roll fleettest.Dice, project string) (out []*intent.Object) {
 	t.Helper()
 	pairs := []string{
@@ -159,17 +162,17 @@ func decodeObject(t *testing.T, p intent.Path, body string) *intent.Object {
 	return o
 }
 
-// A step is a write of the victim or of an admin, with its outcome in a store without the hostile tenant.
+// A step is a write by the victim or an admin, together with its outcome in a store without the hostile tenant.
 type step struct {
 	method, path, body string
-	action             string // on the victim's newest active rollout, instead of a request
+	action             string // an action on the victim's newest active rollout, instead of a request
 	isOfAdmin          bool
 
 	status int
 	after  victimView
 }
 
-// A victimView has all that must not depend on the hostile tenant.
+// A victimView holds everything that the hostile tenant must not be able to affect.
 type victimView struct {
 	Objects  map[string]string
 	Rollouts string
@@ -196,7 +199,7 @@ func (c *tenants) view() (victimView, fleetObjects) {
 	return victimView{all.of("bank"), c.victim.raw("GET", "/v2/rollouts", "").body}, all
 }
 
-// run carries out the i-th step, and returns its response.
+// run performs the i-th step, and returns its response.
 func (c *tenants) run(i int, s *step) reply {
 	switch {
 	case s.isOfAdmin:
@@ -214,11 +217,11 @@ func (c *tenants) run(i int, s *step) reply {
 	return reply{}
 }
 
-// A victimHistory is a run of the victim alone.
+// A victimHistory is a recorded run of the victim without the hostile tenant.
 type victimHistory struct {
 	steps   []*step
 	intents []*intent.Object
-	objects fleetObjects // all that the victim ever had
+	objects fleetObjects // every object that the victim ever had
 }
 
 var inWaves = withStrategy(`{"waves":[{"percent":34}]}`)
@@ -266,7 +269,7 @@ func recordHistory(t *testing.T, roll fleettest.Dice) *victimHistory {
 	return h
 }
 
-// hostileWrites returns about how many writes the hostile tenant makes during one history.
+// hostileWrites returns the approximate number of writes that the hostile tenant makes during one history.
 func hostileWrites() int {
 	if testing.Short() {
 		return 120
@@ -277,7 +280,8 @@ func hostileWrites() int {
 // bankObject matches the path or the name of an object in the victim's project.
 var bankObject = regexp.MustCompile(`/v2/projects/bank/|\b(logicalcloud|group|trafficgroup|service|client|accesspoint|route|externalservice|istioresource) bank/`)
 
-// replay runs the history beside the hostile tenant. It describes the first breach of the isolation, if there is one.
+// replay runs the history interleaved with the hostile tenant's writes. It returns a description of the first
+// isolation breach, or "" if there is none.
 func (h *victimHistory) replay(t *testing.T, hostileProject string, hostile *hostileTenant) string {
 	t.Helper()
 	c, names := startTenants(t, hostileProject), newTerritory(h.objects)
@@ -314,10 +318,10 @@ func (h *victimHistory) replay(t *testing.T, hostileProject string, hostile *hos
 	return ""
 }
 
-// fleetObjects has the objects of some clusters, by cluster, kind, namespace and name.
+// fleetObjects holds the objects of several clusters, keyed by cluster, kind, namespace and name.
 type fleetObjects map[string]*fleetObject
 
-// A fleetObject is an object that a cluster gets.
+// A fleetObject is an object that is delivered to a cluster.
 type fleetObject struct {
 	Kind     string
 	Metadata struct {
@@ -331,8 +335,8 @@ type fleetObject struct {
 	origins        []intent.Path
 }
 
-// watchObjects returns a function that reads the current objects of some clusters. It reads the snapshots from which
-// both xDS and bundles are served, and decodes each version of an object once.
+// watchObjects returns a function that reads the given clusters' current objects. The function reads the
+// snapshots from which both xDS and bundles are served, and decodes each version of an object only once.
 func (s *server) watchObjects(clusters ...string) func() fleetObjects {
 	for _, cluster := range clusters {
 		s.t.Cleanup(s.snapshots.Watch(intent.Path(cluster)).Stop)
@@ -365,7 +369,7 @@ func (s *server) watchObjects(clusters ...string) func() fleetObjects {
 				}
 				o.cluster, o.reachesZtunnel, o.origins = cluster, isAmbient, snap.Origins(r)
 				key := strings.Join([]string{cluster, r.Type.APIVersion(), o.Kind, r.Namespace, r.Name}, " ")
-				for out[key] != nil { // two objects of one name must show as a difference
+				for out[key] != nil { // two objects with the same name must show up as a difference
 					key += " again"
 				}
 				out[key] = &o
@@ -390,7 +394,7 @@ func (all fleetObjects) of(project string) map[string]string {
 	return out
 }
 
-// valuesAt returns the values of all members with some names, at any depth. Lists are flattened.
+// valuesAt returns the values of all fields with the given names, at any depth. Lists are flattened.
 func valuesAt(tree any, names ...string) (out []any) {
 	switch v := tree.(type) {
 	case []any:
@@ -420,7 +424,7 @@ func textsAt(tree any, names ...string) (out []string) {
 	return out
 }
 
-// A territory has the names by which Istio and Kubernetes recognize the victim's traffic.
+// A territory holds the names by which Istio and Kubernetes identify the victim's traffic.
 type territory struct {
 	hosts, gateways, secrets, ports []string
 	addresses                       []netip.Addr
@@ -428,7 +432,7 @@ type territory struct {
 
 var victimNamespaces = []string{"bank0", "bank1"}
 
-// hostsOf returns the hosts that an object is for.
+// hostsOf returns the hosts that a spec applies to.
 func hostsOf(spec any) (out []string) {
 	for _, host := range textsAt(spec, "hosts", "hostname", "hostnames", "sniHosts", "dnsName") {
 		out = append(out, strings.ToLower(strings.TrimSuffix(host[strings.LastIndexByte(host, '/')+1:], ".")))
@@ -436,7 +440,7 @@ func hostsOf(spec any) (out []string) {
 	return out
 }
 
-// hasHost reports whether a host, which may be a wildcard, has a name in common with the victim.
+// hasHost reports whether host, which may be a wildcard, overlaps one of the victim's hosts.
 func (v *territory) hasHost(host string) bool {
 	covers := func(wildcard, name string) bool {
 		return wildcard == name || strings.HasPrefix(wildcard, "*") && strings.HasSuffix(name, wildcard[1:])
@@ -451,12 +455,12 @@ func (v *territory) hasAddress(text string) bool {
 
 // newTerritory returns the territory of all objects in the victim's history, without addresses.
 func newTerritory(ever fleetObjects) territory {
-	v := territory{ports: []string{"80", "443", "15443"}} // the gateways' own
+	v := territory{ports: []string{"80", "443", "15443"}} // the gateways' own ports
 	for _, namespace := range victimNamespaces {
 		v.hosts = append(v.hosts, "*."+namespace, "*."+namespace+".svc.cluster.local")
 	}
 	for _, o := range ever {
-		if o.Kind != "Sidecar" { // its hosts are those that it imports
+		if o.Kind != "Sidecar" { // a Sidecar lists the hosts that it imports
 			v.hosts = append(v.hosts, hostsOf(o.Spec)...)
 		}
 		switch o.Kind {
@@ -471,15 +475,15 @@ func newTerritory(ever fleetObjects) territory {
 	return v
 }
 
-// effectOnVictim describes an object of the hostile tenant that applies to the victim by the rules of Istio and
-// Kubernetes, or returns "". The rules know nothing of grants.
+// effectOnVictim describes one of the hostile tenant's objects that would apply to the victim under the rules
+// of Istio and Kubernetes, or returns "" if there is none. These rules are independent of grants.
 func (all fleetObjects) effectOnVictim(v territory) string {
 	for _, o := range all { // the two stores allocate different addresses
 		if o.Kind != "ServiceEntry" || !o.isOf("bank") {
 			continue
 		}
 		for _, text := range textsAt(o.Spec, "addresses") {
-			if a, err := netip.ParseAddr(text); err == nil && text != "192.0.0.8" { // nobody calls that one
+			if a, err := netip.ParseAddr(text); err == nil && text != "192.0.0.8" { // nobody calls this address
 				v.addresses = append(v.addresses, a)
 			}
 		}
@@ -535,7 +539,7 @@ func (v *territory) effectOf(o *fleetObject) string {
 		case isShared(namespace) && slices.ContainsFunc(textsAt(o.Spec, "host"), v.hasHost):
 			return "has a gateway call the victim"
 		}
-	case "Gateway": // its selector finds pods in every namespace
+	case "Gateway": // its selector matches pods in every namespace
 		for _, server := range valuesAt(o.Spec, "servers", "listeners") {
 			protocol, port := textsAt(server, "protocol")[0], textsAt(server, "number", "port")[0]
 			switch {
@@ -547,7 +551,7 @@ func (v *territory) effectOf(o *fleetObject) string {
 			}
 		}
 	case "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute":
-		isVictimsGateway := func(parent any) bool { // its namespace defaults to that of the route
+		isVictimsGateway := func(parent any) bool { // the parent's namespace defaults to the route's namespace
 			return isShared(append(textsAt(parent, "namespace"), namespace)[0]) && slices.ContainsFunc(textsAt(parent, "name"), isGateway)
 		}
 		if slices.ContainsFunc(textsAt(o.Spec, "namespace"), isVictims) || slices.ContainsFunc(valuesAt(o.Spec, "parentRefs"), isVictimsGateway) {

@@ -10,15 +10,15 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
-// listJoinRequests returns the agents that wait for approval, and those that were denied.
+// listJoinRequests returns the pending and the denied join requests.
 func listJoinRequests(r *request) (*rest.Response, error) {
 	all := delivery.JoinRequests(r.State, intent.JoinRequestsPath, r.Now())
 	page := append([]response.JoinRequest{}, all[:min(len(all), r.MaxPage)]...)
 	return &rest.Response{Status: http.StatusOK, Body: response.JoinRequests{Requests: page, Total: len(all)}}, nil
 }
 
-// approveAgent lets the key of a join request have a certificate. It registers the cluster of a
-// new site. In a registered cluster, the agent takes the place of the earlier ones.
+// approveAgent approves a join request, so that a certificate can be issued for its key. If the cluster is new,
+// it is registered. Otherwise the agent replaces the cluster's previous agents.
 func approveAgent(r *request) (*rest.Response, error) {
 	canReplace, err := r.BoolParameter("replace")
 	if err != nil {
@@ -34,7 +34,7 @@ func approveAgent(r *request) (*rest.Response, error) {
 		if token := r.State.SharedToken(request.SharedToken); token != nil {
 			domain := token.Cluster(cluster.Name()).ClusterSpec().TrustDomain
 			if r.State.FormerDomain(domain) != nil && !r.State.HasTrustDomain(domain) {
-				return nil, intent.Errorf(intent.Conflict, "the shared script would install the trust domain %s, which is excluded because an earlier cluster had it: use `meshwright cluster add %s` instead", domain, cluster.ClusterName())
+				return nil, intent.Errorf(intent.Conflict, "the shared token's script would install trust domain %s, which is blocked because a previous cluster used it; use `meshwright cluster add %s` instead", domain, cluster.ShortClusterName())
 			}
 		}
 		switch isRegistered := r.State.Get(cluster) != nil; {
@@ -43,9 +43,9 @@ func approveAgent(r *request) (*rest.Response, error) {
 		case !isRegistered:
 			ops = append(ops, registerCluster(r.State.SharedToken(request.SharedToken).Cluster(cluster.Name())))
 		case request.SharedToken != "" && !canReplace:
-			return nil, intent.Errorf(intent.Conflict, "the cluster %s is registered already, and this site would get its configuration and Secrets in the place of its agent: if that is right, approve it with --replace, or replace=true", cluster.ClusterName())
+			return nil, intent.Errorf(intent.Conflict, "cluster %s is already registered, and this agent would replace its current agent and receive its configuration and Secrets; if you intend that, approve it with --replace, or replace=true", cluster.ShortClusterName())
 		case !canReplace && r.Delivery.IsAgentConnected(r.Context, r.State, cluster):
-			return nil, intent.Errorf(intent.Conflict, "an agent of cluster %s is connected, and the approved agent would replace it: if you intend that, add --replace, or replace=true", cluster.ClusterName())
+			return nil, intent.Errorf(intent.Conflict, "an agent of cluster %s is connected, and the approved agent would replace it: if you intend that, add --replace, or replace=true", cluster.ShortClusterName())
 		default:
 			agent = r.State.WithRevokedAgents(cluster, r.CommandTime())
 		}
@@ -54,14 +54,15 @@ func approveAgent(r *request) (*rest.Response, error) {
 	})
 }
 
-// withApproval returns the tokens of a cluster with the approval of a key in place of any earlier approval.
+// withApproval returns tokens with an approval for key, which replaces any earlier approval.
 func (r *request) withApproval(tokens []intent.JoinToken, key string) []intent.JoinToken {
 	now := r.CommandTime()
 	tokens = slices.DeleteFunc(r.withoutOldTokens(tokens), func(t intent.JoinToken) bool { return t.Hash == "" })
 	return append(tokens, intent.JoinToken{ExpiresAt: now.Add(maxTokenLifetime), UsedAt: now, UsedBy: key})
 }
 
-// denyAgent marks a join request as denied. It stays, so that the agent learns of it.
+// denyAgent marks a join request as denied. The request is kept, so that the agent can be told about the
+// denial.
 func denyAgent(r *request) (*rest.Response, error) {
 	return r.decide(func(p intent.Path) ([]intent.Op, error) {
 		request, err := r.joinRequest(p)
@@ -76,7 +77,7 @@ func (r *request) joinRequest(p intent.Path) (intent.JoinRequestSpec, error) {
 		return *request, nil
 	}
 	return intent.JoinRequestSpec{}, intent.Errorf(intent.NotFound,
-		"no agent of cluster %s waits with the key %s: see `meshwright cluster requests`", p.RequestedCluster().ClusterName(), p.Name())
+		"no join request found for cluster %s with key %s; see `meshwright cluster requests`", p.RequestedCluster().ShortClusterName(), p.Name())
 }
 
 // decide commits the decision on the join request in the request's URL.

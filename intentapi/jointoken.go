@@ -19,20 +19,20 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// The lifetime of join tokens.
+// Default and maximum lifetimes of join tokens.
 const (
 	defaultTokenLifetime = time.Hour
 	maxTokenLifetime     = 7 * 24 * time.Hour
 )
 
-// A cluster has at most maxJoinTokens, and the store as many shared ones. Those that expired longer
-// than tokenMemory ago do not count: until then, an agent that comes too late hears why it is refused.
+// maxJoinTokens limits both the join tokens of one cluster and the shared tokens of the store. An expired token
+// is kept, and counts toward the limit, for tokenMemory, so that a late agent can be told why it is refused.
 const (
 	maxJoinTokens = 100
 	tokenMemory   = 24 * time.Hour
 )
 
-// createJoinToken makes a token with which one agent of a registered cluster can join.
+// createJoinToken creates a token that lets one agent join as a registered cluster.
 func createJoinToken(r *request) (*rest.Response, error) {
 	body, err := r.ReadForm("JoinTokenRequest")
 	if err != nil {
@@ -57,8 +57,7 @@ func createJoinToken(r *request) (*rest.Response, error) {
 	})
 }
 
-// addCluster registers a cluster unless it exists, and returns the script for its site with a new
-// join token.
+// addCluster registers a cluster unless it already exists, and returns its join script with a new join token.
 func addCluster(r *request) (*rest.Response, error) {
 	body, err := r.ReadForm("AddClusterRequest")
 	if err != nil {
@@ -75,30 +74,31 @@ func addCluster(r *request) (*rest.Response, error) {
 	if len(r.AgentHubs) == 0 {
 		return nil, errNoAgentHubs
 	}
-	if err := r.checkReplacement(record.Path, body); err != nil && body["cluster"] == nil { // with a record, the name is taken
+	if err := r.checkReplacement(record.Path, body); err != nil && body["cluster"] == nil { // if the body has a record, the name conflict is reported below instead
 		return nil, err
 	}
 	return r.respondWithToken(func(ca *access.CA) (*response.JoinToken, []intent.Op, error) {
 		stored := r.State.Get(record.Path)
 		if stored != nil && body["cluster"] != nil {
-			return nil, nil, intent.Errorf(intent.Conflict, "the cluster %s is registered already: choose another name, or give no labels and fields, to get the script for its record", record.Path.ClusterName())
+			return nil, nil, intent.Errorf(intent.Conflict, "cluster %s is already registered; choose another name, or omit the labels and fields to generate the script for the existing record", record.Path.ShortClusterName())
 		}
 		answer, ops, err := r.newJoinToken(ca, record.Path, expiresAt)
 		if err != nil {
 			return nil, nil, err
 		}
-		if answer.Registered = stored == nil; answer.Registered {
+		answer.Registered = stored == nil
+		if answer.Registered {
 			stored = withOwnTrustDomain(r.State, record)
 			ops = slices.Insert(ops, 0, registerCluster(stored))
 		}
 		spec := stored.ClusterSpec()
 		if spec.MeshCA == intent.CAFromHub && r.State.MeshCA() == nil {
-			return nil, nil, intent.Errorf(intent.Conflict, "cluster %s expects its mesh CA from the hub, which has no issuing CA: run `meshwright ca init` first", answer.Cluster)
+			return nil, nil, intent.Errorf(intent.Conflict, "cluster %s expects its mesh CA from the hub, which has no issuing CA: run `meshwright ca init` first", intent.FormatClusters(answer.Cluster))
 		}
 		script, err := charts.Script(stored, r.invitation(answer, spec.MeshCA))
 		answer.Script = script
 		if spec.MeshCA == "" && !spec.DataPlane.HasZtunnel() {
-			answer.Warnings = append(answer.Warnings, "the hub does not issue this cluster's mesh CA, so calls between clusters work only if you provide a CA below a common root. "+
+			answer.Warnings = append(answer.Warnings, "the hub does not issue this cluster's mesh CA, so calls between clusters work only if you provide a CA that is signed by a common root. "+
 				"To let the hub issue it, run `meshwright ca init` if you haven't, set `meshCA: hub` in the cluster's record, and run this command again")
 		}
 		return answer, ops, err
@@ -116,20 +116,20 @@ func withOwnTrustDomain(st *state.State, record *intent.Object) *intent.Object {
 	return rules.WithClusterDefaults(st, record.Path, &named)
 }
 
-// checkReplacement requires consent to a token whose use would disconnect a working agent.
+// checkReplacement requires spec.replace for a token whose use would disconnect a working agent.
 func (r *request) checkReplacement(cluster intent.Path, body map[string]any) error {
 	spec, _ := body["spec"].(map[string]any)
 	if replace, _ := spec["replace"].(bool); replace || !r.State.HasJoinedAgent(cluster) || r.State.IsShutOut(cluster) {
 		return nil
 	}
 	if r.Delivery.IsAgentConnected(r.Context, r.State, cluster) {
-		return intent.Errorf(intent.Conflict, "an agent of cluster %s is connected, and the agent that uses a new token will replace it: if you intend that, add --replace, or set spec.replace", cluster.ClusterName())
+		return intent.Errorf(intent.Conflict, "an agent of cluster %s is connected, and the agent that uses a new token will replace it: if you intend that, add --replace, or set spec.replace", cluster.ShortClusterName())
 	}
 	return nil
 }
 
-// errNoAgentHubs refuses a script that could not work.
-var errNoAgentHubs = intent.Errorf(intent.Conflict, "this node does not know at which address agents reach the hub: start the nodes with --xds-cert and --xds-advertise-addr, or apply a document of the kind Cluster, which registers a cluster without a script")
+// errNoAgentHubs rejects a request for a join script when the hub's addresses are unknown.
+var errNoAgentHubs = intent.Errorf(intent.Conflict, "the address at which agents reach the hub is not configured on this node; start the nodes with --xds-cert and --xds-advertise-addr, or apply a Cluster document to register the cluster without a script")
 
 // readNewCluster returns the record of the cluster in the request's URL. body may be nil.
 func (r *request) readNewCluster(body any) (*intent.Object, error) {
@@ -161,7 +161,8 @@ func (r *request) invitation(token *response.JoinToken, source intent.CASource) 
 	return in
 }
 
-// readExpiry returns when a token expires, by the request's validFor.
+// readExpiry returns a token's expiry time from spec.validFor in body. lifetime is the default, and most is the
+// maximum.
 func (r *request) readExpiry(body map[string]any, lifetime, most time.Duration) (time.Time, error) {
 	spec, _ := body["spec"].(map[string]any)
 	if text, ok := spec["validFor"].(string); ok {
@@ -180,7 +181,7 @@ func (r *request) newJoinToken(ca *access.CA, cluster intent.Path, expiresAt tim
 	agent := r.State.Agent(cluster)
 	agent.JoinTokens = r.withoutOldTokens(agent.JoinTokens)
 	if len(agent.JoinTokens) >= maxJoinTokens {
-		return nil, nil, intent.Errorf(intent.Conflict, "the cluster has %d join tokens, which is the limit: wait until some have expired", maxJoinTokens)
+		return nil, nil, intent.Errorf(intent.Conflict, "the cluster has reached the limit of %d join tokens; wait for existing tokens to expire", maxJoinTokens)
 	}
 	token, hash := access.NewJoinToken(cluster)
 	agent.JoinTokens = append(agent.JoinTokens, intent.JoinToken{Hash: hash, ExpiresAt: expiresAt})
@@ -191,8 +192,8 @@ func (r *request) newJoinToken(ca *access.CA, cluster intent.Path, expiresAt tim
 	return answer, []intent.Op{intent.PutOp(intent.AgentPath(cluster), &agent)}, nil
 }
 
-// withoutOldTokens returns a copy of the tokens that are worth remembering. The last one that was
-// used is among them, because an agent that loses its state comes back with that.
+// withoutOldTokens returns a copy of tokens without those that expired more than tokenMemory ago. The most
+// recently used token is always kept, because an agent that loses its state presents that token again.
 func (r *request) withoutOldTokens(tokens []intent.JoinToken) []intent.JoinToken {
 	var last intent.JoinToken
 	for _, t := range tokens {
@@ -224,7 +225,8 @@ func (r *request) respondWithToken(create func(*access.CA) (*response.JoinToken,
 	return &rest.Response{Status: http.StatusCreated, Body: answer, Revision: done.Revision}, nil
 }
 
-// commitLatest commits the operations that build derives from r.State, which is the State of each attempt.
+// commitLatest commits the operations that build returns. Before each attempt, it sets r.State to the latest
+// State for build to use.
 func (r *request) commitLatest(build func() ([]intent.Op, error)) (commitResult, error) {
 	return r.commit(func(st *state.State) (rules.Command, error) {
 		r.State = st

@@ -41,8 +41,8 @@ func postKeyValues(r *request) (*rest.Response, error) {
 	return resp, err
 }
 
-// setKeyValues returns a cluster with the gateways that the pairs describe. Fields maps
-// a pair's key to its JSON pointer in the body.
+// setKeyValues returns a copy of the cluster old with the gateways that pairs describe. fields maps each key to
+// its JSON pointer in the request body.
 func setKeyValues(p intent.Path, old *intent.Object, pairs, fields map[string]string) (*intent.Object, error) {
 	if old == nil {
 		return nil, objectNotFound(p)
@@ -62,8 +62,8 @@ func setKeyValues(p intent.Path, old *intent.Object, pairs, fields map[string]st
 	return &next, next.Validate()
 }
 
-// decodeKeyValues reads the pairs from a body in EMCO's form, or from a plain object.
-// Fields maps the JSON pointer of a key in a plain object to that in the body.
+// decodeKeyValues reads key-value pairs from a body that is in EMCO's format or is a plain object. fields maps
+// the JSON pointer that each key would have in a plain object to its pointer in body.
 func decodeKeyValues(decoder codec.Decoder, body any) (pairs, fields map[string]string, err error) {
 	members, _ := body.(map[string]any)
 	schema := "KeyValueMap"
@@ -78,7 +78,7 @@ func decodeKeyValues(decoder codec.Decoder, body any) (pairs, fields map[string]
 	add := func(parent string, group map[string]any) {
 		for key, value := range group {
 			if _, ok := pairs[key]; ok {
-				violations = append(violations, field.Violation{Field: parent + "/" + problem.EscapePointer(key), Message: "is given more than once"})
+				violations = append(violations, field.Violation{Field: parent + "/" + problem.EscapePointer(key), Message: "is specified more than once"})
 			}
 			switch v := value.(type) {
 			case string:

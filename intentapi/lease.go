@@ -19,7 +19,7 @@ const leaseTemplate = "/v2/leases/{lease}"
 // leaseHeader names the lease that a write depends on, as NAME=TOKEN.
 const leaseHeader = "Meshwright-Lease"
 
-// listLeases returns all leases, also those that have expired.
+// listLeases returns all leases, including expired ones.
 func listLeases(r *request) (*rest.Response, error) {
 	leases := slices.AppendSeq([]intent.Lease{}, r.State.Leases())
 	return &rest.Response{Status: http.StatusOK, Body: leases}, nil
@@ -32,13 +32,12 @@ func getLease(r *request) (*rest.Response, error) {
 	}
 	l, ok := r.State.Lease(p.Name())
 	if !ok {
-		return nil, intent.Errorf(intent.NotFound, "nobody holds the lease %s", p.Name())
+		return nil, intent.Errorf(intent.NotFound, "lease %s is not held", p.Name())
 	}
 	return &rest.Response{Status: http.StatusOK, Body: l, ETag: l.Token.String()}, nil
 }
 
-// putLease grants a lease that nobody holds, or renews the one whose token is in
-// If-Match.
+// putLease acquires a lease that is not held, or renews the lease whose token is in If-Match.
 func putLease(r *request) (*rest.Response, error) {
 	p, err := r.FillPath(leaseTemplate)
 	if err != nil {
@@ -57,7 +56,7 @@ func putLease(r *request) (*rest.Response, error) {
 	case err != nil:
 		return nil, err
 	case done.Lease == nil:
-		return nil, problem.New(http.StatusGone, "this request was already carried out, at revision "+done.Revision.String()+", and the lease has moved on since")
+		return nil, problem.New(http.StatusGone, "this request was already applied at revision "+done.Revision.String()+", and the lease has since been released or acquired again")
 	}
 	resp := &rest.Response{Status: http.StatusOK, Body: done.Lease, ETag: done.Lease.Token.String(), Revision: done.Revision}
 	if !renewal {
@@ -66,8 +65,8 @@ func putLease(r *request) (*rest.Response, error) {
 	return resp, nil
 }
 
-// deleteLease releases a lease, whoever holds it. With a token in If-Match, it only
-// releases the lease that has this token.
+// deleteLease releases a lease, regardless of its holder. If If-Match contains a token, the lease is released
+// only if it has that token.
 func deleteLease(r *request) (*rest.Response, error) {
 	p, err := r.FillPath(leaseTemplate)
 	if err != nil {
@@ -80,8 +79,7 @@ func deleteLease(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusNoContent, Revision: done.Revision}, nil
 }
 
-// submitLease acquires or releases a lease. ByToken says that the request
-// names the lease's token.
+// submitLease acquires or releases a lease. byToken reports whether the request specified the lease's token.
 func (r *request) submitLease(kind rules.CommandKind, lease intent.Lease) (done *pipeline.Result, byToken bool, err error) {
 	if tags := r.Gin.Request.Header.Values("If-Match"); len(tags) > 0 {
 		if lease.Token = parseLeaseToken(strings.Trim(tags[0], `"`)); lease.Token == 0 {
@@ -105,13 +103,14 @@ func parseLeaseToken(digits string) intent.Revision {
 	return intent.Revision(n)
 }
 
-// readLease returns the lease that the request's header makes a write depend on, or nil.
+// readLease returns the lease that the Meshwright-Lease header requires for a write, or nil if the header is
+// absent.
 func (r *request) readLease() (*intent.Lease, error) {
 	given := r.Gin.Request.Header.Values(leaseHeader)
 	if len(given) == 0 {
 		return nil, nil
 	}
-	name, digits, _ := strings.Cut(strings.Join(given, ","), "=") // several headers give an invalid token
+	name, digits, _ := strings.Cut(strings.Join(given, ","), "=") // multiple headers result in an invalid token
 	token := parseLeaseToken(digits)
 	if token == 0 || field.CheckName(name) != "" {
 		return nil, problem.New(http.StatusBadRequest, leaseHeader+": must be the name of a lease and its token, as in deploy=42")

@@ -21,10 +21,10 @@ func TestLease(t *testing.T) {
 	diff(t, "granted", []any{"deploy", "pod-1", "1h", 1.0, `"1"`, deployLease},
 		[]any{lease["name"], lease["holder"], lease["duration"], lease["token"], granted.header.Get("ETag"), granted.header.Get("Location")})
 	diff(t, "read", granted.body, s.must(200, "GET", deployLease, "").body)
-	diff(t, "held", problemJSON(409, "the lease deploy is held by pod-1 until "+lease["expiresAt"].(string)),
+	diff(t, "held", problemJSON(409, "lease deploy is held by pod-1 until "+lease["expiresAt"].(string)),
 		s.must(409, "PUT", deployLease, asksFor("pod-2", "1h")).problem(t))
 
-	// The lease can be sent back as it was read, which renews it and causes no event.
+	// Sending the lease back unchanged renews it, and causes no event.
 	events := s.events(t.Context(), "")
 	s.must(200, "PUT", deployLease, granted.body, `If-Match: "1"`)
 	renewed := s.must(200, "PUT", deployLease, asksFor("pod-1", "2h"), `If-Match: "1"`).decoded(t).(map[string]any)
@@ -53,8 +53,8 @@ func TestLease(t *testing.T) {
 	}
 }
 
-// TestLostLeaseRefusesWrites suspends a controller until another one has acquired its
-// lease. The writes of the first one are then refused.
+// TestLostLeaseRefusesWrites suspends a controller until a second controller has acquired its lease. The first
+// controller's writes are then rejected.
 func TestLostLeaseRefusesWrites(t *testing.T) {
 	s := start(t)
 	s.must(201, "POST", clustersPath, clusterBody("n0"))
@@ -76,7 +76,7 @@ func TestLostLeaseRefusesWrites(t *testing.T) {
 	s.must(200, "PUT", edge1, clusterBody("n2"), second)
 
 	late := s.must(412, "PUT", edge1, clusterBody("n1"), first).problem(t).(map[string]any)
-	if detail := late["detail"].(string); !strings.HasPrefix(detail, "the lease deploy was granted to second at revision") {
+	if detail := late["detail"].(string); !strings.HasPrefix(detail, "lease deploy was granted to second at revision") {
 		t.Errorf("the late write's refusal does not say who has the lease: %s", detail)
 	}
 	change := tx(op("PUT", edge1, `,"body":`+clusterBody("n1")), op("DELETE", edge1))

@@ -27,7 +27,8 @@ func repeat(n int, item func(i int) string) string {
 	return strings.Join(items, ",")
 }
 
-// putOperation returns the operation that writes an object whose spec has some members.
+// putOperation returns the operation that writes the object at path. members contains the JSON fields of its
+// spec.
 func putOperation(path, members string) string {
 	return op("PUT", path, `,"body":`+namedBody(path, members))
 }
@@ -49,7 +50,7 @@ func placeChainApps(serverTier, clientTier string) string {
 		"," + putOperation(chainTraffic, "")
 }
 
-// putChainService returns the operation for a service of the app server.
+// putChainService returns the operation that writes a service for the app "server".
 func putChainService(service, moreMembers string) string {
 	return putOperation(service, fmt.Sprintf(`"app":"server","appLabel":"app=%s","serviceName":%[1]q,"port":80,"targetPort":80,"protocol":"HTTP"`, path.Base(service))+moreMembers)
 }
@@ -76,7 +77,7 @@ func (s *server) countKinds(cluster string) map[string]int {
 	return counts
 }
 
-// TestServiceSizeLimit sends a service that fits into 96 KB, and would generate gigabytes.
+// TestServiceSizeLimit sends a service that fits into 96 KB, but would generate gigabytes of configuration.
 func TestServiceSizeLimit(t *testing.T) {
 	s := start(t)
 	withPorts := func(n int) string {
@@ -102,7 +103,8 @@ func TestServiceSizeLimit(t *testing.T) {
 	expectRejection("clients (2560, counted once per namespace) x ports (1) x routes (200, counted once per match or per KiB) = 512000", "",
 		withPorts(1), putOperation(chainService+"/routing-rules/r", `"headers":{"request":{"set":{`+headers+`}}}`), chainClients(chainService, 40, 64))
 
-	// The limit also applies to a service that runs nowhere, and to factors that arrive one by one.
+	// The limit also applies to a service that is not placed on any cluster, and when the factors grow in
+	// separate writes.
 	s.transact(200, "", placeChainApps("none", "none"), withPorts(10), rule(10), chainClients(chainService, 10, 50))
 	expectRejection("clients (500, counted once per namespace) x ports (11) x routes (10, counted once per match or per KiB) = 55000", "", withPorts(11))
 	expectRejection("clients (500, counted once per namespace) x ports (10) x routes (11, counted once per match or per KiB) = 55000", "", rule(11))
@@ -111,7 +113,7 @@ func TestServiceSizeLimit(t *testing.T) {
 
 func TestValuesOfBodyAreLimited(t *testing.T) {
 	digits := start(t).must(413, "POST", "/v2/transactions", "["+strings.Repeat("1,", 200_000)+"1]")
-	diff(t, "detail", "the body has more than 200000 values: split the request", digits.member(t, "detail"))
+	diff(t, "detail", "the body contains more than 200000 values; split the request", digits.member(t, "detail"))
 }
 
 // TestGrowingFleetKeepsService registers shops until the data center's policies name 320,000 principals.
@@ -124,12 +126,12 @@ func TestGrowingFleetKeepsService(t *testing.T) {
 	diff(t, "the objects of the data center", before, s.countKinds("dc-9000"))
 }
 
-// TestOversizedPolicyBlocksNoRevocation lets new shops grow a policy beyond what Kubernetes stores.
+// TestOversizedPolicyBlocksNoRevocation adds shops until a policy exceeds the Kubernetes object size limit.
 func TestOversizedPolicyBlocksNoRevocation(t *testing.T) {
 	s := start(t)
 	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"),
 		putChainService(chainService, `,"exactPrincipals":true`), chainClients(chainService, 2, 64))
-	if answer := s.transact(200, "", chainClusters("shop", 1, 499)).body; !strings.Contains(answer, "this cluster may reject its AuthorizationPolicy") {
+	if answer := s.transact(200, "", chainClusters("shop", 1, 499)).body; !strings.Contains(answer, "this cluster may reject the generated AuthorizationPolicy") {
 		t.Error("the new shops cause no warning")
 	}
 	s.must(204, "DELETE", chainService+"/clients/c1", "")
@@ -168,7 +170,8 @@ func TestFolderOfRegionalServices(t *testing.T) {
 	diff(t, "PeerAuthentications", 20, s.countKinds("shop-7")["PeerAuthentication"])
 }
 
-// TestCanceledRequestsEnd checks that each kind of request that generates objects ends with its context.
+// TestCanceledRequestsEnd checks that each kind of request that generates objects stops when its context is
+// canceled.
 func TestCanceledRequestsEnd(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -190,12 +193,13 @@ func TestCanceledRequestsEnd(t *testing.T) {
 	diff(t, "revision", before, s.store.State().Revision())
 }
 
-// TestScopedGroupsCostLinearly checks that a group with a Sidecar does not read all other groups for each
-// cluster. It compares allocations, which unlike time don't depend on the machine, so it must run alone.
+// TestScopedGroupsCostLinearly checks that generating a group's Sidecar does not read all other groups for each
+// cluster. It compares allocations, which unlike time don't depend on the machine, so it must not run in
+// parallel with other tests.
 func TestScopedGroupsCostLinearly(t *testing.T) {
 	s := start(t)
 	s.transact(200, "", repeat(30, func(i int) string {
-		return strings.Replace(chainClusters("shop", i, 1), `"tier"`, fmt.Sprintf(`"site":"%d","tier"`, i), 1)
+		return strings.Replace(chainClusters("shop", i, 1), `"tier"`, fmt.Sprintf(`"shop":"%d","tier"`, i), 1)
 	}))
 	allocatedFor := func(groups int) uint64 {
 		operations := repeat(groups, func(i int) string {

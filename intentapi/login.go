@@ -7,14 +7,14 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
-// getLogin returns the provider at which people sign in. It needs no credential.
+// getLogin returns the OIDC settings for signing in. It requires no authentication.
 func getLogin(r *request) (*rest.Response, error) {
 	if r.Access == nil {
-		return nil, problem.New(http.StatusNotFound, "this server does not authenticate callers, so nobody needs to sign in")
+		return nil, problem.New(http.StatusNotFound, "this hub does not authenticate callers, so you don't need to sign in")
 	}
 	login, ok := r.Access.Login()
 	if !ok {
-		return nil, problem.New(http.StatusNotFound, "this server has no provider for signing in: use a token or a client certificate, or start it with --oidc-issuer and --oidc-client-id")
+		return nil, problem.New(http.StatusNotFound, "this hub has no OIDC provider for signing in; use a token or a client certificate, or start the hub with --oidc-issuer and --oidc-client-id")
 	}
 	return &rest.Response{Status: http.StatusOK, Body: login}, nil
 }

@@ -30,7 +30,7 @@ func putLogLevel(r *request) (*rest.Response, error) {
 	if !isKnown {
 		return nil, problem.Malformed(field.Violation{Field: "/level", Message: "must be debug, info, warn or error"})
 	}
-	// The log says who changed the level, even if the new one hides such events.
+	// Log who changed the level, even if the new level would suppress that record.
 	last := r.LogLevel.Level()
 	r.LogLevel.Set(min(last, level))
 	r.Logger.WarnContext(r.Context, "log level changed", "from", last.String(), "to", level.String(), "by", r.Caller.Name, "request_id", r.ID)

@@ -8,16 +8,16 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
-// Members changes which nodes the store has. Errors are rejections,
-// *[intent.Error], or those of [Store.Propose].
+// Members manages the store's membership. Its methods return a *[intent.Error] for a rejection, or an error
+// from [Store.Propose].
 type Members interface {
-	// Members returns the nodes that this one knows.
+	// Members returns the members in this node's view of the Raft configuration.
 	Members(context.Context) []intent.Member
 	// InviteMember adds the node at an address, which must be waiting to join.
 	InviteMember(ctx context.Context, address string) (intent.Member, error)
-	// PromoteMember makes a voter of a read replica.
+	// PromoteMember promotes a read replica to a voter.
 	PromoteMember(ctx context.Context, id string) error
-	// RemoveMember removes a node for good.
+	// RemoveMember permanently removes a member.
 	RemoveMember(ctx context.Context, id string) error
 }
 

@@ -12,7 +12,7 @@ import (
 func TestMembers(t *testing.T) {
 	s := start(t)
 	config := raftstore.DefaultConfig()
-	config.Dir, config.Join, config.ReadReplica = t.TempDir(), []string{"127.0.0.1:1"}, true // where no member listens
+	config.Dir, config.Join, config.ReadReplica = t.TempDir(), []string{"127.0.0.1:1"}, true // no member listens at this address
 	guest, err := raftstore.Open(config)
 	if err != nil {
 		t.Fatal(err)

@@ -54,17 +54,18 @@ func rotateMeshCA(r *request) (*rest.Response, error) {
 	})
 }
 
-// activateRoot starts to issue CAs below the new root.
+// activateRoot starts issuing mesh CAs under the new root.
 func activateRoot(r *request) (*rest.Response, error) {
-	return r.advanceRotation("no new root waits for activation", func(spec *intent.MeshCASpec) bool { return spec.Next.Chain != "" })
+	return r.advanceRotation("no new root is waiting to be activated", func(spec *intent.MeshCASpec) bool { return spec.Next.Chain != "" })
 }
 
 // finishRotation removes the old root.
 func finishRotation(r *request) (*rest.Response, error) {
-	return r.advanceRotation("no old root waits for removal", func(spec *intent.MeshCASpec) bool { return spec.PreviousRoot != "" })
+	return r.advanceRotation("no old root is waiting to be removed", func(spec *intent.MeshCASpec) bool { return spec.PreviousRoot != "" })
 }
 
-// advanceRotation takes a step of a root rotation, if isNext accepts it and no cluster blocks it.
+// advanceRotation performs the next step of a root rotation, unless a cluster blocks it. If isNext returns
+// false, it fails with the message otherwise.
 func (r *request) advanceRotation(otherwise string, isNext func(*intent.MeshCASpec) bool) (*rest.Response, error) {
 	body, err := r.ReadForm("RotationStep")
 	if err != nil {
@@ -73,9 +74,9 @@ func (r *request) advanceRotation(otherwise string, isNext func(*intent.MeshCASp
 	names, _ := body["leaveBehind"].([]any)
 	isLeftBehind := map[intent.Path]bool{}
 	for _, name := range names {
-		cluster := intent.ParseClusterName(name.(string))
+		cluster := intent.ParseClusterName(intent.FullClusterName(name.(string)))
 		if cluster == "" || r.State.Get(cluster) == nil {
-			return nil, intent.Errorf(intent.Invalid, "can't leave %q behind: no cluster has that name", field.Clip(name.(string)))
+			return nil, intent.Errorf(intent.Invalid, "cannot leave %q behind: cluster not found", field.Clip(name.(string)))
 		}
 		isLeftBehind[cluster] = true
 	}
@@ -109,7 +110,7 @@ func (r *request) readIssuingCA() (intent.IssuingCA, error) {
 		return intent.IssuingCA{}, err
 	}
 	if !r.IsStoreEncrypted {
-		return intent.IssuingCA{}, intent.Errorf(intent.Conflict, "the key of an issuing CA can forge every identity in the mesh, so the hub stores it only encrypted: start all nodes with --encryption-key-file")
+		return intent.IssuingCA{}, intent.Errorf(intent.Conflict, "the hub stores an issuing CA only in an encrypted store, because its key can forge any identity in the mesh; start all nodes with --encryption-key-file")
 	}
 	ca, err := meshca.Parse(body["chain"].(string), body["privateKey"].(string))
 	if err == nil {
@@ -155,7 +156,7 @@ func describeMeshCA(st *state.State, now time.Time) response.MeshCA {
 	}
 
 	if out.ExpiresAt.Sub(now) < meshca.Lifetime {
-		out.Warnings = append(out.Warnings, "the issuing CA expires within a year, and the CAs of all clusters expire with it: replace it with `meshwright ca rotate`")
+		out.Warnings = append(out.Warnings, "the issuing CA expires within a year, and all clusters' mesh CAs expire with it; replace it with `meshwright ca rotate`")
 	}
 	var undecided []intent.Path
 	for o := range st.List(intent.KindCluster, "") {
@@ -164,7 +165,7 @@ func describeMeshCA(st *state.State, now time.Time) response.MeshCA {
 		}
 	}
 	if len(undecided) > 0 {
-		out.Warnings = append(out.Warnings, "the hub does not issue the mesh CA of "+listClusters(st, undecided)+": set `meshCA: hub` in the record to change that, or `meshCA: cluster` to confirm it")
+		out.Warnings = append(out.Warnings, "the hub does not issue the mesh CA for "+listClusters(st, undecided)+"; set `meshCA: hub` in the cluster record to change that, or `meshCA: cluster` to silence this warning")
 	}
 	return out
 }

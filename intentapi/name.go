@@ -15,14 +15,17 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
-// namedTemplate ends the paths that name an object. The name may contain slashes.
+// namedTemplate is the suffix of the routes that identify an object by kind and name. The name may contain
+// slashes.
 const namedTemplate = "/{kind}/{objectName}"
 
-// Errors list this many of the objects that an ambiguous or a misspelled name may refer to.
+// An error lists at most maxCandidates objects for an ambiguous name, and at most maxSuggestions for a
+// misspelled name.
 const maxCandidates, maxSuggestions = 10, 3
 
-// namedObject returns the path of the object that the URL names, if the caller may use a method on it. The object
-// of a full name need not exist. A shorter name must match exactly one of the objects that the caller may read.
+// namedObject returns the path of the object that the URL names, after checking that the caller may use method
+// on it. For a full name, the object need not exist. A partial name must match exactly one of the objects that
+// the caller may read.
 func (r *request) namedObject(method string, deleted response.DeletedObjects) (intent.Path, error) {
 	reference, err := r.Reference()
 	if err != nil {
@@ -34,7 +37,7 @@ func (r *request) namedObject(method string, deleted response.DeletedObjects) (i
 	}
 
 	if p == "" {
-		if method != http.MethodGet { // a node that is behind could take an ambiguous name for unique
+		if method != http.MethodGet { // on a node that is behind, an ambiguous name could appear unique
 			if err := r.catchUp(); err != nil {
 				return "", err
 			}
@@ -57,7 +60,7 @@ func resolveName(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	exists := r.State.Get(p) != nil
-	if !exists && p.Kind() == intent.KindProject { // a project needs no object
+	if !exists && p.Kind() == intent.KindProject { // a project can exist without a Project object
 		exists = isInUse(r.State, p) || deleted != response.WithoutDeleted && r.State.LastDeletion(p) != nil
 	}
 	if !exists {
@@ -93,11 +96,15 @@ func (r *request) findUnique(reference document.Reference, deleted response.Dele
 
 // notFound returns a 404 that suggests similar names.
 func (r *request) notFound(reference document.Reference, deleted response.DeletedObjects) error {
-	return intent.Errorf(intent.NotFound, "%s not found%s", reference, r.suggestNames(reference, deleted))
+	suggestion := r.suggestNames(reference, deleted)
+	if p, _ := reference.Path(); p != "" && reference.Kind == intent.KindCluster {
+		reference.Name = p.ShortClusterName()
+	}
+	return intent.Errorf(intent.NotFound, "%s not found%s", reference, suggestion)
 }
 
-// suggestNames returns ": did you mean NAME?", or "". It searches all projects and groups that the caller may read,
-// and then all kinds, because any of these may be the mistake.
+// suggestNames returns ": did you mean NAME?", or "". It searches all projects and groups that the caller may
+// read, and then all kinds, because the user may have specified the wrong project, group or kind.
 func (r *request) suggestNames(reference document.Reference, deleted response.DeletedObjects) string {
 	absent, _ := reference.Path()
 	for _, kinds := range [][]intent.Kind{{reference.Kind}, intent.Kinds} {
@@ -110,7 +117,7 @@ func (r *request) suggestNames(reference document.Reference, deleted response.De
 	return ""
 }
 
-// listNames returns the names of the first objects in natural order.
+// listNames returns the names of the objects in natural order. Names beyond limit are replaced with "others".
 func listNames(found []response.FoundObject, limit int) (names []string) {
 	for _, o := range found {
 		name := document.Name(o.Path)

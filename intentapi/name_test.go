@@ -2,11 +2,12 @@ package intentapi_test
 
 import "testing"
 
-// TestNames checks that only the objects which a caller may read match a name, make it ambiguous, or are suggested.
+// TestNames checks that only objects that the caller may read can match a name, make it ambiguous, or be
+// suggested.
 func TestNames(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	s.withToken(issuer.Token("root")).must(200, "POST", "/v2/apply", groupDocuments("bank", "test")+groupDocuments("shop", "test"))
-	forbidden := "403 " + issuer.URL + "#editor-elsewhere may not do this: the role editor of project shop or admin is required"
+	forbidden := "403 " + issuer.URL + "#editor-elsewhere is not allowed to do this: the role editor of project shop or admin is required"
 	for _, c := range []struct{ caller, name, want string }{
 		{"root", "groups/test", "409 several objects match group test: specify the project or the group, or use one of these names\ngroup bank/test\ngroup shop/test"},
 		{"editor", "clients/wbe", "404 client wbe not found: did you mean " + objectName(clientPath) + "?"},

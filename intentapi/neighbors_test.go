@@ -11,8 +11,8 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// neighbors is a store in which the projects bank and games have the same host suffix and gateway port, and
-// a group each on the cluster with the ingress gateway. The project platform has no tenants.
+// neighbors is a store in which the projects "bank" and "games" are granted the same host suffix and gateway
+// port. Each has a group on the cluster with the ingress gateway. The project "platform" has no tenants.
 type neighbors struct {
 	root, bank, games *server
 }
@@ -32,18 +32,18 @@ func intentOf(project, rest string) string {
 	return mainGroup(project) + "/traffic-group-intents/tg/" + rest
 }
 
-// namedBody returns the body of the object at a path, whose spec has some members.
+// namedBody returns the body for the object at p. members contains the JSON fields of its spec.
 func namedBody(p, members string) string {
 	return `{"metadata":{"name":"` + path.Base(p) + `"},"spec":{` + members + `}}`
 }
 
-// put writes an object whose spec has some members.
+// put writes the object at p. members contains the JSON fields of its spec.
 func (s *server) put(status int, p, query, members string) reply {
 	s.t.Helper()
 	return s.must(status, "PUT", p+query, namedBody(p, members))
 }
 
-// serviceSpec returns the members of a service of the app web.
+// serviceSpec returns the spec fields of a service for the app "web".
 func serviceSpec(name, port, more string) string {
 	return `"app":"web","appLabel":"app=` + name + `","serviceName":"` + name + `",` + port + more
 }
@@ -70,12 +70,14 @@ func startNeighbors(t *testing.T, configure ...func(*intentapi.Config, *raftstor
 	return n
 }
 
-// refusedField returns the rejection of a tenant's write whose field another project has.
+// refusedField returns the expected rejection for a tenant's write in which field has a value that another
+// project has claimed.
 func refusedField(field string) any {
-	return problemJSON(409, "it conflicts with another intent", field, "is claimed by an intent that you may not read: choose another, or ask an admin")
+	return problemJSON(409, "the object conflicts with another intent", field, "is already used by an intent that you lack permission to read; choose another value, or ask an admin")
 }
 
-// TestExternalNameBelongsToOneProject tries to get the plain HTTP requests for another project's HTTPS name.
+// TestExternalNameBelongsToOneProject tries to intercept the plain HTTP requests for another project's HTTPS
+// name.
 func TestExternalNameBelongsToOneProject(t *testing.T) {
 	n := startNeighbors(t)
 	ours, theirs := intentOf("bank", "inbound-intents/pay"), intentOf("games", "inbound-intents/pay")
@@ -93,11 +95,12 @@ func TestExternalNameBelongsToOneProject(t *testing.T) {
 	}
 	n.bank.put(201, ours, "", secure)
 	n.bank.put(201, ours+"-plain", "", strings.ReplaceAll(plain("api.pay.mall.example"), `"pay"`, `"plain"`))
-	n.root.put(201, intentOf("platform", "inbound-intents/rest"), "", plain("*.mall.example")) // an admin's wildcard takes the names that nobody has
+	n.root.put(201, intentOf("platform", "inbound-intents/rest"), "", plain("*.mall.example")) // an admin's wildcard serves the names that nobody has claimed
 	n.games.put(201, theirs, "", plain("games.mall.example"))
 }
 
-// TestIndirectConflictHidesOtherProject places an app whose service then conflicts with that of another project.
+// TestIndirectConflictHidesOtherProject places an app so that its service conflicts with another project's
+// service.
 func TestIndirectConflictHidesOtherProject(t *testing.T) {
 	n := startNeighbors(t)
 	exposed := serviceSpec("pay", httpPort, `,"externalSupport":true,"externalName":"pay.mall.example"`)
@@ -106,14 +109,14 @@ func TestIndirectConflictHidesOtherProject(t *testing.T) {
 	n.games.put(201, intentOf("games", "inbound-intents/pay"), "", exposed)
 
 	placed := `"namespace":"games","placements":[{"app":"web","clusters":[` + onMall + `]}]`
-	diff(t, "for the tenant", problemJSON(409, "it conflicts with an intent that you may not read: change it, or ask an admin"),
+	diff(t, "for the tenant", problemJSON(409, "this change conflicts with an intent that you lack permission to read; revise the change, or ask an admin"),
 		n.games.put(409, mainGroup("games"), "", placed).problem(t))
-	diff(t, "for an admin", problemJSON(409, "with this change, service games/app/v1/main/tg/pay: it conflicts with another intent: "+
-		`/spec/externalName "pay.mall.example" at the http port of the ingress gateways of cluster acme/mall is claimed by service bank/app/v1/main/tg/pay: choose another externalName`),
+	diff(t, "for an admin", problemJSON(409, "with this change, service games/app/v1/main/tg/pay: the object conflicts with another intent: "+
+		`/spec/externalName "pay.mall.example" is already claimed on the http port of the ingress gateways in cluster acme/mall by service bank/app/v1/main/tg/pay: choose another externalName`),
 		n.root.put(409, mainGroup("games"), "", placed).problem(t))
 }
 
-// TestRolloutKeepsItsNames tries to take the host, the port and the address that another project is rolling out.
+// TestRolloutKeepsItsNames tries to claim the host, port and address that another project is rolling out.
 func TestRolloutKeepsItsNames(t *testing.T) {
 	n := startNeighbors(t)
 	service := serviceSpec("db", tcpPort, `,"globalName":"db.mall.example"`)
@@ -121,7 +124,7 @@ func TestRolloutKeepsItsNames(t *testing.T) {
 	theirs, theirExternalService := intentOf("games", "inbound-intents/db"), intentOf("games", "outbound-intents/sql")
 	write := func(p, members string) string { return op("PUT", p, `,"body":`+namedBody(p, members)) }
 	waves := withStrategy(`{"waves":[{"percent":100}]}`)
-	n.games.put(201, theirExternalService, "", outside) // both projects then use the address of this host
+	n.games.put(201, theirExternalService, "", outside) // both projects then use this host's address
 	rollout := n.bank.must(202, "POST", "/v2/transactions"+waves,
 		tx(write(intentOf("bank", "inbound-intents/db"), service), write(intentOf("bank", "outbound-intents/sql"), outside))).header.Get("Location")
 	all := n.root.watchObjects(mall)
@@ -141,7 +144,7 @@ func TestRolloutKeepsItsNames(t *testing.T) {
 	diff(t, "objects at the end", before, objects())
 }
 
-// TestClientDoesNotHoldItsGroup deletes a group that a client of another project names.
+// TestClientDoesNotHoldItsGroup deletes a group that a client in another project refers to.
 func TestClientDoesNotHoldItsGroup(t *testing.T) {
 	n := startNeighbors(t)
 	service := intentOf("games", "inbound-intents/web")
@@ -157,7 +160,8 @@ func TestClientDoesNotHoldItsGroup(t *testing.T) {
 	diff(t, "objects with the group again", called, objects())
 }
 
-// TestVerdictOutlastsOtherTenants commits a write that its node has judged before another tenant's writes.
+// TestVerdictOutlastsOtherTenants commits a write that its node evaluated before another tenant's writes were
+// applied.
 func TestVerdictOutlastsOtherTenants(t *testing.T) {
 	store := &faultyStore{}
 	var stale atomic.Pointer[state.State]

@@ -50,7 +50,8 @@ func listObjects(r *request) (*rest.Response, error) {
 		if !page.selector.Matches(labels.Set(o.Metadata.Labels)) {
 			continue
 		}
-		if hasMore = page.limit > 0 && len(objects) == page.limit; hasMore {
+		if page.limit > 0 && len(objects) == page.limit {
+			hasMore = true
 			break
 		}
 		objects = append(objects, codec.RedactKeys(o))
@@ -116,7 +117,7 @@ func (r *request) writeBody(method intent.Method, p intent.Path, isCollection bo
 	if err != nil {
 		return nil, err
 	}
-	// EMCO registers clusters that have their own Istio, even if the hub issues CAs.
+	// A cluster that EMCO registers brings its own Istio installation, even if the hub issues CAs.
 	if spec, ok := o.Spec.(*intent.ClusterSpec); ok && isCollection && spec.MeshCA == "" {
 		spec.TrustDomain = cmp.Or(spec.TrustDomain, intent.IstioTrustDomain)
 	}
@@ -127,7 +128,7 @@ func (r *request) writeBody(method intent.Method, p intent.Path, isCollection bo
 	return objectResponse(done)
 }
 
-// writeGroupPart writes the fields of a group that EMCO's form has.
+// writeGroupPart writes only the group fields that exist in EMCO's format.
 func (r *request) writeGroupPart(u *update, body any, err error) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
@@ -143,7 +144,7 @@ func (r *request) writeGroupPart(u *update, body any, err error) (*rest.Response
 func objectResponse(done commitResult) (*rest.Response, error) {
 	o := done.Objects[0]
 	if o == nil {
-		return nil, problem.New(http.StatusGone, "this write was already carried out, at revision "+done.Revision.String()+", and the object has been deleted since")
+		return nil, problem.New(http.StatusGone, "this write was already applied at revision "+done.Revision.String()+", and the object has since been deleted")
 	}
 	body := objectBody(o)
 	body.Warnings = done.Warnings
@@ -152,8 +153,8 @@ func objectResponse(done commitResult) (*rest.Response, error) {
 		ETag: o.Metadata.ResourceVersion, Revision: done.Revision,
 	}
 	if version, _ := strconv.ParseUint(resp.ETag, 10, 64); intent.Revision(version) > done.Revision {
-		// The write was sent again after somebody else had changed the object: the
-		// client must not overwrite that change with this ETag.
+		// The write was retried after someone else changed the object. Return the original ETag, so that the
+		// client can't overwrite that change.
 		resp.ETag = done.Revision.String()
 	}
 	if done.Effects[0] == intent.Created {
@@ -163,7 +164,7 @@ func objectResponse(done commitResult) (*rest.Response, error) {
 }
 
 func objectNotFound(p intent.Path) error {
-	return intent.Errorf(intent.NotFound, "the %s does not exist", document.Name(p))
+	return intent.Errorf(intent.NotFound, "%s does not exist", document.Name(p))
 }
 
 // objectBody returns an object as responses show it, without private keys. It returns nil for nil.

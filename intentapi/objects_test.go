@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// at fixes the clock of a server.
+// at returns an option that freezes the server's clock at now.
 func at(now string) func(*intentapi.Config, *raftstore.Config) {
 	return func(c *intentapi.Config, _ *raftstore.Config) {
 		c.Now = func() time.Time {
@@ -29,7 +29,7 @@ func TestCreateReadReplaceDelete(t *testing.T) {
 	want := parse(t, `{"metadata":{"name":"basket","resourceVersion":"3","generation":1,"createdAt":"2026-01-02T03:04:05Z","updatedAt":"2026-01-02T03:04:05Z"},
 		"spec":{"app":"basket","appLabel":"app=basket","serviceName":"basket","port":8080,"protocol":"HTTP","serviceMesh":"istio","authorization":"clients"}}`)
 	answer := created.decoded(t).(map[string]any)
-	diff(t, "warnings", []any{peerWarning, "service basket: the service runs on no cluster: add app basket to the placements of its group"}, answer["warnings"])
+	diff(t, "warnings", []any{"service basket: the service does not run on any cluster: add app basket to its group's placements", peerWarning}, answer["warnings"])
 	delete(answer, "warnings")
 	diff(t, "created", want, any(answer))
 	diff(t, "ETag", `"3"`, created.header.Get("ETag"))
@@ -72,7 +72,7 @@ func TestYAMLBody(t *testing.T) {
 		map[string]any{"labels": texts["labels"], "userData1": texts["userData1"]})
 	r := s.must(400, "POST", clustersPath, "metadata:\n  name: a\n---\nmetadata:\n  name: b\n", "Content-Type: application/yaml")
 	diff(t, "two documents", parse(t, `{"type":"urn:meshwright:problem:malformed","title":"Bad Request","status":400,
-		"detail":"the body has more than one YAML document: send one object in a request, or use POST /v2/apply"}`), r.problem(t))
+		"detail":"the body contains more than one YAML document; send one object per request, or use POST /v2/apply"}`), r.problem(t))
 	s.must(400, "POST", clustersPath, "metadata:\n  name: a\n  name: b\n", "Content-Type: application/yaml")
 	s.must(400, "POST", clustersPath, "metadata: [", "Content-Type: application/yaml")
 }
@@ -81,7 +81,7 @@ func TestMissingParent(t *testing.T) {
 	s := start(t)
 	missing := s.must(404, "POST", servicesPath, serviceBody)
 	diff(t, "without a group", parse(t, `{"type":"urn:meshwright:problem:not-found","title":"Not Found","status":404,
-		"detail":"the `+objectName(groupPath)+` does not exist: create it first"}`), missing.problem(t))
+		"detail":"`+objectName(groupPath)+` not found: create it first"}`), missing.problem(t))
 	s.must(201, "POST", groupsPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop"}}`)
 	s.must(409, "POST", servicesPath, serviceBody)
 	s.must(404, "GET", servicesPath, "")
@@ -105,8 +105,8 @@ func egressFleet(t *testing.T) *server {
 	return s
 }
 
-// kinds returns the kinds of the objects in an intent's status, which must have exactly
-// one cluster.
+// kinds returns the kinds of the objects in an intent's status, and the status entry for its cluster. The
+// intent must be on exactly one cluster.
 func (s *server) kinds(path string) (kinds []string, on map[string]any) {
 	s.t.Helper()
 	clusters := s.must(200, "GET", shortPath("status", path), "").decoded(s.t).(map[string]any)["clusters"].([]any)
@@ -120,8 +120,8 @@ func (s *server) kinds(path string) (kinds []string, on map[string]any) {
 	return kinds, on
 }
 
-// TestExternalService takes an outbound intent through preview, write, status, bundle and
-// deletion. Only the bundle has its private key.
+// TestExternalService takes an external service through preview, write, status, bundle and deletion. Only the
+// bundle may contain its private key.
 func TestExternalService(t *testing.T) {
 	s := egressFleet(t)
 	certificate, key, _ := keyPair(t)
@@ -147,23 +147,23 @@ func TestExternalService(t *testing.T) {
 	}
 	kinds, on := s.kinds(externalServicesPath + "/pay")
 	diff(t, "kinds", all, kinds)
-	diff(t, "state", "Pending", syncOf(on)["state"])
+	diff(t, "state", "NeverSeen", syncOf(on)["state"])
 	bundle := s.must(200, "GET", edge1+"/bundle?kinds=Secret", "", "Accept: application/json").decoded(t).(map[string]any)
 	secret := bundle["items"].([]any)[0].(map[string]any)
 	diff(t, "the Secret's data", map[string]any{"tls.crt": certificate, "tls.key": key, "ca.crt": certificate}, secret["data"])
 	diff(t, "the Secret's namespace", "istio-egress", secret["metadata"].(map[string]any)["namespace"])
 
-	// Two intents for ports of the same host share objects.
+	// Two intents for different ports of the same host share objects.
 	s.must(201, "POST", externalServicesPath, body("pay-too", 8443, `{}`))
 	kinds, _ = s.kinds(externalServicesPath + "/pay-too")
 	diff(t, "kinds of a second port", []string{
 		"ServiceEntry", "DestinationRule", "Gateway", "VirtualService", "AuthorizationPolicy",
 		"ServiceEntry", "DestinationRule", "VirtualService",
 	}, kinds)
-	s.must(409, "POST", externalServicesPath, body("pay-again", 80, `{}`)) // the same pods with other credentials
+	s.must(409, "POST", externalServicesPath, body("pay-again", 80, `{}`)) // the same pods with different credentials
 	s.must(422, "POST", externalServicesPath, strings.Replace(body("bad", 81, `{}`), `"HTTP"`, `"HTTPS"`, 1))
 
-	// Without the gateway, only an entry without endpoints stays, and the status says so.
+	// Without the gateway, only a ServiceEntry without endpoints remains, and the status reports the problem.
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	kinds, on = s.kinds(externalServicesPath + "/pay")
 	diff(t, "kinds without the gateway", []string{"ServiceEntry"}, kinds)
@@ -178,7 +178,7 @@ func TestExternalService(t *testing.T) {
 	}
 }
 
-// TestPutDefaults omits the name, which the path contains, and the lists of a client.
+// TestPutDefaults omits the name, which is already in the path, and a client's list fields.
 func TestPutDefaults(t *testing.T) {
 	s := start(t)
 	s.fleet()

@@ -34,7 +34,7 @@ type pathPattern struct {
 	template string
 }
 
-// openapiCheckers has the checkers by document. Tests share them, because compiling the schemas is slow.
+// openapiCheckers caches checkers by OpenAPI document. Tests share them, because compiling the schemas is slow.
 var openapiCheckers sync.Map
 
 func openAPICheckerFor(t testing.TB, text string) *openapiChecker {
@@ -58,7 +58,7 @@ func openAPICheckerFor(t testing.TB, text string) *openapiChecker {
 	return c
 }
 
-// template returns the path template of a request, or "".
+// template returns the path template that matches path, or "" if there is none.
 func (c *openapiChecker) template(path string) string {
 	path, _, _ = strings.Cut(path, "?")
 	path = strings.Replace(path, "/traffic-group-intent/", "/traffic-group-intents/", 1)
@@ -85,7 +85,7 @@ func (c *openapiChecker) resolve(v any) (map[string]any, string) {
 	return at.(map[string]any), ref
 }
 
-// check reports a response whose status, media type or body is not in the document.
+// check fails the test if the response's status, media type or body does not match the OpenAPI document.
 func (c *openapiChecker) check(t testing.TB, method, path string, r reply) {
 	t.Helper()
 	for _, name := range []string{"X-Request-Id", "Meshwright-Revision"} {
@@ -144,8 +144,8 @@ func (c *openapiChecker) check(t testing.TB, method, path string, r reply) {
 // storagePath matches the path of a stored object.
 var storagePath = regexp.MustCompile(`/v2/(projects|cluster-providers|role-bindings|generators|rollouts|key-sets|retentions|shared-tokens|join-requests)/[\w./-]*\w`)
 
-// checkNoStoragePaths reports a message that contains a storage path, unless the request contained it too.
-// Every string with a space counts as a message, so that new fields are checked as well.
+// checkNoStoragePaths fails the test if a message contains a storage path that was not in the request. Every
+// string that contains a space counts as a message, so that new fields are checked as well.
 func checkNoStoragePaths(t testing.TB, request string, r reply) {
 	t.Helper()
 	var body any
@@ -163,7 +163,7 @@ func checkNoStoragePaths(t testing.TB, request string, r reply) {
 	})
 }
 
-// objectName returns the name by which messages refer to the object at a path.
+// objectName returns the name that messages use for the object at path.
 func objectName(path string) string { return document.Name(intent.Path(path)) }
 
 func escape(s string) string {
@@ -171,8 +171,7 @@ func escape(s string) string {
 	return strings.NewReplacer("{", "%7B", "}", "%7D", "+", "%2B").Replace(s)
 }
 
-// TestOpenAPIRoutes compares the OpenAPI document with the routes, and names the parts that are
-// missing for a new route.
+// TestOpenAPIRoutes compares the OpenAPI document with the routes, and reports what is missing for a new route.
 func TestOpenAPIRoutes(t *testing.T) {
 	s := start(t)
 	served := intentapi.ServedRoutes()
@@ -190,7 +189,7 @@ func TestOpenAPIRoutes(t *testing.T) {
 	}
 }
 
-// TestOpenAPIExamples sends all examples of the document.
+// TestOpenAPIExamples sends every example in the OpenAPI document.
 func TestOpenAPIExamples(t *testing.T) {
 	s := start(t)
 	examples := s.openapi.tree["components"].(map[string]any)["examples"].(map[string]any)
@@ -242,7 +241,7 @@ func TestOpenAPIExamples(t *testing.T) {
 	if r := send("POST", "Invitation", "/v2/members"); r.status != http.StatusConflict { // no node is waiting at the address
 		t.Errorf("example Invitation: status %d: %s", r.status, r.body)
 	}
-	if r := send("PUT", "AgentAuthority", "/v2/agent-authority"); r.status != http.StatusUnprocessableEntity { // it only shows where the PEM begins
+	if r := send("PUT", "AgentAuthority", "/v2/agent-authority"); r.status != http.StatusUnprocessableEntity { // the example contains only the start of the PEM data
 		t.Errorf("example AgentAuthority: status %d: %s", r.status, r.body)
 	}
 	if r := send("PUT", "LogLevel", "/v2/log-level"); r.status != http.StatusOK {
@@ -255,8 +254,8 @@ func TestOpenAPIExamples(t *testing.T) {
 	}
 }
 
-// TestOpenAPIFields compares the schemas of the document with the Go types, in both
-// directions: a field that a schema lacks can't be used.
+// TestOpenAPIFields compares the OpenAPI schemas with the Go types in both directions, because a field that is
+// missing from a schema can't be used.
 func TestOpenAPIFields(t *testing.T) {
 	s := start(t)
 	for _, k := range append(slices.Clone(intent.Kinds), intent.KindAgentCA) {
@@ -269,8 +268,7 @@ func TestOpenAPIFields(t *testing.T) {
 	}
 }
 
-// fields adds the JSON pointers of all members below a schema, in order; * is
-// any index or key.
+// fields appends the JSON pointers of all fields in schema to list, in order. A * stands for any index or key.
 func (c *openapiChecker) fields(schema any, at string, list []string) []string {
 	s, _ := c.resolve(schema)
 	for name, p := range asMap(s["properties"]) {
@@ -286,7 +284,7 @@ func (c *openapiChecker) fields(schema any, at string, list []string) []string {
 	return list
 }
 
-// fields adds the JSON pointers of all members of a Go type, in order.
+// fields appends the JSON pointers of all of t's fields to list, in order.
 func fields(t reflect.Type, at string, list []string) []string {
 	switch t.Kind() {
 	case reflect.Pointer:

@@ -11,9 +11,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
-// preferRolloutContent replaces the objects of updates that change nothing in the object of a
-// rollout. An update builds on the stored object, so it would else revert the rollout's change of
-// the fields that it does not mention. resolve returns the operations of the write for a State.
+// preferRolloutContent makes a partial update use a rollout's version of the object, if that version already
+// contains the update. A partial update builds on the stored object, so it would otherwise revert the rollout's
+// changes to the fields that it does not mention. resolve returns the write's operations for a given State.
 func preferRolloutContent(st *state.State, ops []intent.Op, resolve func(*state.State) ([]intent.Op, error)) {
 	for _, o := range st.RolloutsAt(intent.PathsOf(ops)...) {
 		spec := o.RolloutSpec()
@@ -34,20 +34,29 @@ func preferRolloutContent(st *state.State, ops []intent.Op, resolve func(*state.
 	}
 }
 
-// noteRunningRollouts adds the rollouts to a result that were delivering some of its operations
-// already. A write that only asks for such a rollout again gets it as its response.
+// noteRunningRollouts records in done the rollouts that were already delivering some of ops. If the write only
+// repeats such a rollout, that rollout becomes the response.
 func (r *request) noteRunningRollouts(st *state.State, ops []intent.Op, done *commitResult) {
 	var first *intent.Object
 	repeated := 0
 	for _, o := range rules.Overlaps(st, ops) {
-		if name := o.Rollout.Path.Name(); len(o.Repeated) > 0 && !slices.Contains(done.Command.Supersedes, o.Rollout.Path) && (done.rollout == nil || done.rollout.Name != name) {
-			if done.running, repeated = append(done.running, name), repeated+len(o.Repeated); first == nil {
-				first = o.Rollout
-			}
+		name := o.Rollout.Path.Name()
+		isSuperseded := slices.Contains(done.Command.Supersedes, o.Rollout.Path)
+		isOwn := done.rollout != nil && done.rollout.Name == name
+		if len(o.Repeated) == 0 || isSuperseded || isOwn {
+			continue
+		}
+
+		done.running = append(done.running, name)
+		repeated += len(o.Repeated)
+		if first == nil {
+			first = o.Rollout
 		}
 	}
 	_, asksForWaves := r.Gin.GetQuery("rollout")
-	if first == nil || done.preview != nil || done.rollout != nil || repeated < len(ops) && (!asksForWaves || len(done.Changes) > 0) {
+	hasResponse := done.preview != nil || done.rollout != nil
+	onlyRepeats := repeated >= len(ops) || (asksForWaves && len(done.Changes) == 0)
+	if first == nil || hasResponse || !onlyRepeats {
 		return
 	}
 	done.rollout = describeRollout(st, first, nil)
@@ -58,8 +67,9 @@ func (r *request) noteRunningRollouts(st *state.State, ops []intent.Op, done *co
 	}
 }
 
-// changesWithRollouts returns the changes of a write. It compares the objects that the write takes out of rollouts with
-// their content there. Otherwise a write that reverts a rollout would seem to change no object.
+// changesWithRollouts returns a write's changes. For an object that the write removes from a rollout, it
+// compares the new version with the rollout's version. Otherwise a write that reverts a rollout would appear to
+// change nothing.
 func changesWithRollouts(d *diff.Diff, ops []intent.Op) []state.Change {
 	changes := slices.Clone(d.Changes)
 	for _, o := range rules.Overlaps(d.Old, ops) {

@@ -17,7 +17,8 @@ const (
 
 func putOp(path, body string) string { return op("PUT", path, `,"body":`+body) }
 
-// pausedRollout starts a rollout that only the server's cluster gets, and returns its path.
+// pausedRollout starts a rollout and pauses it when it has reached only the serving cluster. It returns the
+// rollout's path.
 func (s *server) pausedRollout(ops ...string) string {
 	s.t.Helper()
 	rollout := s.must(202, "POST", "/v2/transactions"+serverFirst, tx(ops...)).header.Get("Location")
@@ -37,7 +38,7 @@ func (s *server) outline(rollout string) string {
 	return strings.Join(words, " ")
 }
 
-// TestRepeatedWrite sends the content of a rollout again in each way that there is.
+// TestRepeatedWrite resends a rollout's content in every supported way.
 func TestRepeatedWrite(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -70,14 +71,15 @@ func TestRepeatedWrite(t *testing.T) {
 	diff(t, "bundles", bundles, s.bundles(""))
 	diff(t, "rollout", "Paused canary read guest", s.outline(rollout))
 
-	// The content of a rollout that has failed must not reach all clusters by the next apply.
+	// The next apply must not send a failed rollout's content to all clusters.
 	s.must(200, "POST", rollout+"/abort", "")
 	s.must(409, "POST", apply, folder)
 	s.must(200, "PUT", accessPath, storedRead)
 	diff(t, "rollback", "RollingBack canary read guest", s.outline(rollout))
 }
 
-// TestOverridingWrite changes one object of a rollout, which must not give the others to all clusters.
+// TestOverridingWrite changes one of a rollout's objects. This must not release the rollout's other objects to
+// all clusters.
 func TestOverridingWrite(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -95,7 +97,7 @@ func TestOverridingWrite(t *testing.T) {
 	if strings.Contains(s.must(200, "GET", edge1+"/bundle", "").body, "/admin/*") {
 		t.Error("the first wave keeps the path that the write has removed")
 	}
-	diff(t, "below an object of the rollout", "its parent, the "+objectName(guestPath)+", exists only in rollout "+path.Base(rollout)+": wait for it to end, or abort it",
+	diff(t, "below an object of the rollout", "its parent, "+objectName(guestPath)+", exists only in rollout "+path.Base(rollout)+": wait for the rollout to end, or abort it",
 		s.must(409, "PUT", guestPath+"/access-points/read", storedRead).member(t, "detail"))
 }
 
@@ -117,7 +119,7 @@ func TestRevocationDuringRollout(t *testing.T) {
 	s.must(204, "DELETE", canaryPath, "")
 	diff(t, "the empty rollout", "Superseded canary", s.outline(rollout))
 
-	// A DELETE that names an object does not wait for a rollout that deletes it, too.
+	// An explicit DELETE does not wait for a rollout that deletes the same object.
 	rollout = s.must(202, "DELETE", clientPath+withStrategy(`{"waves":[{"percent":100}]}`)+"&cascade=true", "").header.Get("Location")
 	s.must(204, "DELETE", clientPath+"?cascade=true", "")
 	s.must(404, "GET", clientPath, "")

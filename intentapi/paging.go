@@ -16,8 +16,8 @@ import (
 // pageQuery says which part of a collection is requested.
 type pageQuery struct {
 	selector labels.Selector
-	limit    int         // 0: no limit
-	after    intent.Path // the last object of the page before
+	limit    int         // 0 means no limit
+	after    intent.Path // the last object of the previous page
 }
 
 func (r *request) pageQuery(collection intent.Path) (q pageQuery, err error) {
@@ -37,7 +37,7 @@ func (r *request) pageQuery(collection intent.Path) (q pageQuery, err error) {
 	return q, nil
 }
 
-// pageLimit returns the largest number of items on a page, or byDefault if the request sets none.
+// pageLimit returns the maximum number of items on a page, or byDefault if the request sets no limit.
 func (r *request) pageLimit(byDefault int) (int, error) {
 	text, ok := r.Gin.GetQuery("limit")
 	if !ok {
@@ -45,16 +45,16 @@ func (r *request) pageLimit(byDefault int) (int, error) {
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 1 {
-		return 0, rest.InvalidParameter("limit", "must be a whole number from 1")
+		return 0, rest.InvalidParameter("limit", "must be a positive integer")
 	}
 	return min(n, r.MaxPage), nil
 }
 
 func invalidPageToken() error {
-	return rest.InvalidParameter("continue", "is not a token of this server: follow the Link header of a page")
+	return rest.InvalidParameter("continue", "is not a valid continuation token; use the URL in the previous page's Link header")
 }
 
-// nextPageLink returns the Link header that leads to the items after the last one.
+// nextPageLink returns the Link header for the page that starts after last.
 func (r *request) nextPageLink(last string) string {
 	query := r.Gin.Request.URL.Query()
 	query.Set("continue", encodePageToken(last))
@@ -62,8 +62,7 @@ func (r *request) nextPageLink(last string) string {
 	return "<" + u.String() + `>; rel="next"`
 }
 
-// pageTokenVersion is the prefix of a page token, before its base64 encoding. The
-// last name of the page follows.
+// pageTokenVersion is the prefix of a decoded page token. It is followed by the name of the page's last item.
 const pageTokenVersion = "1:"
 
 func encodePageToken(name string) string {
@@ -75,7 +74,7 @@ func decodePageToken(token string) (name string, ok bool) {
 	return name, ok && field.CheckName(name) == ""
 }
 
-// decodePagePosition returns the text in a token, which need not be a name.
+// decodePagePosition is like decodePageToken, but does not require the decoded text to be a valid name.
 func decodePagePosition(token string) (position string, ok bool) {
 	text, err := base64.RawURLEncoding.DecodeString(token)
 	if err != nil {

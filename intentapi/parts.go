@@ -16,22 +16,21 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// update is a write of a part of an object: it makes the next version of the object out of
-// the current one. EMCO's clients write labels of clusters, gateways and placements so.
+// update is a partial write, which computes an object's next version from its current version. EMCO's clients
+// write cluster labels, gateways and placements this way.
 type update struct {
 	part emco.Part
 	next func(old *intent.Object, clusters emco.Clusters) (next *intent.Object, warnings []string, err error)
 }
 
-// newUpdate returns the update that a write at a path stands for, or nil if it writes a
-// whole object.
+// newUpdate returns the update for a write to path, or nil if the write replaces a whole object.
 func newUpdate(decoder codec.Decoder, method intent.Method, path string, body any) (*update, error) {
 	part, isPart := emco.ParsePart(path)
 	if !isPart {
 		return newGroupUpdate(decoder, method, path, body)
 	}
 	if (part.Name == "") != (method == intent.Create) {
-		return nil, intent.Errorf(intent.Malformed, "%s can't be sent to %s: POST to the collection, and PUT or DELETE its items", method, path)
+		return nil, intent.Errorf(intent.Malformed, "%s is not supported for %s; use POST on the collection, and PUT or DELETE on its items", method, path)
 	}
 	u := &update{part: part}
 	if method == intent.Delete {
@@ -85,7 +84,7 @@ func newUpdate(decoder codec.Decoder, method intent.Method, path string, body an
 			return nil, nil, objectNotFound(part.Owner)
 		}
 		if method == intent.Create && removePart(old, u.part) != nil {
-			return nil, nil, intent.Errorf(intent.Conflict, "%s exists already: use PUT to replace it", u.part.Name)
+			return nil, nil, intent.Errorf(intent.Conflict, "%s already exists; use PUT to replace it", u.part.Name)
 		}
 		next, warnings, err := write(old, clusters)
 		if err == nil {
@@ -96,10 +95,11 @@ func newUpdate(decoder codec.Decoder, method intent.Method, path string, body an
 	return u, nil
 }
 
-// setName takes the name in a body. That of a PUT must be the one in its path.
+// setName sets the part's name from the request body. For a PUT, it must match the name in the path. message is
+// the name's validation error, if any.
 func (u *update) setName(pointer, name, message string) error {
 	if message == "" && u.part.Name != "" && u.part.Name != name {
-		message = strconv.Quote(name) + " is not the name in the path, " + strconv.Quote(u.part.Name)
+		message = strconv.Quote(name) + " does not match the name in the path, " + strconv.Quote(u.part.Name)
 	}
 	if message != "" {
 		return &intent.Error{Kind: intent.Invalid, Detail: "the name is invalid", Violations: []field.Violation{{Field: pointer, Message: message}}}
@@ -108,8 +108,7 @@ func (u *update) setName(pointer, name, message string) error {
 	return nil
 }
 
-// newGroupUpdate returns the update that a PUT of a group in EMCO's form stands for, or nil
-// for any other write.
+// newGroupUpdate returns the update for a PUT of a group in EMCO's format, or nil for any other write.
 func newGroupUpdate(decoder codec.Decoder, method intent.Method, path string, body any) (*update, error) {
 	p, kind, err := intent.ParsePath(path)
 	if err != nil || kind != intent.KindGroup || method != intent.Put || !codec.IsEMCOGroup(body) {
@@ -127,7 +126,7 @@ func newGroupUpdate(decoder codec.Decoder, method intent.Method, path string, bo
 	}}, nil
 }
 
-// decodePart reads the body of a part, whose form must be that of a schema.
+// decodePart validates body against the named schema and decodes it.
 func decodePart[T any](decoder codec.Decoder, schema string, body any) (*T, error) {
 	if violations := decoder.Document.Check(schema, body); len(violations) > 0 {
 		return nil, problem.Malformed(violations...)
@@ -140,7 +139,7 @@ func decodePart[T any](decoder codec.Decoder, schema string, body any) (*T, erro
 	return &out, json.Unmarshal(text, &out)
 }
 
-// removePart returns an object without a part, or nil if it does not have it.
+// removePart returns a copy of old without part, or nil if old does not contain part.
 func removePart(old *intent.Object, part emco.Part) *intent.Object {
 	if old == nil {
 		return nil
@@ -199,7 +198,7 @@ func writePart(r *request) (*rest.Response, error) {
 	return resp, nil
 }
 
-// commitUpdate commits an update. IsNew reports whether the object did not have the part.
+// commitUpdate commits an update. isNew reports whether the part did not exist before.
 func (r *request) commitUpdate(u *update, content []any) (done commitResult, isNew bool, err error) {
 	var warnings []string
 	done, err = r.updateObject(u.part.Owner, content, impliedConsent, func(st *state.State, old *intent.Object) (*intent.Object, error) {
@@ -231,7 +230,8 @@ func getPart(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: body, ETag: owner.Metadata.ResourceVersion}, nil
 }
 
-// findPart returns a part of an object in EMCO's form, all of them for a collection, or nil.
+// findPart returns a part of owner in EMCO's format, or all parts if part names a collection. It returns nil if
+// the part does not exist.
 func findPart(st *state.State, owner *intent.Object, part emco.Part, warnings []string) any {
 	if part.Collection == emco.Labels {
 		labels := emco.LabelsOf(owner)

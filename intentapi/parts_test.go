@@ -35,8 +35,8 @@ const (
 	appIntentPath = intentsPath + "/placement/app-intents"
 )
 
-// emcoGroup creates a group and all that it needs as emcoctl does: one document after the
-// other, in the order of EMCO's files.
+// emcoGroup creates a group and its prerequisites as emcoctl does: one document at a time, in the order of
+// EMCO's files.
 func (s *server) emcoGroup() {
 	s.t.Helper()
 	post := func(path, body string) { s.t.Helper(); s.must(201, "POST", path, body) }
@@ -61,8 +61,8 @@ func (s *server) emcoGroup() {
 	post(servicesPath, serviceBody)
 }
 
-// TestEMCOForms checks that the writes of EMCO's clients become the group, that both forms
-// can be read, and that a write of either shows in the other.
+// TestEMCOForms checks that writes from EMCO's clients are stored in the group, that the group can be read in
+// both EMCO's form and ours, and that a write in either form is visible in the other.
 func TestEMCOForms(t *testing.T) {
 	s := start(t)
 	s.emcoGroup()
@@ -80,7 +80,7 @@ func TestEMCOForms(t *testing.T) {
 	}
 	s.must(404, "GET", "/v2/projects/other", "")
 
-	// A PUT in EMCO's form keeps the placements, and one in ours replaces them.
+	// A PUT in EMCO's form keeps the placements, whereas a PUT in our form replaces them.
 	s.must(200, "PUT", groupPath, `{"metadata":{"name":"production","description":"new"},"spec":{"compositeProfile":"p","version":"r1","logicalCloud":"lc"}}`)
 	if got := spec(groupPath).(map[string]any)["placements"].([]any); len(got) != 2 {
 		t.Errorf("after a PUT in EMCO's form: placements %v", got)
@@ -91,7 +91,7 @@ func TestEMCOForms(t *testing.T) {
 		s.must(200, "GET", intentsPath+"/placements/app-intents", "").decoded(t))
 	s.must(404, "GET", appIntentPath+"/basket-placement", "")
 
-	// EMCO's clients can take such a placement over, and remove it.
+	// EMCO's clients can take over such a placement, and remove it.
 	body := `{"metadata":{"name":"b"},"spec":{"app":"basket","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-2"}]}}}`
 	s.must(201, "POST", appIntentPath, body)
 	s.must(409, "POST", appIntentPath, body)
@@ -126,14 +126,14 @@ func TestEMCORejections(t *testing.T) {
 	}{
 		{404, "POST", "/v2/projects/shop/composite-apps/store/v1/apps", `{}`, "does not install apps"},
 		{404, "POST", groupPath + "/instantiate", `{}`, "take effect as soon as they are written"},
-		{404, "POST", "/v2/controllers", `{}`, "calls none of EMCO's"},
+		{404, "POST", "/v2/controllers", `{}`, "does not call EMCO's controllers"},
 		{404, "POST", clustersPath + "/edge-9/labels", `{"clusterLabel":"core"}`, "does not exist"},
-		{409, "POST", clustersPath + "/edge-1/labels", `{"clusterLabel":"core"}`, "exists already"},
+		{409, "POST", clustersPath + "/edge-1/labels", `{"clusterLabel":"core"}`, "already exists"},
 		{422, "POST", clustersPath + "/edge-1/labels", `{"clusterLabel":"a b"}`, "label key"},
-		{422, "PUT", appIntentPath + "/x", `{"metadata":{"name":"y"},"spec":{"app":"a","intent":{}}}`, "not the name in the path"},
-		{422, "POST", appIntentPath, `{"metadata":{"name":"y"},"spec":{"app":"a","intent":{}}}`, "chooses no cluster"},
-		{422, "POST", appIntentPath, `{"metadata":{"name":"y"},"spec":{"app":"a","intent":{"anyOf":[{"clusterProvider":"acme","clusterLabel":"none"}]}}}`, "no cluster has any of the labels"},
-		{409, "POST", appIntentPath, `{"metadata":{"name":"y"},"spec":{"app":"web","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}]}}}`, "places the app web already"},
+		{422, "PUT", appIntentPath + "/x", `{"metadata":{"name":"y"},"spec":{"app":"a","intent":{}}}`, "does not match the name in the path"},
+		{422, "POST", appIntentPath, `{"metadata":{"name":"y"},"spec":{"app":"a","intent":{}}}`, "selects no cluster"},
+		{422, "POST", appIntentPath, `{"metadata":{"name":"y"},"spec":{"app":"a","intent":{"anyOf":[{"clusterProvider":"acme","clusterLabel":"none"}]}}}`, "no cluster has any of these labels"},
+		{409, "POST", appIntentPath, `{"metadata":{"name":"y"},"spec":{"app":"web","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}]}}}`, "already places app web"},
 		{409, "POST", groupsPath, `{"metadata":{"name":"x"},"spec":{"compositeProfile":"p","version":"r1","logicalCloud":"none"}}`, "create its logical cloud first"},
 		{404, "DELETE", clustersPath + "/edge-1/labels/none", "", "does not exist"},
 		{400, "POST", servicesPath, `{"metadata":{"name":"x"},"spec":{"app":"a","appLabel":"a=b","serviceName":"x","port":80,"protocol":"TCP","edgeCNF":"sdewan"}}`, "edgeCNF"},
@@ -144,8 +144,8 @@ func TestEMCORejections(t *testing.T) {
 	}
 }
 
-// TestEMCOTransaction checks that the parts of objects can be written in one transaction
-// with the objects themselves, and that each operation sees those before it.
+// TestEMCOTransaction checks that parts of objects can be written in the same transaction as the objects
+// themselves, and that each operation sees the effects of the previous operations.
 func TestEMCOTransaction(t *testing.T) {
 	s := start(t)
 	body := `{"operations":[
@@ -157,7 +157,7 @@ func TestEMCOTransaction(t *testing.T) {
 		{"method":"PUT","path":"` + appIntentPath + `/web","body":{"metadata":{"name":"web"},"spec":{"app":"web","intent":{"anyOf":[{"clusterProvider":"acme","clusterLabel":"core"}]}}}}]}`
 	body = strings.Replace(body, `"method":"POST","path":"`+clustersPath+`/edge-1","body"`, `"method":"PUT","path":"`+clustersPath+`/edge-1","body"`, 1)
 	first := s.must(200, "POST", "/v2/transactions", body)
-	if !strings.Contains(first.body, "takes the first cluster, acme/edge-1") {
+	if !strings.Contains(first.body, "assumes the first one, acme/edge-1") {
 		t.Errorf("no warning of the choice: %s", first.body)
 	}
 	diff(t, "group", parse(t, `{"namespace":"default","logicalCloud":"lc","placements":[{"app":"web","placementIntent":"placement/web","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}`),
@@ -169,8 +169,8 @@ func TestEMCOTransaction(t *testing.T) {
 	}
 }
 
-// TestEMCOTransactionConditions checks that operations on parts of objects keep to the
-// conditions of the client, and never overwrite a concurrent write.
+// TestEMCOTransactionConditions checks that operations on parts of objects honor the client's preconditions,
+// and never overwrite a concurrent write.
 func TestEMCOTransactionConditions(t *testing.T) {
 	s := start(t)
 	s.emcoGroup()
@@ -194,8 +194,8 @@ func TestEMCOTransactionConditions(t *testing.T) {
 	}
 }
 
-// TestEMCOTransactionAccess checks that a rejection tells nothing of an object that the caller
-// may not write.
+// TestEMCOTransactionAccess checks that a rejection reveals nothing about an object that the caller may not
+// write.
 func TestEMCOTransactionAccess(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	s.withToken(issuer.Token("editor-elsewhere")).must(403, "POST", "/v2/transactions", tx(op("DELETE", appIntentPath+"/secret")))

@@ -4,8 +4,8 @@ import (
 	"strings"
 )
 
-// segmentAliases are other accepted spellings of fixed path segments. Each counts
-// only at its index: a project may be called "security".
+// segmentAliases lists alternative spellings of fixed path segments. Each alias applies only at its index,
+// because a project may be named "security", for example.
 var segmentAliases = []struct {
 	index            int
 	alias, canonical string
@@ -14,8 +14,7 @@ var segmentAliases = []struct {
 	{14, "security", "access-points"},
 }
 
-// canonicalURLPath replaces the aliases in an escaped URL path. It returns "" if the
-// Path has none.
+// canonicalURLPath replaces the aliases in an escaped URL path. It returns "" if the path contains no alias.
 func canonicalURLPath(escaped string) string {
 	if !strings.HasPrefix(escaped, "/v2/projects/") {
 		return ""

@@ -21,7 +21,7 @@ func TestAliases(t *testing.T) {
 
 	s.must(200, "GET", strings.Replace(clientPath, "/shop/", "/sh%6Fp/", 1)+"/security/read", "")
 
-	// A client that follows the older rules of YAML sends true instead of yes.
+	// A client that uses YAML 1.1 sends true instead of "yes".
 	for _, c := range []struct{ member, want string }{
 		{`"istio":{"mutualTLS":true,"sidecar-proxy":true}`, `{"tlsType":"MUTUAL","sidecarProxy":"yes"}`},
 		{`"istio":{"mutualTLS":false}`, `{"tlsType":"NONE"}`},
@@ -32,14 +32,14 @@ func TestAliases(t *testing.T) {
 		diff(t, c.member, parse(t, c.want), spec["management"])
 	}
 
-	// A project may have the name of an alias.
+	// A project may have the same name as an alias.
 	s.must(201, "POST", "/v2/projects/security/composite-apps/traffic-group-intent/v1/deployment-intent-groups", `{"metadata":{"name":"g"},"spec":{"namespace":"n"}}`)
 	s.must(200, "GET", "/v2/projects/security/composite-apps/traffic-group-intent/v1/deployment-intent-groups/g", "")
 
 	both := s.must(400, "POST", servicesPath, `{"metadata":{"name":"two"},"spec":{"app":"a","appName":"b","appLabel":"a=b","serviceName":"s","port":1,"protocol":"TCP"}}`)
-	diff(t, "both spellings", parse(t, `[{"field":"/spec/appName","message":"means the same as app: give one of them"}]`), both.problem(t).(map[string]any)["errors"])
+	diff(t, "both spellings", parse(t, `[{"field":"/spec/appName","message":"is an alias for app; specify only one of them"}]`), both.problem(t).(map[string]any)["errors"])
 	own := s.must(422, "POST", servicesPath, `{"metadata":{"name":"two"},"spec":{"app":"a","appLabel":"a=b","servicename":"S","port":"0","protocol":"TCP"}}`)
 	diff(t, "errors by the client's names", parse(t, `[
 		{"field":"/spec/servicename","message":"\"S\" must be a DNS-1123 label: lower-case letters, digits and '-', starting and ending with a letter or digit"},
-		{"field":"/spec/port","message":"must be from 1 to 65535, is 0"}]`), own.problem(t).(map[string]any)["errors"])
+		{"field":"/spec/port","message":"must be from 1 to 65535, but is 0"}]`), own.problem(t).(map[string]any)["errors"])
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// addPendingCalls adds the effects of a cluster's pending changes, which may be nil, on calls from and to the cluster.
+// addPendingCalls adds to pending how the cluster's pending changes affect calls from and to the cluster.
+// pending may be nil.
 func (r *request) addPendingCalls(cluster intent.Path, pending *response.PendingChanges) error {
 	if pending == nil || len(pending.Intents) == 0 {
 		return nil
@@ -20,13 +21,13 @@ func (r *request) addPendingCalls(cluster intent.Path, pending *response.Pending
 		_, found := slices.BinarySearch(pending.Intents, p)
 		return found
 	}
-	confirmed, undone := r.State.AsOf(pending.ConfirmedRevision)
+	confirmed, undone := r.State.AsOf(pending.AcknowledgedRevision)
 	from, to := confirmed.ForCluster(cluster), r.State.ForCluster(cluster)
 	changes := from.ChangesTo(to, append(state.ChangedPaths(undone), from.RolloutPathsApart(to)...))
 
 	// Changes that only other clusters enforce are not pending here.
 	changes = slices.DeleteFunc(changes, func(c state.Change) bool { return c.Path.Service() != "" && !isPending(c.Path.Service()) })
-	// An Istio resource can change the calls of any service.
+	// An IstioResource can affect the calls of any service.
 	hasResource := slices.ContainsFunc(pending.Intents, func(p intent.Path) bool { return p.Kind() == intent.KindIstioResource })
 	includes := func(caller intent.Path, intents ...intent.Path) bool {
 		if len(intents) == 0 {

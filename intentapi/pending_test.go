@@ -23,7 +23,8 @@ func (s *server) pendingOn(cluster string) (lines []string) {
 	return lines
 }
 
-// TestPendingCalls revokes a call while both clusters are offline. Only the server enforces the revocation.
+// TestPendingCalls revokes a call while both clusters are offline. Only the serving cluster enforces the
+// revocation.
 func TestPendingCalls(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	as := func(name string) *server { return s.withToken(issuer.Token(name)) }
@@ -32,7 +33,7 @@ func TestPendingCalls(t *testing.T) {
 	root.must(204, "DELETE", accessPath, "")
 	root.must(201, "POST", tgPath+"/istio-resources", logsOfWeb)
 
-	const revoked = "production/web on acme/edge-2 can no longer call basket.shop.mesh.internal:8080: the service allows this caller nothing"
+	const revoked = "production/web on acme/edge-2 can no longer call basket.shop.mesh.internal:8080: the service allows no calls from this caller"
 	diff(t, "the server", []string{revoked, "basket"}, as("viewer").pendingOn("edge-1"))
 	diff(t, "the caller", []string{"web-logs"}, as("viewer").pendingOn("edge-2"))
 	diff(t, "for another project", []string(nil), as("viewer-elsewhere").pendingOn("edge-1"))

@@ -16,7 +16,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// previewChanges returns the differences between two States, as far as canSee allows.
+// previewChanges returns the differences between d's two States, filtered by canSee.
 func (r *request) previewChanges(d *diff.Diff, changes []state.Change, canSee func(intent.Path, ...intent.Path) bool) (*response.Preview, error) {
 	out, err := d.Preview(r.Context, canSee)
 	if err != nil {
@@ -51,7 +51,8 @@ func (r *request) previewWrite(result *pipeline.Result) (*response.Preview, erro
 	return preview, nil
 }
 
-// compareDocuments returns the documents that contain some changed objects. Their other entries come from st.
+// compareDocuments returns the old and new text of each document that contains a changed object. The documents'
+// unchanged objects are read from st.
 func compareDocuments(st *state.State, changes []state.Change) (out []response.DocumentChange, _ error) {
 	var tops []intent.Path
 	byDocument, hasChangedChild := map[intent.Path][]state.Change{}, map[intent.Path]bool{}
@@ -90,7 +91,8 @@ func compareDocuments(st *state.State, changes []state.Change) (out []response.D
 	return out, nil
 }
 
-// isImpliedTrafficGroup reports whether a change creates a traffic group as the documents of its intents do.
+// isImpliedTrafficGroup reports whether c creates a traffic group with no metadata of its own, as happens
+// implicitly when its intents' documents are applied.
 func isImpliedTrafficGroup(c state.Change) bool {
 	if c.Path.Kind() != intent.KindTrafficGroup || c.Old != nil {
 		return false

@@ -17,8 +17,8 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// TestPrivateKeyIsNeverShown looks for private keys in all responses, events and log
-// lines. Only the bundle may have them.
+// TestPrivateKeyIsNeverShown searches for private keys in all responses, events and log lines. Only the bundle
+// may contain them.
 func TestPrivateKeyIsNeverShown(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -91,7 +91,8 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 	diff(t, "its type", "kubernetes.io/tls", list.Items[1].Type)
 }
 
-// TestKeyDownloadsAreAudited asks for a key in every way, and for the answers next to these that have none.
+// TestKeyDownloadsAreAudited downloads a key in every possible way, and also makes similar requests whose
+// responses contain no key.
 func TestKeyDownloadsAreAudited(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer"))
@@ -159,8 +160,8 @@ func TestKeyDownloadsAreAudited(t *testing.T) {
 	}
 }
 
-// TestFingerprintKeepsKey edits services with private keys as they are shown, and
-// sends them back. They must keep their keys.
+// TestFingerprintKeepsKey reads services whose private keys are shown as fingerprints, edits them, and sends
+// them back. The services must keep their keys.
 func TestFingerprintKeepsKey(t *testing.T) {
 	s := egressFleet(t)
 	certificate, key, _ := keyPair(t)
@@ -190,8 +191,8 @@ func TestFingerprintKeepsKey(t *testing.T) {
 	}
 }
 
-// TestUnencryptedKeyWarning checks that the write of a private key gets a warning if
-// the store does not encrypt it.
+// TestUnencryptedKeyWarning checks that writing a private key returns a warning if the store does not encrypt
+// it.
 func TestUnencryptedKeyWarning(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.WarnUnencryptedKeys = true })
 	s.fleet()
@@ -207,14 +208,14 @@ func TestUnencryptedKeyWarning(t *testing.T) {
 	}
 }
 
-// exposed returns the body of a service that clients outside the mesh call by TLS.
+// exposed returns the body of a service that clients outside the mesh call over TLS.
 func exposed(certificate, key string) string {
 	return strings.Replace(serviceBody, `"protocol":"HTTP"`, `"protocol":"HTTP","externalSupport":true,"externalName":"basket.example","external":{"externalCerts":{"serviceCertificate":"`+
 		certificate+`","servicePrivateKey":"`+key+`"}}`, 1)
 }
 
-// keyPair returns a new certificate and its key as intents have them, and a part of the
-// PEM that only the key has.
+// keyPair returns a new certificate and its key, encoded as in intents, and a PEM line that appears only in the
+// key.
 func keyPair(t *testing.T) (certificate, key, secret string) {
 	t.Helper()
 	certFile, keyFile := accesstest.NewCA(t).ServerFiles()

@@ -38,7 +38,7 @@ func getProject(r *request) (*rest.Response, error) {
 }
 
 func deleteProject(r *request) (*rest.Response, error) {
-	if err := r.Barrier(); err != nil { // a node that is behind must not take the grants for deleted
+	if err := r.Barrier(); err != nil { // a node that is behind might miss the grants and report the project as deleted
 		return nil, err
 	}
 	if r.Store.State().Project(intent.ProjectPath(r.Gin.Param("project"))) == nil {

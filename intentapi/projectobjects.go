@@ -21,11 +21,11 @@ func (r *request) projectObjects(cluster intent.Path, project string, q bundle.Q
 	}
 	for _, name := range []string{"watch", "etag", "timeline", "revision"} {
 		if _, isGiven := r.Gin.GetQuery(name); isGiven {
-			return nil, rest.InvalidParameter(name, "can't be combined with project")
+			return nil, rest.InvalidParameter(name, "cannot be combined with project")
 		}
 	}
 	if q.Format != "application/json" {
-		return nil, problem.New(http.StatusNotAcceptable, "the objects of a project are available only as application/json")
+		return nil, problem.New(http.StatusNotAcceptable, "a project's objects are available only as application/json")
 	}
 
 	if err := r.requireBuild(r.State.Revision()); err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// TestProjectObjects checks who may view the objects of a project, and that the view is not a bundle.
+// TestProjectObjects checks who may view a project's generated objects, and that the view is not a bundle.
 func TestProjectObjects(t *testing.T) {
 	const view = edge1 + "/bundle?project=shop"
 	key, _, _ := accesstest.NewSigningKey(t)

@@ -8,7 +8,8 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// TestTenantDoesNotHoldUpWrites makes a tenant's write outdated, and lets its second attempt last until an admin has written.
+// TestTenantDoesNotHoldUpWrites makes a tenant's write stale, and blocks its retry until an admin's write has
+// completed.
 func TestTenantDoesNotHoldUpWrites(t *testing.T) {
 	var tenantsProposals atomic.Int64
 	var isArmed atomic.Bool
@@ -37,7 +38,8 @@ func TestTenantDoesNotHoldUpWrites(t *testing.T) {
 	diff(t, "statuses", []int{201, 200}, []int{admins, <-status})
 }
 
-// TestRepeatedClaimIsNotProposed checks that an installer which repeats its claim adds nothing to the log.
+// TestRepeatedClaimIsNotProposed checks that an installer that resends the same cluster record adds nothing to
+// the Raft log.
 func TestRepeatedClaimIsNotProposed(t *testing.T) {
 	var proposals atomic.Int64
 	store := &faultyStore{beforePropose: func() { proposals.Add(1) }}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -14,7 +13,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// quarantineCluster shuts a cluster out. No validation, confirmation or other write delays it.
+// quarantineCluster quarantines a cluster. The write is not delayed by validation, confirmation or other
+// writes.
 func quarantineCluster(r *request) (*rest.Response, error) {
 	cluster, err := r.Path()
 	if err != nil {
@@ -28,22 +28,23 @@ func quarantineCluster(r *request) (*rest.Response, error) {
 	st := r.Store.State()
 	record := st.Get(cluster)
 	if !record.IsQuarantined() {
-		return nil, intent.Errorf(intent.Conflict, "another request has released the cluster %s at once: see `meshwright audit`", cluster.ClusterName())
+		return nil, intent.Errorf(intent.Conflict, "a concurrent request has already released cluster %s from quarantine; see `meshwright audit`", cluster.ShortClusterName())
 	}
 	answer := response.Quarantine{Cluster: cluster.ClusterName(), Since: record.Metadata.QuarantinedAt, Warnings: quarantineGaps(st, record)}
 	if answer.Keys, err = exposedKeys(r.Context, st, cluster); err != nil {
 		return nil, err
 	}
 	since, isRegistration := st.ExactSince(cluster)
-	if answer.HasAllKeys = isRegistration && !isImported(st, record, since); !answer.HasAllKeys {
-		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the list of keys may be incomplete, because the history has the cluster's configuration only from revision %s on: also replace the keys of services that ran there earlier", since))
+	answer.HasAllKeys = isRegistration && !isImported(st, record, since)
+	if !answer.HasAllKeys {
+		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the list of keys may be incomplete, because the history contains the cluster's configuration only from revision %s onward; also replace the keys of services that ran there earlier", since))
 	}
-	answer.Unconfirmed = st.NameClusters(&answer.ClusterGroups, r.Delivery.UnconfirmedQuarantine(r.Context, st, record))
+	answer.Unacknowledged = st.NameClusters(&answer.ClusterGroups, r.Delivery.UnacknowledgedQuarantine(r.Context, st, record))
 	answer.Warnings = append(answer.Warnings, done.Warnings...)
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
 }
 
-// retireCluster shuts out a cluster that has closed for good.
+// retireCluster retires a cluster that has been permanently shut down.
 func retireCluster(r *request) (*rest.Response, error) {
 	cluster, err := r.Path()
 	if err != nil {
@@ -53,8 +54,9 @@ func retireCluster(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !isForced && r.State.HasJoinedAgent(cluster) && !r.State.IsShutOut(cluster) && r.Delivery.IsAgentConnected(r.Context, r.State, cluster) {
-		return nil, intent.Errorf(intent.Conflict, "the agent of cluster %s is connected, so the cluster may still be in use: check `meshwright outage %[1]s`, and then use `meshwright cluster retire --force`, or force=true", cluster.ClusterName())
+	hasActiveAgent := r.State.HasJoinedAgent(cluster) && !r.State.IsShutOut(cluster)
+	if !isForced && hasActiveAgent && r.Delivery.IsAgentConnected(r.Context, r.State, cluster) {
+		return nil, intent.Errorf(intent.Conflict, "the agent of cluster %s is connected, so the cluster may still be in use: check `meshwright outage %[1]s`, and then use `meshwright cluster retire --force`, or force=true", cluster.ShortClusterName())
 	}
 	command := rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: cluster, IsRetirement: true}}
 	done, err := r.Submit(r.writes, pipeline.Fixed(command), pipeline.Options{})
@@ -68,7 +70,7 @@ func retireCluster(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
 }
 
-// releaseCluster ends a quarantine or a retirement.
+// releaseCluster returns a quarantined or retired cluster to service.
 func releaseCluster(r *request) (*rest.Response, error) {
 	cluster, err := r.Path()
 	if err != nil {
@@ -81,7 +83,7 @@ func releaseCluster(r *request) (*rest.Response, error) {
 	command := rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: cluster, IsRelease: true, NeedsNewTrustDomain: needsNewDomain}}
 	done, err := r.Submit(r.writes, func(st *state.State) (rules.Command, error) {
 		if record := st.Get(cluster); record != nil && !record.IsShutOut() {
-			return command, intent.Errorf(intent.NotFound, "the cluster %s is not quarantined or retired", cluster.ClusterName())
+			return command, intent.Errorf(intent.NotFound, "cluster %s is not quarantined or retired", cluster.ShortClusterName())
 		}
 		return command, nil
 	}, pipeline.Options{})
@@ -92,23 +94,24 @@ func releaseCluster(r *request) (*rest.Response, error) {
 	if domain := done.Diff.New.Get(cluster).ClusterSpec().TrustDomain; needsNewDomain {
 		answer.NewTrustDomain = domain
 		for _, warning := range sharedDomainWarnings(done.Diff.Old, done.Diff.Old.Get(cluster)) {
-			answer.Warnings = append(answer.Warnings, "the old machine is not refused: "+warning)
+			answer.Warnings = append(answer.Warnings, "calls from the old machine may still be allowed: "+warning)
 		}
 	} else {
 		answer.Warnings = append(answer.Warnings, oldKeyWarning(domain))
 	}
 	for _, o := range bindingsOfCluster(done.Diff.New, cluster) {
-		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the role binding %s counts again: delete it if its subjects' credentials were stolen", o.Path.Name()))
+		answer.Warnings = append(answer.Warnings, fmt.Sprintf("role binding %s is in effect again; delete it if its subjects' credentials were stolen", o.Path.Name()))
 	}
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
 }
 
-// oldKeyWarning is for a cluster that returns, or gets a new machine, with the same trust domain.
+// oldKeyWarning returns the warning for a cluster that is released or moved to a new machine while keeping its
+// trust domain.
 func oldKeyWarning(trustDomain string) string {
-	return "the cluster keeps the trust domain " + trustDomain + ", so the key of its earlier mesh CA stays valid: if somebody else may have that key, quarantine the cluster and release it with --new-trust-domain"
+	return "the cluster keeps trust domain " + trustDomain + ", so the key of its previous mesh CA remains valid; if that key may be compromised, quarantine the cluster and release it with --new-trust-domain"
 }
 
-// sharedDomainWarnings says if policies can't refuse a cluster by its trust domain.
+// sharedDomainWarnings returns a warning if authorization policies can't block the cluster by its trust domain.
 func sharedDomainWarnings(st *state.State, record *intent.Object) []string {
 	domain := record.ClusterSpec().TrustDomain
 	var twins []intent.Path
@@ -119,9 +122,9 @@ func sharedDomainWarnings(st *state.State, record *intent.Object) []string {
 	}
 	switch {
 	case len(twins) > 0:
-		return []string{fmt.Sprintf("it shares the trust domain %s with %s, so services can't tell its workloads from theirs, and still admit them", domain, listClusters(st, twins))}
+		return []string{fmt.Sprintf("the cluster shares trust domain %s with %s, so services can't distinguish its workloads from theirs, and continue to allow its calls", domain, listClusters(st, twins))}
 	case domain == intent.IstioTrustDomain:
-		return []string{"it has the trust domain cluster.local, which services with `authorization: open` always admit"}
+		return []string{"the cluster uses trust domain cluster.local, which services with `authorization: open` always allow"}
 	}
 	return []string{}
 }
@@ -131,33 +134,34 @@ func quarantineGaps(st *state.State, record *intent.Object) []string {
 	gaps, spec := sharedDomainWarnings(st, record), record.ClusterSpec()
 	var holding []intent.Path
 	for o := range st.List(intent.KindCluster, "") {
-		if !o.IsShutOut() && st.IsHeld(o.Path) {
+		if !o.IsShutOut() && st.HasPausedUpdates(o.Path) {
 			holding = append(holding, o.Path)
 		}
 	}
 	if len(holding) > 0 {
-		gaps = append(gaps, fmt.Sprintf("the quarantine does not reach %s, whose agents hold back updates: see `meshwright cluster accept --help`", listClusters(st, holding)))
+		gaps = append(gaps, fmt.Sprintf("the quarantine does not reach %s, where updates are paused; see `meshwright cluster accept --help`", listClusters(st, holding)))
 	}
 	if spec.DNS != nil && !spec.DNS.IsRFC2136() {
-		gaps = append(gaps, "its own external-dns publishes its names: revoke its credential at the DNS provider, and delete its records there")
+		gaps = append(gaps, "the cluster publishes its DNS names with its own external-dns; revoke its credential and delete its records at the DNS provider")
 	}
 	for _, name := range otherBindingsOfSubjects(st, record.Path) {
-		gaps = append(gaps, fmt.Sprintf("a subject of its roles also has the role binding %s, which still counts: replace that subject's credential", name))
+		gaps = append(gaps, fmt.Sprintf("a subject of the cluster's role bindings is also in role binding %s, which is still in effect; replace that subject's credential", name))
 	}
 	if spec.MeshCA != intent.CAFromHub {
-		gaps = append(gaps, "the hub did not issue its mesh CA, which may be able to forge the identities of other clusters: see docs/tasks/lifecycle.md")
+		gaps = append(gaps, "the cluster's mesh CA was not issued by the hub, and may be able to forge other clusters' identities; see docs/tasks/lifecycle.md")
 	}
 	return gaps
 }
 
-// bindingsOfCluster returns the bindings of the roles installer and edge for a cluster.
+// bindingsOfCluster returns the role bindings that grant the installer or cluster role for cluster.
 func bindingsOfCluster(st *state.State, cluster intent.Path) []*intent.Object {
 	return slices.DeleteFunc(slices.Collect(st.List(intent.KindRoleBinding, "")), func(o *intent.Object) bool {
 		return o.RoleBindingSpec().Cluster != cluster.ClusterName()
 	})
 }
 
-// otherBindingsOfSubjects names the first role bindings that count, and share a subject with one for a quarantined cluster.
+// otherBindingsOfSubjects returns the names of up to 10 role bindings that are still in effect and share a
+// subject with one of the quarantined cluster's role bindings.
 func otherBindingsOfSubjects(st *state.State, cluster intent.Path) (names []string) {
 	const most = 10
 	isExposed := map[intent.Subject]bool{}
@@ -168,14 +172,14 @@ func otherBindingsOfSubjects(st *state.State, cluster intent.Path) (names []stri
 	}
 	for o := range st.List(intent.KindRoleBinding, "") {
 		b := o.RoleBindingSpec()
-		if len(names) < most && st.IsInForce(b) && slices.ContainsFunc(b.Subjects, func(s intent.Subject) bool { return isExposed[s] }) {
+		if len(names) < most && st.IsInEffect(b) && slices.ContainsFunc(b.Subjects, func(s intent.Subject) bool { return isExposed[s] }) {
 			names = append(names, o.Path.Name())
 		}
 	}
 	return names
 }
 
-// listClusters names a few clusters, and describes more by their labels.
+// listClusters returns the clusters' names or, if there are many, a description based on their labels.
 func listClusters(st *state.State, clusters []intent.Path) string {
 	if len(clusters) > response.MaxNamedClusters {
 		return st.DescribeClusters(clusters)
@@ -184,5 +188,5 @@ func listClusters(st *state.State, clusters []intent.Path) string {
 	for _, cluster := range clusters {
 		names = append(names, cluster.ClusterName())
 	}
-	return strings.Join(names, ", ")
+	return intent.FormatClusters(names...)
 }

@@ -19,11 +19,11 @@ const (
 	edge1WithIngress  = `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","trustDomain":"cluster.local","gateways":[
 		{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]},{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`
 
-	sharedDomainWarning = "it shares the trust domain cluster.local with acme/edge-2, so services can't tell its workloads from theirs, and still admit them"
-	meshCAWarning       = "the hub did not issue its mesh CA, which may be able to forge the identities of other clusters: see docs/tasks/lifecycle.md"
+	sharedDomainWarning = "the cluster shares trust domain cluster.local with acme/edge-2, so services can't distinguish its workloads from theirs, and continue to allow its calls"
+	meshCAWarning       = "the cluster's mesh CA was not issued by the hub, and may be able to forge other clusters' identities; see docs/tasks/lifecycle.md"
 )
 
-// quarantine quarantines edge-1, and returns the answer without its time.
+// quarantine quarantines edge-1, and returns the response with its timestamp cleared.
 func (s *server) quarantine() (answer response.Quarantine) {
 	s.t.Helper()
 	parseInto(s.t, s.must(200, "PUT", quarantineOfEdge1, "").body, &answer)
@@ -31,17 +31,19 @@ func (s *server) quarantine() (answer response.Quarantine) {
 	return answer
 }
 
-// placeBasket moves the app basket to some clusters. Its client stays on edge-2.
+// placeBasket returns the body of the group with the app "basket" placed on the given clusters. Its client
+// stays on edge-2.
 func placeBasket(clusters ...string) string {
 	return `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
 		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"` + strings.Join(clusters, `"},{"clusterProvider":"acme","cluster":"`) + `"}]},
 		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}]}}`
 }
 
-// TestQuarantineEndsRoles tries each door of a cluster's installer and edge, before, during and after a quarantine.
+// TestQuarantineEndsRoles calls each endpoint that is available to a cluster's installer and cluster roles,
+// before, during and after a quarantine.
 func TestQuarantineEndsRoles(t *testing.T) {
 	s, issuer := startWithAccess(t)
-	root, installer, edge := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer")), s.withToken(issuer.Token("edge"))
+	root, installer, cluster := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer")), s.withToken(issuer.Token("cluster"))
 	revision := root.currentRevision()
 	doors := func() map[string]int {
 		return map[string]int{
@@ -49,15 +51,15 @@ func TestQuarantineEndsRoles(t *testing.T) {
 			"earlier bundle":   installer.do("GET", edge1+"/bundle?revision="+revision, "").status,
 			"registry":         installer.do("GET", "/v2/bundles/acme/edge-1/manifests/latest", "").status,
 			"record":           installer.do("POST", edge1+"/bundle?dryRun=true", `{"spec":{"network":"n1"}}`).status,
-			"edge's status":    edge.do("GET", shortPath("status", edge1), "").status,
-			"edge's bundle":    edge.do("GET", edge1+"/bundle", "").status,
+			"cluster's status": cluster.do("GET", shortPath("status", edge1), "").status,
+			"cluster's bundle": cluster.do("GET", edge1+"/bundle", "").status,
 			"admin's bundle":   root.do("GET", edge1+"/bundle", "").status,
 			"admin's registry": root.do("GET", "/v2/bundles/acme/edge-1/manifests/latest", "").status,
 			"another cluster":  s.withToken(issuer.Token("installer-elsewhere")).do("GET", clustersPath+"/edge-2/bundle", "").status,
 		}
 	}
 	open := map[string]int{
-		"bundle": 200, "earlier bundle": 200, "registry": 200, "record": 200, "edge's status": 200, "edge's bundle": 403,
+		"bundle": 200, "earlier bundle": 200, "registry": 200, "record": 200, "cluster's status": 200, "cluster's bundle": 403,
 		"admin's bundle": 200, "admin's registry": 200, "another cluster": 200,
 	}
 	diff(t, "before", open, doors())
@@ -67,8 +69,8 @@ func TestQuarantineEndsRoles(t *testing.T) {
 	go func() { held <- installer.raw("GET", edge1+"/bundle?watch=true", "", "If-None-Match: "+before[0]) }()
 	root.waitForHeldRequest()
 
-	want := response.Quarantine{Cluster: "acme/edge-1", Keys: []response.ExposedKey{}, HasAllKeys: true, Unconfirmed: []string{"acme/edge-2"}, Warnings: []string{
-		sharedDomainWarning, "a subject of its roles also has the role binding also, which still counts: replace that subject's credential", meshCAWarning,
+	want := response.Quarantine{Cluster: "acme/edge-1", Keys: []response.ExposedKey{}, HasAllKeys: true, Unacknowledged: []string{"acme/edge-2"}, Warnings: []string{
+		sharedDomainWarning, "a subject of the cluster's role bindings is also in role binding also, which is still in effect; replace that subject's credential", meshCAWarning,
 	}}
 	last := s.store.State().Revision()
 	diff(t, "the answer", want, root.quarantine())
@@ -76,7 +78,7 @@ func TestQuarantineEndsRoles(t *testing.T) {
 	diff(t, "the number of writes", last+1, s.store.State().Revision())
 	diff(t, "the held request", 409, (<-held).status)
 	diff(t, "during the quarantine", map[string]int{
-		"bundle": 403, "earlier bundle": 403, "registry": 403, "record": 403, "edge's status": 403, "edge's bundle": 403,
+		"bundle": 403, "earlier bundle": 403, "registry": 403, "record": 403, "cluster's status": 403, "cluster's bundle": 403,
 		"admin's bundle": 409, "admin's registry": 409, "another cluster": 200,
 	}, doors())
 	diff(t, "the state", "Quarantined", syncOf(root.must(200, "GET", shortPath("status", edge1), "").decoded(t))["state"])
@@ -88,14 +90,15 @@ func TestQuarantineEndsRoles(t *testing.T) {
 	var release response.LifecycleChange
 	parseInto(t, root.must(200, "DELETE", quarantineOfEdge1, "").body, &release)
 	diff(t, "the last warnings of the release", []string{
-		"the role binding edge counts again: delete it if its subjects' credentials were stolen",
-		"the role binding installer counts again: delete it if its subjects' credentials were stolen",
+		"role binding cluster is in effect again; delete it if its subjects' credentials were stolen",
+		"role binding installer is in effect again; delete it if its subjects' credentials were stolen",
 	}, release.Warnings[len(release.Warnings)-2:])
 	diff(t, "after the release", open, doors())
 	diff(t, "the bundles", before, root.bundles(""))
 }
 
-// TestOnlyReleaseEndsQuarantine writes a quarantined cluster's record in every other way.
+// TestOnlyReleaseEndsQuarantine checks that no write to a quarantined cluster's record, other than a release,
+// ends the quarantine.
 func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 	s := start(t)
 	withoutCluster := s.must(200, "GET", "/v2/backup", "").body
@@ -128,7 +131,7 @@ func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 	}
 	s.must(200, "DELETE", quarantineOfEdge1, "")
 	s.must(200, "POST", s.restorePath()+"&confirm=true", quarantined)
-	s.must(200, "GET", edge1+"/bundle", "") // a restore in place doesn't undo a release either
+	s.must(200, "GET", edge1+"/bundle", "") // an in-place restore doesn't undo a release either
 	restored := start(t)
 	restored.must(200, "POST", restored.restorePath(), quarantined)
 	restored.must(409, "GET", edge1+"/bundle", "")
@@ -139,8 +142,8 @@ func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 	diff(t, "whether another store knows its keys", false, other.quarantine().HasAllKeys)
 }
 
-// TestQuarantineListsKeys gives a cluster three keys: one is replaced, one leaves with its service, and one comes only in a
-// rollout. A fourth never gets there.
+// TestQuarantineListsKeys delivers three keys to a cluster: one is later replaced, one is removed when its
+// service moves, and one is delivered only by a rollout. A fourth key never reaches the cluster.
 func TestQuarantineListsKeys(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -175,12 +178,12 @@ func TestQuarantineListsKeys(t *testing.T) {
 	s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
 	diff(t, "the warnings after a restore in place", []string{sharedDomainWarning, meshCAWarning}, s.quarantine().Warnings)
 	s = startWithHistoryGap(t, backup)
-	diff(t, "the warnings in another store", []string{sharedDomainWarning, meshCAWarning, "the list of keys may be incomplete, because the history has the " +
-		"cluster's configuration only from revision " + s.currentRevision() + " on: also replace the keys of services that ran there earlier"}, s.quarantine().Warnings)
+	diff(t, "the warnings in another store", []string{sharedDomainWarning, meshCAWarning, "the list of keys may be incomplete, because the history contains the " +
+		"cluster's configuration only from revision " + s.currentRevision() + " onward; also replace the keys of services that ran there earlier"}, s.quarantine().Warnings)
 }
 
-// TestFormerKeysAreGone asks for a key in earlier bundles and in the registry: while the cluster has it, after it was
-// replaced, and after its service has left.
+// TestFormerKeysAreGone requests a key from earlier bundles and from the registry: while the cluster has the
+// key, after the key was replaced, and after its service has moved away.
 func TestFormerKeysAreGone(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer"))
@@ -204,11 +207,12 @@ func TestFormerKeysAreGone(t *testing.T) {
 		}
 		diff(t, "before the change", `key true, warnings [], layer 200`, describe())
 		change()
-		diff(t, "after the change", `key false, warnings ["299 - \"the bundle lacks the Secrets that the cluster no longer gets: 1\""], layer 404`, describe())
+		diff(t, "after the change", `key false, warnings ["299 - \"Secrets omitted from the bundle because the cluster no longer receives them: 1\""], layer 404`, describe())
 	}
 }
 
-// TestQuarantineDuringRollout quarantines a server that a rollout writes, and that the next wave depends on.
+// TestQuarantineDuringRollout quarantines a serving cluster whose record a rollout writes, and that the next
+// wave depends on.
 func TestQuarantineDuringRollout(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -220,16 +224,17 @@ func TestQuarantineDuringRollout(t *testing.T) {
 		r, bundle := s.must(200, "GET", rollout, ""), s.must(200, "GET", clustersPath+"/edge-2/bundle", "").body
 		return fmt.Sprintf("%v: %v; the client calls edge-1 %t, edge-3 %t", r.member(t, "phase"), r.member(t, "message"), strings.Contains(bundle, "192.0.2.1"), strings.Contains(bundle, "192.0.2.3"))
 	}
-	diff(t, "before", "Progressing: it waits for acme/edge-1, acme/edge-3, which clients on other clusters need; the client calls edge-1 true, edge-3 true", describe())
+	diff(t, "before", "Progressing: waiting for acme/edge-1, acme/edge-3, which clients on other clusters depend on; the client calls edge-1 true, edge-3 true", describe())
 	s.quarantine()
-	diff(t, "in the first wave", "Progressing: it waits for acme/edge-3, which clients on other clusters need; the client calls edge-1 false, edge-3 true", describe())
+	diff(t, "in the first wave", "Progressing: waiting for acme/edge-3, which clients on other clusters depend on; the client calls edge-1 false, edge-3 true", describe())
 	s.must(200, "POST", rollout+"/promote", "")
-	diff(t, "in the second wave", "Progressing: it waits for acme/edge-2; the client calls edge-1 false, edge-3 true", describe())
+	diff(t, "in the second wave", "Progressing: waiting for acme/edge-2; the client calls edge-1 false, edge-3 true", describe())
 	diff(t, "the phase", "Succeeded", s.must(200, "POST", rollout+"/promote", "").member(t, "phase"))
 	s.must(409, "GET", edge1+"/bundle", "")
 }
 
-// TestTenantCannotBlockRelease has a tenant give a quarantined cluster two Istio resources of one name.
+// TestTenantCannotBlockRelease has a tenant place two IstioResources with the same object name on a quarantined
+// cluster.
 func TestTenantCannotBlockRelease(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, editor := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
@@ -238,25 +243,25 @@ func TestTenantCannotBlockRelease(t *testing.T) {
 	policy := istioResource("AuthorizationPolicy", "shop", `{}`)
 	editor.must(201, "POST", tgPath+"/istio-resources", policy)
 	editor.must(201, "POST", tgPath+"/istio-resources", strings.Replace(policy, `"x"`, `"y"`, 1))
-	diff(t, "the first warning", "istioresource shop/store/v1/production/traffic/y on acme/edge-1: the policy has a generated name on this cluster, "+
+	diff(t, "the first warning", "istioresource shop/store/v1/production/traffic/y on acme/edge-1: the policy uses a generated name on this cluster, "+
 		"because spec.resource.metadata.name conflicts with Istio resource x, which is older: rename one of them",
 		root.must(200, "DELETE", quarantineOfEdge1, "").member(t, "warnings").([]any)[0])
 	root.must(200, "GET", edge1+"/bundle", "")
 }
 
-// TestQuarantineConfirmation checks that only clusters that the quarantine affects have to confirm it.
+// TestQuarantineConfirmation checks that only the clusters that a quarantine affects have to acknowledge it.
 func TestQuarantineConfirmation(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	s.cluster("unrelated")
 	s.visit("edge-1", "edge-2")
-	diff(t, "while the caller is offline", []string{"acme/edge-2"}, s.quarantine().Unconfirmed)
+	diff(t, "while the caller is offline", []string{"acme/edge-2"}, s.quarantine().Unacknowledged)
 	s.cluster("later")
-	diff(t, "after another write", []string{"acme/edge-2"}, s.quarantine().Unconfirmed)
+	diff(t, "after another write", []string{"acme/edge-2"}, s.quarantine().Unacknowledged)
 	s.visit("edge-2")
-	diff(t, "after its return", []string(nil), s.quarantine().Unconfirmed)
+	diff(t, "after its return", []string(nil), s.quarantine().Unacknowledged)
 	s.must(201, "POST", tgPath+"/istio-resources", logsOfWeb)
-	diff(t, "when it lacks a later change", []string(nil), s.quarantine().Unconfirmed)
+	diff(t, "when it lacks a later change", []string(nil), s.quarantine().Unacknowledged)
 }
 
 // TestClusterLifecycle follows the serving cluster edge-1, which never connects, from planned to retired.
@@ -279,13 +284,14 @@ func TestClusterLifecycle(t *testing.T) {
 	s.must(200, "PUT", edge1+"/retirement", "")
 	s.must(200, "PUT", edge1, edge1WithIngress)
 	diff(t, "retired", retired, describe())
-	s.must(409, "GET", edge1+"/bundle", "") // an empty bundle would open its pods
+	s.must(409, "GET", edge1+"/bundle", "") // an empty bundle would leave its pods unprotected
 	s.must(409, "POST", edge1+"/join-tokens", `{}`)
 	s.must(200, "DELETE", quarantineOfEdge1, "")
 	diff(t, "released", active, describe())
 }
 
-// TestClustersWithoutHubCA checks the clusters that must not get a CA from a hub that has an issuing CA.
+// TestClustersWithoutHubCA covers the clusters that must not receive a CA, even though the hub has an issuing
+// CA.
 func TestClustersWithoutHubCA(t *testing.T) {
 	s, ca := start(t), meshcatest.Encode(t, meshcatest.NewIssuingCA(t, time.Now()))
 	s.must(200, "POST", "/v2/mesh-ca", fmt.Sprintf(`{"chain":%q,"privateKey":%q}`, ca.Chain, ca.PrivateKey))

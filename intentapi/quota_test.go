@@ -18,7 +18,8 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// quotaCallers are an admin, an honest editor of the project shop, and two editors of the project bank.
+// quotaCallers holds an admin, a well-behaved editor of the project "shop", and two editors of the project
+// "bank".
 type quotaCallers struct{ root, shop, bank, alias *server }
 
 // startWithQuota gives the project bank a quota, and a group with a traffic group.
@@ -38,13 +39,13 @@ func startWithQuota(t *testing.T, quota string, configure ...func(*intentapi.Con
 	return c, issuer
 }
 
-// rejection returns the detail of a problem.
+// rejection sends a request that must fail with status, and returns the problem's detail.
 func (s *server) rejection(status int, method, path, body string, headers ...string) any {
 	s.t.Helper()
 	return s.must(status, method, path, body, headers...).member(s.t, "detail")
 }
 
-// bulkyResource returns the body of an Istio resource that has about so many bytes, and is for no cluster.
+// bulkyResource returns the body of an IstioResource of roughly size bytes that selects no cluster.
 func bulkyResource(version, size int) string {
 	return fmt.Sprintf(`{"metadata":{"name":"x"},"spec":{"clusters":{"selector":{"matchLabels":{"no":"such"}}},
 		"resource":{"apiVersion":"security.istio.io/v1","kind":"AuthorizationPolicy","metadata":{"name":"x","namespace":"bank"},
@@ -55,7 +56,8 @@ func bankService(name, members string) string {
 	return `{"metadata":{"name":"` + name + `"},"spec":{"app":"ledger","appLabel":"app=` + name + `","serviceName":"` + name + `","port":8080,"protocol":"HTTP"` + members + `}}`
 }
 
-// TestFullHistory checks that the answers which need dropped entries say so.
+// TestFullHistory checks that responses that depend on dropped history entries report that the entries are
+// gone.
 func TestFullHistory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-long runs this test")
@@ -70,9 +72,9 @@ func TestFullHistory(t *testing.T) {
 		}
 	}
 	horizon := c.root.store.State().HistoryHorizon()
-	diff(t, "the warnings of the audit", []string{`299 - "the changes up to revision ` + horizon.String() + ` are no longer kept"`},
+	diff(t, "the warnings of the audit", []string{`299 - "changes up to revision ` + horizon.String() + ` are no longer retained"`},
 		c.shop.must(200, "GET", "/v2/audit", "").header.Values("Warning"))
-	diff(t, "a diff", "the history goes back to revision "+(horizon+1).String()+" only", c.root.rejection(410, "GET", "/v2/diff?from="+before, ""))
+	diff(t, "a diff", "the history starts at revision "+(horizon+1).String()+"; earlier revisions are no longer available", c.root.rejection(410, "GET", "/v2/diff?from="+before, ""))
 
 	answer := c.root.quarantine()
 	diff(t, "the keys", []response.ExposedKey{
@@ -96,9 +98,9 @@ func TestWatchQuota(t *testing.T) {
 	for range 255 {
 		open(t.Context(), c.bank, "/v2/watch")
 	}
-	full := "project bank already has 256 watches on this node, the limit of its quota.watches: close some, or ask another node"
+	full := "project bank has reached 256 open watches on this node, which is the limit in its quota.watches; close a watch, or use another node"
 	diff(t, "another watch", full, c.bank.rejection(429, "GET", "/v2/watch", ""))
-	c.root.connect("edge-1", "sotw") // which never answers
+	c.root.connect("edge-1", "sotw") // this istiod never responds
 	diff(t, "a wait for a project that it only views", full, c.alias.rejection(429, "GET", shortPath("status", servicePath)+"?wait=true", ""))
 
 	installer := c.root.withToken(issuer.Token("installer"))
@@ -113,16 +115,16 @@ func TestWatchQuota(t *testing.T) {
 	wait.True(t, "the held requests", func() bool {
 		return strings.Contains(c.root.raw("GET", "/metrics", "").body, "meshwright_rest_watchers 272")
 	})
-	diff(t, "an installer", "cluster acme/edge-1 already has 16 watches on this node, the limit for a cluster: close some, or ask another node", installer.rejection(429, "GET", held, ""))
+	diff(t, "an installer", "cluster acme/edge-1 has reached 16 open watches on this node, which is the limit for a cluster; close a watch, or use another node", installer.rejection(429, "GET", held, ""))
 
 	open(t.Context(), c.shop, "/v2/watch")
-	diff(t, "all tenants together", "this node already serves 273 watches, its limit: ask another node, or try again later", c.shop.rejection(429, "GET", "/v2/watch", ""))
+	diff(t, "all tenants together", "this node has reached its limit of 273 watches; use another node, or try again later", c.shop.rejection(429, "GET", "/v2/watch", ""))
 	open(t.Context(), c.root, "/v2/watch")
 
 	stop()
 	wait.True(t, "a free place", func() bool { return c.bank.status("GET", "/v2/watch", "") == 200 })
 	c.root.grant("shop", `"quota":{"watches":1}`)
-	diff(t, "a stated quota", "project shop already has 1 watches on this node, the limit of its quota.watches: close some, or ask another node", c.shop.rejection(429, "GET", "/v2/watch", ""))
+	diff(t, "a stated quota", "project shop has reached 1 open watches on this node, which is the limit in its quota.watches; close a watch, or use another node", c.shop.rejection(429, "GET", "/v2/watch", ""))
 }
 
 // TestQuotasOfStoredIntents fills each quota with two services.
@@ -132,9 +134,9 @@ func TestQuotasOfStoredIntents(t *testing.T) {
 		c.Settings.VIPv4 = netip.MustParsePrefix("240.241.0.0/25")
 	}
 	for name, test := range map[string]struct{ quota, members, want string }{
-		"addresses by default": {"", "", "3 intents with a virtual address, and its quota.addresses is 2"},
-		"intents":              {`"addresses":9,"intents":4`, "", "5 intents, and its quota.intents is 4"},
-		"key sets":             {`"addresses":9,"keySets":2`, `,"jwt":[{"issuer":"i","jwksUri":"https://login.example/keys"}]`, "3 jwt entries with a jwksUri, and its quota.keySets is 2"},
+		"addresses by default": {"", "", "3 intents with a virtual address, which exceeds its quota.addresses of 2"},
+		"intents":              {`"addresses":9,"intents":4`, "", "5 intents, which exceeds its quota.intents of 4"},
+		"key sets":             {`"addresses":9,"keySets":2`, `,"jwt":[{"issuer":"i","jwksUri":"https://login.example/keys"}]`, "3 jwt entries with a jwksUri, which exceeds its quota.keySets of 2"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, _ := startWithQuota(t, test.quota, smallRange)
@@ -155,14 +157,14 @@ func TestQuotasOfStoredIntents(t *testing.T) {
 	t.Run("bytes", func(t *testing.T) {
 		c, _ := startWithQuota(t, `"intentBytes":10000`)
 		c.bank.must(201, "PUT", bankResources+"/x", bulkyResource(0, 9000))
-		diff(t, "refusal", "project bank would have 10242 bytes of intents, and its quota.intentBytes is 10000: delete some intents, or ask an admin for a larger quota",
+		diff(t, "refusal", "project bank would have 10242 bytes of intents, which exceeds its quota.intentBytes of 10000: delete some intents, or ask an admin for a larger quota",
 			c.bank.rejection(422, "PUT", bankResources+"/x", bulkyResource(0, 10000)))
 	})
 	t.Run("addresses of admins", func(t *testing.T) {
 		c, _ := startWithQuota(t, `"addresses":100`, func(_ *intentapi.Config, c *raftstore.Config) {
 			c.Settings.VIPv4 = netip.MustParsePrefix("240.241.0.0/29")
 		})
-		for _, name := range []string{"a", "b", "c", "d"} { // shop has one of the six
+		for _, name := range []string{"a", "b", "c", "d"} { // shop uses one of the six addresses
 			c.bank.must(201, "POST", services, bankService(name, ""))
 		}
 		diff(t, "refusal", "the last 1 virtual addresses in 240.241.0.0/29 are reserved for admins: delete some intents, or ask an admin for a larger range",
@@ -181,8 +183,8 @@ func TestIdempotencyKeysOfTenants(t *testing.T) {
 	c.alias.must(409, "POST", bankGroups+"/production/traffic-group-intents", body)
 }
 
-// TestConcurrentRequestsOfTenantAreLimited holds up 16 requests of a project. Its next request is
-// rejected, whoever sends it, and other callers are served.
+// TestConcurrentRequestsOfTenantAreLimited blocks 16 requests from one project. The project's next request is
+// rejected regardless of who sends it, while other callers are still served.
 func TestConcurrentRequestsOfTenantAreLimited(t *testing.T) {
 	const limit = 16
 	var toHold atomic.Int64
@@ -202,7 +204,7 @@ func TestConcurrentRequestsOfTenantAreLimited(t *testing.T) {
 		<-holding
 	}
 
-	diff(t, "another user of the project", "project bank already has 16 requests in progress on this node, and none finished within 1s: send fewer requests at a time",
+	diff(t, "another user of the project", "project bank already has 16 requests in progress on this node, and none finished within 1s; send fewer concurrent requests",
 		c.alias.do("GET", servicePath, "").member(t, "detail"))
 	diff(t, "the others", []int{204, 200}, []int{c.shop.do("DELETE", accessPath, "").status, c.root.do("GET", bankTG, "").status})
 
@@ -213,7 +215,8 @@ func TestConcurrentRequestsOfTenantAreLimited(t *testing.T) {
 	c.alias.must(200, "GET", servicePath, "")
 }
 
-// TestTenantDeadline gives tenants no time at all. That must not affect admins or watches.
+// TestTenantDeadline sets the tenants' timeout so low that it always expires. This must not affect admins or
+// watches.
 func TestTenantDeadline(t *testing.T) {
 	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.TenantTimeout = time.Nanosecond })
 	root, editor := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))

@@ -14,11 +14,11 @@ import (
 )
 
 const (
-	registrationRemedy = ": an admin can update the cluster's record, or allow the change in the installer's role binding"
+	registrationRemedy = ": an admin can update the cluster record, or make the fields writable in the installer's role binding"
 	edge1Gateways      = `"gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]`
 )
 
-// registrations has an admin and the installer of edge-1, and a clock that the test sets.
+// registrations holds an admin, edge-1's installer, and a clock that the test controls.
 type registrations struct {
 	root, installer *server
 	issuer          *accesstest.Issuer
@@ -27,14 +27,14 @@ type registrations struct {
 
 func startRegistrations(t *testing.T) registrations {
 	t.Helper()
-	begin, passed := time.Now().Add(-100*time.Hour), &atomic.Int64{} // the leader takes no time that is ahead of its own
+	begin, passed := time.Now().Add(-100*time.Hour), &atomic.Int64{} // the leader does not accept times that are ahead of its own clock
 	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) {
 		c.Now = func() time.Time { return begin.Add(time.Duration(passed.Load())) }
 	})
 	return registrations{s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer")), issuer, passed}
 }
 
-// registration returns the record of edge-1 with some other fields.
+// registration returns edge-1's cluster record, with the given spec fields overridden.
 func (c registrations) registration(fields string) string {
 	spec := parse(c.root.t, `{"network":"n1",`+edge1Gateways+`}`).(map[string]any)
 	parseInto(c.root.t, "{"+fields+"}", &spec)
@@ -58,7 +58,7 @@ func (c registrations) ignored() []string {
 
 func (c registrations) record() any { return c.root.must(200, "GET", edge1, "").decoded(c.root.t) }
 
-// allow gives the installer of edge-1 an allowance.
+// allow sets the writable fields of edge-1's installer.
 func (c registrations) allow(status int, writable string) {
 	c.root.t.Helper()
 	c.root.must(status, "PUT", "/v2/role-bindings/installer", `{"metadata":{"name":"installer"},"spec":{"role":"installer","cluster":"acme/edge-1",
@@ -69,7 +69,7 @@ func withAddresses(addresses string) string {
 	return strings.Replace(edge1Gateways, `"192.0.2.1"`, addresses, 1)
 }
 
-// TestDisallowedFieldsAreIgnored lets an installer registration each field that could change another cluster.
+// TestDisallowedFieldsAreIgnored has an installer send each field that could affect another cluster.
 func TestDisallowedFieldsAreIgnored(t *testing.T) {
 	c := startRegistrations(t)
 	record, bundles, revision := c.record(), c.root.bundles(""), c.root.store.State().Revision()
@@ -104,7 +104,8 @@ func TestDisallowedFieldsAreIgnored(t *testing.T) {
 	diff(t, "the record with local fields", spec, c.record().(map[string]any)["spec"])
 }
 
-// TestInstallerHasNoOtherWayToItsRecord tries to write the record, the labels and the allowance on all other routes.
+// TestInstallerHasNoOtherWayToItsRecord has an installer try to write its cluster record, its labels and its
+// writable fields through all other routes.
 func TestInstallerHasNoOtherWayToItsRecord(t *testing.T) {
 	c := startRegistrations(t)
 	c.send(`"region":"north"`)
@@ -127,13 +128,14 @@ func TestInstallerHasNoOtherWayToItsRecord(t *testing.T) {
 		c.installer.must(403, r[0], r[1], r[2])
 	}
 	c.installer.must(403, "PATCH", shortPath("documents", edge1), `{"spec":{"region":"north"}}`, mergePatchHeader)
-	c.installer.must(200, "POST", edge1+"/bundle", c.registration(`"region":"north"`)) // an editor of all projects is no admin
+	c.installer.must(200, "POST", edge1+"/bundle", c.registration(`"region":"north"`)) // an editor of all projects is not an admin
 	if c.root.store.State() != before {
 		t.Error("the store has changed")
 	}
 }
 
-// TestIgnoredFieldsInStatus checks that a field is listed until the record has the claimed value or is deleted.
+// TestIgnoredFieldsInStatus checks that an ignored field is listed until the cluster record has the value that
+// the installer sent, or is deleted.
 func TestIgnoredFieldsInStatus(t *testing.T) {
 	c := startRegistrations(t)
 	c.send(`"region":"north","zone":"n-1"`)
@@ -164,7 +166,7 @@ func TestRegistrationCantChangeQuarantine(t *testing.T) {
 	c.installer.must(403, "POST", edge1+"/bundle", c.registration(""))
 }
 
-// TestWritableFields checks which registrations the writable fields let pass.
+// TestWritableFields checks which registrations the writable fields allow.
 func TestWritableFields(t *testing.T) {
 	c := startRegistrations(t)
 	const ranges, version = `"gatewayCIDRs":["198.51.100.0/28"]`, `"fields":["istio.version"]`
@@ -197,7 +199,7 @@ func TestWritableFields(t *testing.T) {
 	c.allow(422, `"gatewayCIDRs":["198.51.100.1/8"]`)
 }
 
-// TestClusterRegistersWithDefaults lets the installer of a new cluster send its first record.
+// TestClusterRegistersWithDefaults has a new cluster's installer send the first cluster record.
 func TestClusterRegistersWithDefaults(t *testing.T) {
 	c := startRegistrations(t)
 	c.root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"new"},"spec":{"role":"installer","cluster":"acme/new",
@@ -209,7 +211,8 @@ func TestClusterRegistersWithDefaults(t *testing.T) {
 	diff(t, "with the allowance of another cluster", []string{"region"}, c.send(`"region":"north"`))
 }
 
-// TestClaimedReleaseRefusesNoWrite lets an installer registration an Istio that does not know a field of an admin's DENY.
+// TestClaimedReleaseRefusesNoWrite has an installer report an Istio version that does not support a field in an
+// admin's DENY policy.
 func TestClaimedReleaseRefusesNoWrite(t *testing.T) {
 	c := startRegistrations(t)
 	c.allow(200, `"fields":["istio.version"]`)
@@ -220,11 +223,11 @@ func TestClaimedReleaseRefusesNoWrite(t *testing.T) {
 	}
 }
 
-// TestRegistrationsCantFloodTheStore repeats a registration, and then changes it without end.
+// TestRegistrationsCantFloodTheStore repeats a registration, and then keeps changing it.
 func TestRegistrationsCantFloodTheStore(t *testing.T) {
 	c := startRegistrations(t)
 	send := func(i int) int {
-		fields := fmt.Sprintf(`"region":"r%d"`, i/2) + fmt.Sprintf(`,"istio":{"revision":"r%d"}`, (i+1)/2) // they change in turn
+		fields := fmt.Sprintf(`"region":"r%d"`, i/2) + fmt.Sprintf(`,"istio":{"revision":"r%d"}`, (i+1)/2) // the two fields change alternately
 		return c.installer.do("POST", edge1+"/bundle?confirm=true", c.registration(fields), fmt.Sprint("Idempotency-Key: ", time.Now().UnixNano())).status
 	}
 	var got []int
@@ -241,7 +244,8 @@ func TestRegistrationsCantFloodTheStore(t *testing.T) {
 	diff(t, "after an interval", []int{200, 409}, []int{send(10), send(11)})
 }
 
-// TestRegistrationLeavesRolloutAlone sends a local field while an admin rolls out a change of the same record.
+// TestRegistrationLeavesRolloutAlone has an installer send a cluster-local field while an admin rolls out a
+// change to the same cluster record.
 func TestRegistrationLeavesRolloutAlone(t *testing.T) {
 	c := startRegistrations(t)
 	rollout := c.root.must(202, "PUT", edge1+withStrategy(`{"waves":[{"clusters":["acme/edge-2"]}]}`), `{"metadata":{"name":"edge-1"},`+c.registration(withAddresses(`"192.0.2.7"`))[1:]).header.Get("Location")

@@ -17,13 +17,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot/bundle"
 )
 
-// This file serves the bundles as a read-only OCI registry: the pull category of the
-// OCI distribution specification. Each cluster is a repository with the tags below. If
-// bundles are signed, each artifact has a signature that cosign can verify.
+// This file serves the bundles as a read-only OCI registry, implementing the pull category of the OCI
+// distribution specification. Each cluster is a repository. If bundles are signed, each artifact has a
+// signature that cosign can verify.
 
 const registryTemplate = "/v2/bundles/{provider}/{cluster}"
 
-// maxRepositories bounds the clusters whose packed bundles a node keeps: the latest ones.
+// maxRepositories is the size of the node's LRU cache of packed bundles, in clusters.
 const maxRepositories = 256
 
 // pingRegistry tells a client that this is a registry, and that its credential is valid.
@@ -42,7 +42,7 @@ func listTags(r *request) (*rest.Response, error) {
 	limit := len(all)
 	if text, ok := r.Gin.GetQuery("n"); ok {
 		if limit, err = strconv.Atoi(text); err != nil || limit < 0 {
-			return nil, rest.InvalidParameter("n", "must be a whole number from 0")
+			return nil, rest.InvalidParameter("n", "must be a non-negative integer")
 		}
 	}
 	tags := []string{}
@@ -74,7 +74,7 @@ func (r *request) blobResponse(reference string, find func(*bundle.Repository, s
 	}
 	b, found := find(repo, reference)
 	if !found {
-		return nil, problem.New(http.StatusNotFound, fmt.Sprintf("the bundle of the cluster has no %.100q now: only its latest version is kept, and tags/list has its tags", reference))
+		return nil, problem.New(http.StatusNotFound, fmt.Sprintf("%.100q not found in the cluster's current bundle; only the latest version is kept, and tags/list shows its tags", reference))
 	}
 	r.AuditKeys(cluster, b.PrivateKeys)
 	r.Gin.Header("Docker-Content-Digest", b.Digest.String())
@@ -128,10 +128,10 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 	}
 	repo, err := bundle.NewRepository(p, objects, keys, r.SigningKey)
 	if err != nil {
-		return "", nil, fmt.Errorf("pack the bundle of cluster %s: %w", p.ClusterName(), err)
+		return "", nil, fmt.Errorf("pack the bundle of cluster %s: %w", p.ShortClusterName(), err)
 	}
 	repo.Version, repo.SecretsVersion = version, (&bundle.Query{Kinds: []string{"Secret"}}).Version(snap)
-	if isKept && old.SecretsVersion == repo.SecretsVersion { // else it may have a key that the cluster has lost
+	if isKept && old.SecretsVersion == repo.SecretsVersion { // otherwise old may contain a key that the cluster should no longer receive
 		repo.Keep(old)
 	}
 	r.repositories.Add(p, repo)

@@ -43,7 +43,7 @@ func pull(t testing.TB, repo *remote.Repository, tag string) (m oci.Manifest, co
 	return m, read(m.Config), read(m.Layers[0])
 }
 
-// repository returns a client of a cluster's repository.
+// repository returns a client for a cluster's OCI repository.
 func (s *server) repository(cluster string, credential auth.Credential) *remote.Repository {
 	s.t.Helper()
 	host := strings.TrimPrefix(s.url, "http://")
@@ -96,8 +96,8 @@ func TestRegistry(t *testing.T) {
 	s.must(400, "GET", "/v2/bundles/acme/edge-1/tags/list?n=x", "")
 }
 
-// TestRegistryAfterChange checks that a client gets all of the bundle that it has begun
-// to pull, and that changes elsewhere keep the digest.
+// TestRegistryAfterChange checks that a client can finish pulling a bundle that changes during the pull, and
+// that unrelated changes don't change the digest.
 func TestRegistryAfterChange(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -150,14 +150,13 @@ func TestRegistryCredentials(t *testing.T) {
 			t.Errorf("%s: %v, want %s", name, err, test.want)
 		}
 	}
-	// Only the paths that Helm and registry clients read take passwords.
+	// Only the paths that Helm and registry clients read accept passwords.
 	basic := "Authorization: Basic " + base64.StdEncoding.EncodeToString([]byte("any:"+issuer.Token("installer")))
 	s.must(200, "GET", edge1+"/bundle", "", basic)
 	s.must(401, "GET", edge1, "", basic)
 }
 
-// TestRegistrySignature finds the signature of each artifact as cosign does, by its tag, and
-// as a referrer.
+// TestRegistrySignature looks up each artifact's signature as cosign does: by tag, and as a referrer.
 func TestRegistrySignature(t *testing.T) {
 	private, _, _ := accesstest.NewSigningKey(t)
 	public := private.Public().(ed25519.PublicKey)

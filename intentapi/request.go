@@ -18,16 +18,15 @@ type request struct {
 	*API
 }
 
-// handler answers one request. Its error becomes a problem.
+// handler serves one request. A returned error is converted to a problem response.
 type handler func(*request) (*rest.Response, error)
 
-// serve returns gin's handler of a route.
+// serve returns the gin handler for rt.
 func (a *API) serve(rt route) gin.HandlerFunc {
 	return a.server.Serve(rt.Route, func(r *rest.Request) (*rest.Response, error) { return rt.handler(&request{Request: r, API: a}) })
 }
 
-// catchUp has the request answered from everything that is committed, if the caller still has
-// its roles there.
+// catchUp advances r.State to include all committed writes, and checks the caller's roles again.
 func (r *request) catchUp() error {
 	if err := r.Barrier(); err != nil {
 		return err
@@ -39,29 +38,29 @@ func (r *request) catchUp() error {
 // clusterParameter returns the cluster that the query names, or "".
 func (r *request) clusterParameter() (intent.Path, error) {
 	name := r.Gin.Query("cluster")
-	cluster := intent.ParseClusterName(name)
+	cluster := intent.ParseClusterName(intent.FullClusterName(name))
 	switch {
 	case name == "":
 	case cluster == "":
-		return "", rest.InvalidParameter("cluster", "must be a cluster such as edge/shop-1")
+		return "", rest.InvalidParameter("cluster", "must be a cluster such as shop-1")
 	case r.State.Get(cluster) == nil:
 		return "", r.notFound(referenceTo(cluster), response.WithoutDeleted)
 	}
 	return cluster, nil
 }
 
-// pathParameter returns the beginning of object paths that the query gives, without a slash at
-// the end.
+// pathParameter returns the path prefix in the path query parameter, without a trailing slash.
 func (r *request) pathParameter() intent.Path {
 	prefix := strings.TrimSuffix(r.Gin.Query("path"), "/")
 	return intent.Path(cmp.Or(canonicalURLPath(prefix), prefix))
 }
 
-// labelSelector returns the selector that the query gives. Without one, all objects match.
+// labelSelector returns the selector in the labelSelector query parameter. Without that parameter, the selector
+// matches everything.
 func (r *request) labelSelector() (labels.Selector, error) {
 	selector, err := labels.Parse(r.Gin.Query("labelSelector"))
 	if err != nil {
-		return nil, rest.InvalidParameter("labelSelector", "can't be read: "+err.Error())
+		return nil, rest.InvalidParameter("labelSelector", "is invalid: "+err.Error())
 	}
 	return selector, nil
 }

@@ -27,7 +27,7 @@ func TestRevisionAndConsistency(t *testing.T) {
 	s.must(200, "GET", clustersPath+"?minRevision=1&consistency=linearizable", "")
 	late := s.must(504, "GET", clustersPath+"?minRevision=2", "")
 	diff(t, "too new", parse(t, `{"type":"urn:meshwright:problem:timeout","title":"Gateway Timeout","status":504,
-		"detail":"this node is at revision 1 and did not reach the requested one in time: try again, or ask another node"}`), late.problem(t))
+		"detail":"this node is at revision 1 and did not reach the requested revision in time; try again, or use another node"}`), late.problem(t))
 }
 
 func TestMinRevisionWaits(t *testing.T) {
@@ -55,12 +55,12 @@ func TestPanic(t *testing.T) {
 	r := s.raw("GET", clustersPath, "", "X-Request-Id: boom")
 	diff(t, "status", 500, r.status)
 	diff(t, "problem", parse(t, `{"type":"urn:meshwright:problem:internal","title":"Internal Server Error","status":500,
-		"detail":"the server failed to answer: its log has the details under the request id"}`), r.problem(t))
+		"detail":"internal server error: search the node's log for the request ID for details"}`), r.problem(t))
 	f.set = nil
 	if log := s.log.String(); !strings.Contains(log, "secret thing") || !strings.Contains(log, `"request_id":"boom"`) {
 		t.Errorf("the panic is not in the log: %s", log)
 	}
-	s.must(200, "GET", clustersPath, "") // still answers
+	s.must(200, "GET", clustersPath, "") // the server still responds
 }
 
 // TestSecrets checks that no response shows a private key.
@@ -139,8 +139,8 @@ func TestTelemetry(t *testing.T) {
 	}
 }
 
-// pipeListener hands out the server's end of one connection without a buffer: a
-// write waits until the client reads.
+// pipeListener returns the server end of a single unbuffered connection, on which a write blocks until the
+// client reads.
 type pipeListener struct{ connections chan net.Conn }
 
 func (l pipeListener) Accept() (net.Conn, error) {

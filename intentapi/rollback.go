@@ -16,7 +16,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// rollBack writes a document as it was at a revision or a time. With cascade=true it restores everything in a group.
+// rollBack restores a document to its version at a revision or time. With cascade=true, it restores everything
+// in a group.
 func rollBack(r *request) (*rest.Response, error) {
 	if err := r.catchUp(); err != nil { // the revision may come from another node
 		return nil, err
@@ -43,7 +44,7 @@ func rollBack(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	options.RoleFor = nil // the role for p covers its children, and the state that the history has for them
+	options.RoleFor = nil // the role for p also covers its children and their saved state
 
 	done, err := r.commitDocuments(func(st *state.State) (rules.Command, error) {
 		if err := r.checkDocumentVersion(st, p); err != nil {
@@ -57,9 +58,9 @@ func rollBack(r *request) (*rest.Response, error) {
 	return done.documentResponse(), nil
 }
 
-// findRollback returns the operations that restore an object to a moment.
+// findRollback returns the operations that restore the object at p to its version at moment.
 func (r *request) findRollback(p intent.Path, moment string, withChildren bool) (pipeline.Operations, error) {
-	// The history may contain a version of one object that is older than its oldest complete revision.
+	// The history may contain a version of a single object from before its oldest complete revision.
 	old := r.State.Version(p, moment)
 	if old == nil || withChildren {
 		earlier, err := r.stateAt("", moment, "/to")
@@ -94,14 +95,16 @@ func (a *API) revalidateObject(o *intent.Object) (*intent.Object, error) {
 	return a.decoder.DecodeObject(o.Kind(), o.Path, false, body)
 }
 
-// restoreOperations returns the operations that restore an intent, if they are legal.
+// restoreOperations returns the operations that restore the intent at top and its descendants to their versions
+// in earlier. It fails if a rollout is changing them or if they are no longer valid.
 func restoreOperations(st, earlier *state.State, top intent.Path) ([]intent.Op, error) {
 	for _, o := range rolloutsWithin(st, top) {
 		if o.RolloutSpec().Progress.Phase != waves.RollingBack {
-			return nil, intent.Errorf(intent.Conflict, "rollout %s would change the %s again: abort it first", o.Path.Name(), top.Kind().Noun())
+			return nil, intent.Errorf(intent.Conflict, "rollout %s would change the %s again; abort the rollout first", o.Path.Name(), top.Kind().Noun())
 		}
 	}
-	// A service into which the store writes a limit is not restored with its client.
+	// Restoring a client must not also restore its service, even if the store has written a limit into that
+	// service.
 	ops := slices.DeleteFunc(rules.OpsToRestore(st, earlier, top), func(op intent.Op) bool { return !op.Path.IsWithin(top) })
 	for _, op := range ops {
 		if op.Object == nil {

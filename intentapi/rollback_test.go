@@ -34,8 +34,8 @@ func TestRollback(t *testing.T) {
 		s.must(400, "POST", rollback, `{"version":1}`).problem(t))
 }
 
-// TestRollbackValidatesAgain rolls back to versions that have become invalid since: by
-// a new rule, or because of other objects.
+// TestRollbackValidatesAgain rolls back to versions that have since become invalid, either because of a new
+// validation rule or because of other objects.
 func TestRollbackValidatesAgain(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -46,11 +46,11 @@ func TestRollbackValidatesAgain(t *testing.T) {
 	s.as("", intent.Op{Method: intent.Put, Path: servicePath, Object: &old})
 	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, `"port"`, `"globalName":"basket.example","port"`, 1))
 	diff(t, "illegal by now", problemJSON(422, `the service is invalid`,
-		"", objectName(servicePath)+"#/spec/port: must be from 1 to 65535, is 0"),
+		"", objectName(servicePath)+"#/spec/port: must be from 1 to 65535, but is 0"),
 		s.must(422, "POST", shortPath("rollback", servicePath), `{"to":"8"}`).problem(t))
 
 	s.must(201, "POST", servicesPath, `{"metadata":{"name":"cart"},"spec":{"app":"basket","appLabel":"app=cart","serviceName":"cart","globalName":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP"}}`)
-	diff(t, "taken by now", problemJSON(409, `it conflicts with another intent`,
+	diff(t, "taken by now", problemJSON(409, `the object conflicts with another intent`,
 		"", objectName(servicePath)+`#/spec/serviceName: host "basket.shop.mesh.internal" is claimed by `+objectName(servicesPath+"/cart")+`: choose another globalName, or add the port to that intent's ports`),
 		s.must(409, "POST", shortPath("rollback", servicePath), `{"to":"5"}`).problem(t))
 }
@@ -80,7 +80,8 @@ func TestRollbackKeepsPrivateKey(t *testing.T) {
 	diff(t, "the key", key1, s.store.State().Get(servicePath).ServiceSpec().External.ExternalCerts.ServicePrivateKey)
 }
 
-// TestRestoreGroup goes back and forth between moments at which a service was open, closed and gone.
+// TestRestoreGroup rolls a group back and forth between revisions at which a service was open, closed and
+// deleted.
 func TestRestoreGroup(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -121,8 +122,9 @@ func TestRestoreGroupTwice(t *testing.T) {
 	s.must(200, "GET", canaryPath, "")
 }
 
-// TestRestoreClientKeepsService takes from a client the last addresses of an exposed service. The store then writes
-// that limit into the service, whose other fields must stay as they are.
+// TestRestoreClientKeepsService rolls back a client so that it loses the last CIDRs that restrict an exposed
+// service. The store then writes the restriction explicitly into the service, whose other fields must not
+// change.
 func TestRestoreClientKeepsService(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -135,7 +137,8 @@ func TestRestoreClientKeepsService(t *testing.T) {
 	diff(t, "the service", []any{"basket.example", map[string]any{"clientsOnly": true}}, []any{spec["externalName"], spec["external"]})
 }
 
-// TestEditorRestoresDeletedService checks that a rollback needs no admin, although it restores what the server had assigned.
+// TestEditorRestoresDeletedService checks that a rollback does not require an admin, even though it restores
+// values that the hub had assigned.
 func TestEditorRestoresDeletedService(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	editor := s.withToken(issuer.Token("editor"))

@@ -24,12 +24,14 @@ func groupOf(project, name string) string {
 	return "/v2/projects/" + project + "/composite-apps/app/v1/deployment-intent-groups/" + name
 }
 
-// putGroupOn returns the operation for a group with the app a on a cluster, in the namespace of its project's name.
+// putGroupOn returns the operation that writes a group with the app "a" on cluster. The group's namespace is
+// named after its project.
 func putGroupOn(project, name, cluster string) string {
 	return putOp(groupOf(project, name), `{"metadata":{"name":"`+name+`"},"spec":{"namespace":"`+project+`","placements":[{"app":"a","clusters":[{"clusterProvider":"acme","cluster":"`+cluster+`"}]}]}}`)
 }
 
-// putService returns the operations for a group on edge-1 with a service of the same name, which has more members in its spec.
+// putService returns the operations that write a group on edge-1 and a service with the same name. members
+// contains additional JSON fields for the service's spec.
 func putService(project, name, members string) []string {
 	intents := groupOf(project, name) + "/traffic-group-intents/t"
 	return []string{
@@ -70,7 +72,7 @@ func TestEachProjectHasItsShareOfRollouts(t *testing.T) {
 
 	fifth := tx(putService("shop", "fifth", "")...)
 	for _, query := range []string{"", "&dryRun=true"} {
-		diff(t, "the fifth rollout", problemJSON(422, "the project shop has reached its quota.rollouts of 4 active rollouts: wait for one to end, abort one, or ask an admin to raise the quota"),
+		diff(t, "the fifth rollout", problemJSON(422, "project shop has reached its quota.rollouts of 4 active rollouts: wait for a rollout to end, abort one, or ask an admin to raise the quota"),
 			shop.do("POST", "/v2/transactions"+allAtOnce+query, fifth).problem(t))
 	}
 	bank.rollOut(putService("bank", "second", "")...)
@@ -91,7 +93,7 @@ func TestTenantCannotEndTheRolloutOfAnother(t *testing.T) {
 	rollout := bank.rollOut(putService("bank", "api", name)...)
 	before := bank.must(200, "GET", rollout, "").header.Get("ETag")
 	for _, query := range []string{"", "?dryRun=true", allAtOnce} {
-		diff(t, "the same name with "+query, problemJSON(409, "the write claims a name that is taken, or removes an object that is in use: choose another name, try again later, or ask an admin"),
+		diff(t, "the same name with "+query, problemJSON(409, "this write uses a name that is already taken, or removes an object that is in use: choose another name, try again later, or ask an admin"),
 			shop.do("POST", "/v2/transactions"+query, tx(putService("shop", "api", name)...)).problem(t))
 	}
 	diff(t, "the version of the rollout", before, bank.must(200, "GET", rollout, "").header.Get("ETag"))
@@ -101,7 +103,7 @@ func TestTenantCannotEndTheRolloutOfAnother(t *testing.T) {
 	const next = `,"globalName":"next.shared.example"`
 	rollout = bank.rollOut(putService("bank", "next", next)...)
 	root.must(200, "POST", "/v2/transactions?confirm=true", tx(putService("shop", "secret", next)...))
-	diff(t, "after a write of an admin", "a later write contradicts it: its change is no longer valid, and a dry run shows why", bank.rollout(rollout).Reason)
+	diff(t, "after a write of an admin", "a later write conflicts with the rollout: the rollout's change is no longer valid; use a dry run to see why", bank.rollout(rollout).Reason)
 }
 
 func TestRolloutEndsWithTheRoleOfItsAuthor(t *testing.T) {
@@ -131,7 +133,7 @@ func TestRolloutEndsWithTheRoleOfItsAuthor(t *testing.T) {
 			diff(t, "with the role by another binding", "Succeeded", colleague.must(200, "POST", rollout+"/promote", "").member(t, "phase"))
 			continue
 		}
-		diff(t, "the last warning", "rollout "+path.Base(rollout)+" is rolled back: "+tc.reason, write.Warnings[len(write.Warnings)-1])
+		diff(t, "the last warning", "rollout "+path.Base(rollout)+" is being rolled back: "+tc.reason, write.Warnings[len(write.Warnings)-1])
 		root.must(200, "POST", "/v2/transactions", tx(tc.before))
 		colleague.must(409, "POST", rollout+"/resume", "")
 		root.must(200, "POST", rollout+"/promote", "")
@@ -151,14 +153,14 @@ func TestRolloutEndsWithTheGrantsOfItsProject(t *testing.T) {
 	waiting, ofAdmin := shop.rollOut(putService("shop", "waiting", `,"globalName":"b.shop.example"`)...), root.rollOut(putService("shop", "admin", `,"globalName":"c.shop.example"`)...)
 	shop.must(200, "POST", paused+"/pause", "")
 
-	// The grant is taken away while a promotion is on its way to the log.
+	// The grant is revoked just before a promotion is proposed to the log.
 	store.beforePropose = func() {
 		store.beforePropose = nil
 		root.grant("shop", `"namespaces":["shop"]`)
 	}
 	root.must(409, "POST", waiting+"/promote", "")
 
-	reason := "its author is no longer granted the change: " + objectName(groupOf("shop", "paused")+"/traffic-group-intents/t/inbound-intents/in") + ": the service needs more than project shop is granted: " +
+	reason := "the rollout's author is no longer allowed to make the change: " + objectName(groupOf("shop", "paused")+"/traffic-group-intents/t/inbound-intents/in") + ": the service needs grants that project shop does not have: " +
 		`/spec/globalName needs the host "api.shop.example": an admin must add it to spec.hostSuffixes of project shop`
 	diff(t, "resume", "rollout "+path.Base(paused)+" can only be rolled back, because "+reason, root.must(409, "POST", paused+"/resume", "").member(t, "detail"))
 	root.must(409, "POST", waiting+"/promote", "")
@@ -181,7 +183,8 @@ func TestRolloutEndsWithTheGrantsOfItsProject(t *testing.T) {
 	diff(t, "the rollout of an admin", "Succeeded", root.must(200, "POST", ofAdmin+"/promote", "").member(t, "phase"))
 }
 
-// TestFailuresCountForTheirOwnProject has a cluster complain of objects during a rollout of the project bank.
+// TestFailuresCountForTheirOwnProject has a cluster report failed objects during a rollout of the project
+// "bank".
 func TestFailuresCountForTheirOwnProject(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, bank := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
@@ -215,7 +218,7 @@ func TestFailuresCountForTheirOwnProject(t *testing.T) {
 		{madeUp, "InSync"},
 		{failed(response.ObjectRef{Kind: "Secret", Name: "*"}), "InSync"},
 		{strings.Repeat(ofShop+",", 30) + ofShop, "InSync"},
-		{strings.Repeat(madeUp+",", 30) + madeUp, "Pending the installer could not apply more objects than the report names"},
+		{strings.Repeat(madeUp+",", 30) + madeUp, "Pending the installer could not apply some objects that the cluster's report does not list"},
 		{ofShop + "," + failed(added), rejection + "AuthorizationPolicy bank/" + added.Name + ": no"},
 		{failed(deleted), rejection + "an object of another intent: see the cluster's status"},
 		{failed(policyOf(groupOf("bank", "kept"))), rejection + "an object of another intent: see the cluster's status"},
@@ -237,8 +240,9 @@ func TestFailuresCountForTheirOwnProject(t *testing.T) {
 	diff(t, "the state after the rejection of a type that only the shop has", "InSync", stateOfCluster())
 }
 
-// startWaitingRollouts starts four rollouts of the project shop, each with some groups and some services. It
-// returns a function that makes a write of the project bank, waits for its snapshots, and reads its status.
+// startWaitingRollouts starts four rollouts in the project "shop", each with the given numbers of groups and
+// services. It returns a function that writes to the project "bank", waits for the snapshots, and reads the
+// status.
 func startWaitingRollouts(t testing.TB, groups, services int) (write func()) {
 	s, issuer := startWithAccess(t)
 	shop, bank := s.withToken(issuer.Token("editor")), s.withToken(issuer.Token("editor-elsewhere"))
@@ -263,8 +267,8 @@ func startWaitingRollouts(t testing.TB, groups, services int) (write func()) {
 	return write
 }
 
-// TestWriteDoesNotPayForOtherRollouts counts the allocations of the whole node. Its background work adds some at
-// times, so the cheapest write counts.
+// TestWriteDoesNotPayForOtherRollouts counts the whole node's allocations. Background work sometimes adds
+// allocations, so the test uses the cheapest of several writes.
 func TestWriteDoesNotPayForOtherRollouts(t *testing.T) {
 	cost := func(size int) float64 {
 		write, least := startWaitingRollouts(t, size, size), math.Inf(1)

@@ -22,15 +22,16 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// describeRollout returns a rollout as clients see it. states are those of its clusters, or nil.
+// describeRollout returns the API representation of a rollout. states holds the states of its clusters, and may
+// be nil.
 func describeRollout(st *state.State, o *intent.Object, states map[string]response.RolloutCluster) *response.Rollout {
 	out := outlineRollout(o)
 	out.Steps, out.Clusters = groupSteps(st, out.Steps, states, &out.ClusterGroups)
 	return out
 }
 
-// groupSteps returns steps that name the clusters with equal states once, and the states by these
-// names. It adds the members to groups.
+// groupSteps returns steps in which clusters with equal states are collapsed into cluster groups, and the
+// states keyed by the resulting names. It adds the new cluster groups to groups.
 func groupSteps(st *state.State, steps []waves.Step, states map[string]response.RolloutCluster, groups *[]response.ClusterGroup) ([]waves.Step, map[string]response.RolloutCluster) {
 	steps, named := slices.Clone(steps), map[string]response.RolloutCluster{}
 	for i := range steps {
@@ -47,7 +48,8 @@ func groupSteps(st *state.State, steps []waves.Step, states map[string]response.
 		step.Clusters, step.Required = nil, maps.Clone(step.Required)
 		for _, c := range order {
 			for _, name := range st.NameClusters(groups, rollout.ClusterPaths(byState[c])) {
-				if step.Clusters = append(step.Clusters, name); c.Sync.State != "" {
+				step.Clusters = append(step.Clusters, name)
+				if c.Sync.State != "" {
 					named[name] = c
 				}
 			}
@@ -60,7 +62,7 @@ func groupSteps(st *state.State, steps []waves.Step, states map[string]response.
 	return steps, named
 }
 
-// countSteps returns steps that only count their clusters, unless these are few.
+// countSteps returns steps in which each long list of clusters is replaced with its count.
 func countSteps(steps []waves.Step) []waves.Step {
 	count := func(names []string) []string {
 		if len(names) > response.MaxNamedClusters {
@@ -79,14 +81,14 @@ func countSteps(steps []waves.Step) []waves.Step {
 	return steps
 }
 
-// outlineRollout returns the response about a rollout with its steps as they are stored.
+// outlineRollout returns the API representation of a rollout, with its steps as they are stored.
 func outlineRollout(o *intent.Object) *response.Rollout {
 	spec := o.RolloutSpec()
 	out := &response.Rollout{Name: o.Path.Name(), By: spec.By, CreatedAt: o.Metadata.CreatedAt, Strategy: spec.Strategy, Progress: spec.Progress}
 	for _, op := range spec.Ops {
 		change := response.RolloutChange{Method: op.Method, Path: op.Path}
 		if op.Object != nil {
-			change.Object, _ = manifest.EncodeJSON(codec.RedactKeys(op.Object)) // the store has encoded it before
+			change.Object, _ = manifest.EncodeJSON(codec.RedactKeys(op.Object)) // can't fail: the store has encoded the object before
 		}
 		out.Changes = append(out.Changes, change)
 	}
@@ -107,15 +109,21 @@ func (r *request) readStrategy() (*waves.Strategy, error) {
 	if s == nil {
 		return nil, inMember("?rollout", err)
 	} else if err != nil {
-		return nil, rest.InvalidParameter("rollout", "has a number that is out of range")
+		return nil, rest.InvalidParameter("rollout", "contains a number that is out of range")
 	}
 	var v field.Violations
 	s.Normalize()
-	if s.Validate(&v); s.Metric != nil && !r.HasPrometheus {
-		v.In("metric").Add("needs a Prometheus: start the nodes with --prometheus-url")
+	for _, wave := range s.Waves {
+		for i, name := range wave.Clusters {
+			wave.Clusters[i] = intent.FullClusterName(name)
+		}
+	}
+	s.Validate(&v)
+	if s.Metric != nil && !r.HasPrometheus {
+		v.In("metric").Add("requires Prometheus; start the nodes with --prometheus-url")
 	}
 	if len(v.All()) > 0 {
-		return nil, inMember("?rollout", problem.New(http.StatusUnprocessableEntity, "the strategy of the rollout is invalid", v.All()...))
+		return nil, inMember("?rollout", problem.New(http.StatusUnprocessableEntity, "the rollout strategy is invalid", v.All()...))
 	}
 	return s, nil
 }
@@ -125,8 +133,8 @@ func (r *request) canReadRollout(o *intent.Object) bool {
 	return !slices.ContainsFunc(o.RolloutSpec().Ops, func(op intent.Op) bool { return !r.CanRead(op.Path) })
 }
 
-// canAudit reports whether the audit shows an entry to the caller. Of a rollout it shows the
-// actions of people.
+// canAudit reports whether the caller may see e in the audit log. For rollouts, only user actions are shown,
+// not the controller's.
 func (r *request) canAudit(e *state.HistoryEntry) bool {
 	if e.Path.Kind() != intent.KindRollout {
 		return r.CanRead(e.Path)
@@ -154,7 +162,7 @@ func listRollouts(r *request) (*rest.Response, error) {
 // findRollout returns the rollout in the request's URL.
 func (r *request) findRollout() (*intent.Object, error) {
 	p, err := r.Path()
-	if err == nil && r.State.Get(p) == nil { // another node may have started it just before
+	if err == nil && r.State.Get(p) == nil { // another node may have just started it
 		err = r.catchUp()
 	}
 	if err != nil {
@@ -175,7 +183,7 @@ func getRollout(r *request) (*rest.Response, error) {
 	var states map[string]response.RolloutCluster
 	message := ""
 	if spec := o.RolloutSpec(); !spec.Progress.Phase.IsFinal() {
-		r.Delivery.WaitForBuild(r.Context, o.Revision()) // if it takes too long, the clusters are Pending
+		r.Delivery.WaitForBuild(r.Context, o.Revision()) // if this times out, the clusters are reported as Pending
 		states = r.Delivery.Rollout(r.Context, r.State, o)
 		message = rollout.Explain(r.State, spec, states, r.Now())
 	}
@@ -184,7 +192,8 @@ func getRollout(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: out, ETag: o.Metadata.ResourceVersion}, nil
 }
 
-// controlRollout returns the handler of an action. It takes the roles that the change itself takes.
+// controlRollout returns the handler for a rollout action. The action requires the same roles as the rollout's
+// change.
 func controlRollout(action waves.Action) handler {
 	return func(r *request) (*rest.Response, error) {
 		o, err := r.findRollout()
@@ -196,7 +205,7 @@ func controlRollout(action waves.Action) handler {
 			ops = append(ops, intent.Op{Method: op.Method, Path: op.Path})
 		}
 		if r.AuthorizeOps(ops) != nil {
-			return nil, intent.Errorf(intent.Forbidden, "%s may not write all objects that the rollout changes", r.Caller.Name)
+			return nil, intent.Errorf(intent.Forbidden, "%s is not allowed to write all the objects that the rollout changes", r.Caller.Name)
 		}
 		command := rules.Command{Kind: rules.ControlRollout, Control: &rules.RolloutControl{Rollout: o.Path, Action: action}}
 		if command.Control.IfMatch, _, err = r.readConditions(); err != nil {

@@ -17,7 +17,7 @@ func withStrategy(strategy string) string { return "?rollout=" + url.QueryEscape
 
 var serverFirst = withStrategy(`{"waves":[{"clusters":["acme/edge-1"]}]}`)
 
-// bundles returns the hashes of the bundles of the two clusters.
+// bundles returns the hashes of the two clusters' bundles.
 func (s *server) bundles(query string) (out [2]string) {
 	for i, cluster := range []string{edge1, clustersPath + "/edge-2"} {
 		out[i] = s.must(200, "GET", cluster+"/bundle"+query, "").header.Get("ETag")
@@ -29,7 +29,7 @@ func (s *server) currentRevision() string {
 	return s.must(200, "GET", "/v2/rollouts", "").header.Get("Meshwright-Revision")
 }
 
-// TestRollout takes a rollout through its steps by hand, and then looks back at it.
+// TestRollout manually advances a rollout through its steps, and then inspects the finished rollout.
 func TestRollout(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -64,20 +64,20 @@ func TestRolloutConflicts(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	diff(t, "form", problemJSON(400, shapeDetail, "?rollout/soke", "is not a known field"), s.do("PUT", canaryPath+withStrategy(`{"waves":[],"soke":"1m"}`), canary).problem(t))
-	diff(t, "values", problemJSON(422, "the strategy of the rollout is invalid",
-		"?rollout/waves/1/percent", "must be more than 50 and at most 100: it includes the waves before",
-		"?rollout/metric", "needs a Prometheus: start the nodes with --prometheus-url"),
+	diff(t, "values", problemJSON(422, "the rollout strategy is invalid",
+		"?rollout/waves/1/percent", "must be more than 50 and at most 100: the percentage includes earlier waves",
+		"?rollout/metric", "requires Prometheus; start the nodes with --prometheus-url"),
 		s.do("PUT", canaryPath+withStrategy(`{"waves":[{"percent":50},{"percent":10}],"metric":{"query":"up","min":1}}`), canary).problem(t))
 
 	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
 	name := path.Base(rollout)
-	diff(t, "a second rollout", "rollout "+name+" changes the same objects or services: wait for it to end, or abort it", s.must(409, "PUT", guestPath+serverFirst, guest).member(t, "detail"))
-	diff(t, "a plain write", []any{"the write takes the " + objectName(canaryPath) + " out of rollout " + name + ", and all clusters get the write at once; the rollout ends, and no cluster keeps anything else of it"},
+	diff(t, "a second rollout", "rollout "+name+" is changing the same objects or services; wait for it to finish, or abort it", s.must(409, "PUT", guestPath+serverFirst, guest).member(t, "detail"))
+	diff(t, "a plain write", []any{"this change overrides " + objectName(canaryPath) + " in rollout " + name + ", and takes effect on all clusters immediately; the rollout is canceled, and its other changes are reverted on all clusters"},
 		s.must(201, "PUT", canaryPath, otherCanary).member(t, "warnings"))
-	diff(t, "reason", "a later write contradicts it: both write the "+objectName(canaryPath), s.must(200, "GET", rollout, "").member(t, "reason"))
+	diff(t, "reason", "a later write conflicts with the rollout: both change "+objectName(canaryPath), s.must(200, "GET", rollout, "").member(t, "reason"))
 }
 
-// TestRolloutReverted checks that a write of the old content is not lost.
+// TestRolloutReverted checks that a write that restores the pre-rollout content is not lost.
 func TestRolloutReverted(t *testing.T) {
 	s := start(t)
 	s.fleet()

@@ -20,11 +20,11 @@ type route struct {
 
 const clusterTemplate = "/v2/cluster-providers/{provider}/clusters/{cluster}"
 
-// appIntentsTemplate is the path of the placements of a group in EMCO's form.
+// appIntentsTemplate is the path of a group's placements in EMCO's API.
 var appIntentsTemplate = intent.KindGroup.Template() + "/generic-placement-intents/{placementIntent}/app-intents"
 
-// impliedTemplates are the collections of EMCO whose resources need no object, each with
-// the suffix of a resource's path.
+// impliedTemplates lists the EMCO collections whose resources are not stored as objects, each with the path
+// suffix of one resource.
 var impliedTemplates = [][2]string{
 	{"/v2/cluster-providers", "/{provider}"},
 	{"/v2/projects/{project}/composite-apps", "/{compositeApp}/{version}"},
@@ -155,20 +155,20 @@ func routes() []route {
 	return all
 }
 
-// ginPath returns a path template as gin writes it.
+// ginPath converts a path template to gin's syntax.
 func ginPath(template string) string {
 	return strings.NewReplacer("{objectName}", "*objectName", "{", ":", "}", "").Replace(template)
 }
 
 func rejectPath(r *request) (*rest.Response, error) {
 	if reason, isKnown := emco.ExplainUnsupported(r.Gin.Request.URL.Path); isKnown {
-		return nil, problem.New(http.StatusNotFound, "there is no such path: "+reason)
+		return nil, problem.New(http.StatusNotFound, "path not found: "+reason)
 	}
-	return nil, problem.New(http.StatusNotFound, "there is no such path: see /docs for the paths that exist")
+	return nil, problem.New(http.StatusNotFound, "path not found; see /docs for the available paths")
 }
 
 func rejectMethod(r *request) (*rest.Response, error) {
 	allowed := strings.Split(r.Gin.Writer.Header().Get("Allow"), ", ")
 	slices.Sort(allowed)
-	return nil, problem.New(http.StatusMethodNotAllowed, "the path supports only "+strings.Join(slices.Compact(allowed), ", "))
+	return nil, problem.New(http.StatusMethodNotAllowed, "method not allowed; this path supports "+strings.Join(slices.Compact(allowed), ", "))
 }

@@ -5,9 +5,9 @@ import "testing"
 func TestUnknownPathsAndMethods(t *testing.T) {
 	s := start(t)
 	diff(t, "path", parse(t, `{"type":"urn:meshwright:problem:not-found","title":"Not Found","status":404,
-		"detail":"there is no such path: see /docs for the paths that exist"}`), s.must(404, "GET", "/v2/nothing", "").problem(t))
+		"detail":"path not found; see /docs for the available paths"}`), s.must(404, "GET", "/v2/nothing", "").problem(t))
 	diff(t, "method", parse(t, `{"type":"urn:meshwright:problem:method-not-allowed","title":"Method Not Allowed","status":405,
-		"detail":"the path supports only GET, HEAD, POST"}`), s.must(405, "PATCH", clustersPath, "{}").problem(t))
+		"detail":"method not allowed; this path supports GET, HEAD, POST"}`), s.must(405, "PATCH", clustersPath, "{}").problem(t))
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"a"}}`)
 	head := s.raw("HEAD", clustersPath+"/a", "")
 	diff(t, "HEAD", []any{200, "", `"1"`}, []any{head.status, head.body, head.header.Get("ETag")})

@@ -17,10 +17,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// A rowBuilder writes the rows of one page of a table. All objects of a kind get the same columns.
+// A rowBuilder builds the rows of one page of a table. All objects of a kind have the same columns.
 type rowBuilder struct {
 	*request
-	states *delivery.States // nil until a row has a state
+	states *delivery.States // created when the first row needs a state
 
 	columns []response.Column
 	row     response.Row
@@ -41,13 +41,13 @@ func (b *rowBuilder) deliveryStates() *delivery.States {
 	return b.states
 }
 
-// add adds a cell. It leaves out empty items.
+// add adds a cell, omitting empty items.
 func (b *rowBuilder) add(column string, items ...string) {
 	b.columns = append(b.columns, response.Column{Name: column})
 	b.row.Cells = append(b.row.Cells, slices.DeleteFunc(append([]string{}, items...), func(item string) bool { return item == "" }))
 }
 
-// addWide adds a cell that narrow tables leave out.
+// addWide adds a cell that is shown only in wide output.
 func (b *rowBuilder) addWide(column string, items ...string) {
 	b.add(column, items...)
 	b.columns[len(b.columns)-1].Wide = true
@@ -93,14 +93,15 @@ func (b *rowBuilder) build(o *intent.Object) ([]response.Column, response.Row) {
 	default: // a project, which may have no spec
 		b.addProject(o)
 	}
-	if o.Path.Project() != "" && o.Kind() != intent.KindLogicalCloud || o.Kind() == intent.KindGenerator {
+	isIntent := o.Path.Project() != "" && o.Kind() != intent.KindLogicalCloud
+	if isIntent || o.Kind() == intent.KindGenerator {
 		b.addIntentState(o.Path)
 	}
 	b.addMetadata(o)
 	return b.columns, b.row
 }
 
-// addNames adds the name of an object, after those of its project and its group.
+// addNames adds the Project, Group and Name cells, as far as they apply to p.
 func (b *rowBuilder) addNames(p intent.Path) {
 	project, group := p.Project(), p.Group()
 	if project != "" && project != p {
@@ -124,7 +125,7 @@ func (b *rowBuilder) addNames(p intent.Path) {
 
 func (b *rowBuilder) addMetadata(o *intent.Object) {
 	m, updated := o.Metadata, ""
-	if o.Kind() != intent.KindCluster { // has its labels in a narrow table, because placements choose by them
+	if o.Kind() != intent.KindCluster { // a cluster's labels are a default column, because placements select by them
 		b.addWide("Labels", describeLabels(m.Labels)...)
 	}
 	if !m.UpdatedAt.IsZero() {
@@ -143,7 +144,8 @@ func (b *rowBuilder) addIntentState(p intent.Path) {
 	b.add("Health", health)
 }
 
-// describeWorst returns the first of some states that any cluster has, and a text that says how many have it.
+// describeWorst returns the first of states that occurs in tally, and a text that says on how many clusters it
+// occurs. states must be ordered from worst to best.
 func describeWorst(tally delivery.Tally, states []response.State) (worst response.State, text string) {
 	total := 0
 	for _, s := range states {
@@ -183,14 +185,14 @@ func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {
 		calls[p.Action] = append(calls[p.Action], describeAccessPoint(p))
 	}
 	if !intent.RestrictsCallers(b.State.Get(o.Path.Service())) {
-		calls[intent.Allow] = []string{"all calls (the service admits anybody)"}
+		calls[intent.Allow] = []string{"all calls (the service allows any caller)"}
 	} else if !b.State.RestrictsClient(o) {
 		calls[intent.Allow] = []string{"all calls"}
 	} else if len(calls[intent.Allow]) == 0 {
 		calls[intent.Allow] = []string{"no calls"}
 	}
 	var clusters []string
-	if b.CanRead(intent.ClientGroup(o)) { // else they are the placements of another tenant
+	if b.CanRead(intent.ClientGroup(o)) { // don't reveal another tenant's placements
 		clusters = b.describeClusters(b.State.ClientClusters(o))
 	}
 	b.add("App", spec.App)
@@ -288,7 +290,8 @@ func (b *rowBuilder) addCluster(o *intent.Object, spec *intent.ClusterSpec) {
 	b.addWide("Message", status.Sync.Message)
 }
 
-// addVersions adds what a cluster's agent has last reported about itself and Istio. During an upgrade, Istio has two versions.
+// addVersions adds the agent version, Istio versions and CA expiry that the cluster's agent last reported.
+// During an upgrade, there are two Istio versions.
 func (b *rowBuilder) addVersions(cluster intent.Path) {
 	var releases, expiries []string
 	for _, m := range cmp.Or(b.State.Facts(cluster).Facts, &intent.ClusterFacts{}).Meshes {
@@ -329,7 +332,7 @@ func (b *rowBuilder) count(kind intent.Kind, below intent.Path) string {
 	return fmt.Sprint(n)
 }
 
-// describeClusters names a few clusters, and describes more by their labels.
+// describeClusters returns the clusters' names or, if there are many, a description based on their labels.
 func (b *rowBuilder) describeClusters(clusters []intent.Path) (items []string) {
 	if len(clusters) == 0 {
 		return []string{"no cluster"}

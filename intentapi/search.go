@@ -15,8 +15,8 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
-// searchObjects finds objects by the words in their paths, or by their kind and name. It returns the
-// first ones, kind by kind in path order.
+// searchObjects finds objects by the words in their paths, or by kind and name. It returns the first matches up
+// to the limit, ordered by kind and then by path.
 func searchObjects(r *request) (*rest.Response, error) {
 	limit, err := r.pageLimit(r.MaxPage)
 	if err != nil {
@@ -32,7 +32,8 @@ func searchObjects(r *request) (*rest.Response, error) {
 	}
 	found := []response.FoundObject{}
 	for o := range s.candidates(matches) {
-		if found = append(found, o); len(found) == limit {
+		found = append(found, o)
+		if len(found) == limit {
 			break
 		}
 	}
@@ -61,7 +62,7 @@ func (r *request) newSearch() (s *search, err error) {
 	if kind := s.reference.Kind; slices.Contains(intent.Kinds, kind) {
 		s.kinds = []intent.Kind{kind}
 	} else if kind != "" {
-		return nil, rest.InvalidParameter("kind", "must be a kind that users write, such as InboundIntent")
+		return nil, rest.InvalidParameter("kind", "must be a user-writable kind, such as InboundIntent")
 	}
 	if project := s.reference.Project; project != "" && field.CheckName(project) != "" {
 		return nil, rest.InvalidParameter("project", field.CheckName(project))
@@ -70,7 +71,8 @@ func (r *request) newSearch() (s *search, err error) {
 	return s, err
 }
 
-// nameFilter returns the test of an object's name that a value of the parameter match asks for.
+// nameFilter returns a function that reports whether a path matches the searched name. match is the value of
+// the match query parameter.
 func (s *search) nameFilter(match string) (func(intent.Path) bool, error) {
 	name := s.reference.Name
 	switch {
@@ -87,13 +89,14 @@ func (s *search) nameFilter(match string) (func(intent.Path) bool, error) {
 	return s.reference.Matches, nil
 }
 
-// similarTo returns a test for the objects whose own names differ least from the last part of name.
+// similarTo returns a function that reports whether an object's name is among the closest matches for the last
+// segment of name.
 func (s *search) similarTo(name string) func(intent.Path) bool {
 	last, isKnown := intent.Path(name).Name(), map[string]bool{}
 	isNear := func(p intent.Path) bool {
 		return !isKnown[p.Name()] && len(document.FindSimilar(last, []string{p.Name()})) > 0
 	}
-	for o := range s.candidates(isNear) { // a name that the caller may not read must not displace one that it may
+	for o := range s.candidates(isNear) { // a name that the caller can't read must not displace a readable name
 		isKnown[o.Path.Name()] = true
 	}
 	isNearest := map[string]bool{}
@@ -129,18 +132,23 @@ func (s *search) candidates(matchesName func(intent.Path) bool) iter.Seq[respons
 		}
 		isListed := map[intent.Path]bool{}
 		for p, absence := range s.absentPaths {
-			if !slices.Contains(s.kinds, p.Kind()) || !p.IsWithin(s.top) || isListed[p] || !s.CanRead(p) || !matches(p) || s.State.Get(p) != nil {
+			isInScope := slices.Contains(s.kinds, p.Kind()) && p.IsWithin(s.top)
+			if !isInScope || isListed[p] {
 				continue
 			}
-			if isListed[p] = true; !yield(response.FoundObject{Path: p, Kind: p.Kind(), Absence: absence}) {
+			if !s.CanRead(p) || !matches(p) || s.State.Get(p) != nil {
+				continue
+			}
+			isListed[p] = true
+			if !yield(response.FoundObject{Path: p, Kind: p.Kind(), Absence: absence}) {
 				return
 			}
 		}
 	}
 }
 
-// listInOwnProjects yields the objects of a kind below a path. It leaps over the projects that the caller may not read, so
-// that a tenant's search costs one step for each of them.
+// listInOwnProjects yields the objects of kind k below top. It skips each project that the caller may not read
+// in a single step, so that a tenant's search doesn't scan other tenants' objects.
 func (s *search) listInOwnProjects(k intent.Kind, top intent.Path) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		var after, readable intent.Path
@@ -148,8 +156,9 @@ func (s *search) listInOwnProjects(k intent.Kind, top intent.Path) iter.Seq[*int
 			hasMore = false
 			for o := range s.State.ListAfter(k, top, after) {
 				if project := o.Path.Project(); project != readable && project != o.Path {
-					if hasMore = !s.CanRead(o.Path); hasMore {
-						after = project + "0" // the character after the slash
+					if !s.CanRead(o.Path) {
+						hasMore = true
+						after = project + "0" // "0" is the character that sorts right after "/"
 						break
 					}
 					readable = project
@@ -162,8 +171,8 @@ func (s *search) listInOwnProjects(k intent.Kind, top intent.Path) iter.Seq[*int
 	}
 }
 
-// absentPaths yields the paths that may have no stored object: first those that rollouts are delivering, and
-// then those that the history has seen deleted, or written by a rollout.
+// absentPaths yields paths that may have no stored object: first the paths that active rollouts are delivering,
+// and then the paths that the history records as deleted or as written by a rollout.
 func (s *search) absentPaths(yield func(intent.Path, response.Absence) bool) {
 	yieldWrites := func(o *intent.Object, absence response.Absence) bool {
 		if rollout, ok := o.Spec.(*intent.RolloutSpec); ok {
@@ -186,7 +195,8 @@ func (s *search) absentPaths(yield func(intent.Path, response.Absence) bool) {
 			return
 		}
 		if e.Before != nil && e.Path.Kind() == intent.KindRollout && !isSeen[e.Path] {
-			if isSeen[e.Path] = true; !yieldWrites(e.Before, response.WasDeleted) {
+			isSeen[e.Path] = true
+			if !yieldWrites(e.Before, response.WasDeleted) {
 				return
 			}
 		}

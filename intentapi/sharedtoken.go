@@ -12,13 +12,15 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-// A shared token may last longer than another one, because it admits nobody without an approval.
+// A shared token may be valid for longer than an ordinary join token, because every join with it requires an
+// approval.
 const (
 	defaultSharedTokenLifetime = 7 * 24 * time.Hour
 	maxSharedTokenLifetime     = 90 * 24 * time.Hour
 )
 
-// createSharedToken makes a token with which many sites can ask to join, and their script.
+// createSharedToken creates a token with which many clusters can request to join, and returns it with the join
+// script.
 func createSharedToken(r *request) (*rest.Response, error) {
 	body, err := r.ReadForm("SharedTokenRequest")
 	if err != nil {
@@ -53,7 +55,7 @@ func createSharedToken(r *request) (*rest.Response, error) {
 	return r.respondWithToken(func(ca *access.CA) (*response.JoinToken, []intent.Op, error) {
 		ops := append(r.deleteOldSharedTokens(), put)
 		if r.State.Len(intent.KindSharedToken)-len(ops)+1 >= maxJoinTokens {
-			return nil, nil, intent.Errorf(intent.Conflict, "the store has %d shared tokens, which is the limit: revoke one", maxJoinTokens)
+			return nil, nil, intent.Errorf(intent.Conflict, "the store has reached the limit of %d shared tokens; revoke one first", maxJoinTokens)
 		}
 		answer := &response.JoinToken{Cluster: spec.Provider + "/" + access.AnyCluster, ID: id, Token: ca.Pin(token), ExpiresAt: spec.ExpiresAt}
 		answer.Script, err = charts.SharedScript(spec, r.invitation(answer, spec.MeshCA))
@@ -61,8 +63,7 @@ func createSharedToken(r *request) (*rest.Response, error) {
 	})
 }
 
-// deleteOldSharedTokens returns the operations that delete the expired tokens with which no site
-// waits.
+// deleteOldSharedTokens returns operations that delete the expired shared tokens that no join request uses.
 func (r *request) deleteOldSharedTokens() (ops []intent.Op) {
 	isNeeded := map[string]bool{}
 	for _, request := range r.State.JoinRequests(intent.JoinRequestsPath, r.Now()) {

@@ -10,8 +10,8 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// TestSharedTokenIsSecret looks for a shared token and its hash in everything that the server says
-// after it has made it.
+// TestSharedTokenIsSecret creates a shared token, and checks that no later response contains the token or its
+// hash.
 func TestSharedTokenIsSecret(t *testing.T) {
 	s := start(t)
 	s.cluster("edge-1")
@@ -47,7 +47,7 @@ func TestSharedTokenRefuses(t *testing.T) {
 	}
 }
 
-// TestScriptNeedsAddress checks that a node which can't write a working script stores nothing.
+// TestScriptNeedsAddress checks that a node stores nothing if it can't generate a working script.
 func TestScriptNeedsAddress(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.AgentHubs = nil })
 	before := s.store.State().Revision()

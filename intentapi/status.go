@@ -76,8 +76,8 @@ func getClusterStatus(r *request, p intent.Path) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil
 }
 
-// getIntentStatus returns the delivery of an intent or a project to each cluster, or that of its
-// deletion. With a condition it first waits until the status is final, but at most for HoldTimeout.
+// getIntentStatus returns the per-cluster delivery status of an intent or project, or of its deletion. If wait
+// is set, it first waits up to HoldTimeout for the status to become final.
 func getIntentStatus(r *request, p intent.Path, wait response.WaitCondition) (*rest.Response, error) {
 	skipsOffline, err := r.BoolParameter("skipOffline")
 	if err != nil {
@@ -93,12 +93,12 @@ func getIntentStatus(r *request, p intent.Path, wait response.WaitCondition) (*r
 	return &rest.Response{Status: http.StatusOK, Body: status}, nil
 }
 
-// deliveryCheckInterval is the least time between two checks of a waiting request. Each asks
+// deliveryCheckInterval is the minimum interval between status checks for a waiting request. Each check queries
 // the other nodes.
 const deliveryCheckInterval = 500 * time.Millisecond
 
-// deliveryPause bounds the work for large fleets: a check is followed by a pause of so many times
-// its own duration, up to maxDeliveryPause.
+// deliveryPause limits the load for large fleets. Each check is followed by a pause of deliveryPause times its
+// duration, up to maxDeliveryPause.
 const deliveryPause, maxDeliveryPause = 10, 3 * time.Second
 
 // waitForDelivery returns the status of an intent when it is final, or after HoldTimeout.
@@ -133,12 +133,12 @@ func (r *request) waitForDelivery(p intent.Path, wait response.WaitCondition, sk
 	}
 }
 
-// intentStatus returns the delivery of an intent to each cluster now.
+// intentStatus returns an intent's current delivery status on each cluster.
 func (r *request) intentStatus(p intent.Path, marksOffline bool) (*response.IntentStatus, error) {
 	if !hasIntent(r.State, p) {
 		return r.deletionStatus(p, marksOffline)
 	}
-	object := cmp.Or(r.State.Get(p), &intent.Object{}) // a project has none
+	object := cmp.Or(r.State.Get(p), &intent.Object{}) // a project may have no object
 	warnings, err := lint.Warnings(r.Context, r.State, p)
 	if err != nil {
 		return nil, err
@@ -146,7 +146,7 @@ func (r *request) intentStatus(p intent.Path, marksOffline bool) (*response.Inte
 	out := &response.IntentStatus{Path: p, Revision: r.State.Revision(), Warnings: delivery.ReadableProblems(warnings, r.CanRead)}
 	out.Warnings = append(out.Warnings, delivery.ReadableProblems(r.Delivery.DrainingRouteWarnings(r.Context, r.State, p), r.CanRead)...)
 	for _, o := range rolloutsWithin(r.State, p) {
-		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " changes it: the configuration of some clusters differs from the stored one"})
+		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " is changing this object, so some clusters' configuration differs from the stored version"})
 	}
 	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.State, p, 0, marksOffline, r.CanRead)
 	out.DNSNames = r.dnsNames(r.servicesAt(p))
@@ -158,16 +158,16 @@ func (r *request) intentStatus(p intent.Path, marksOffline bool) (*response.Inte
 		}
 	}
 	if client, ok := object.Spec.(*intent.ClientSpec); ok && len(r.State.ClientClusters(object)) == 0 {
-		out.Message = "its app " + client.App + " runs on no registered cluster, so there is nothing to generate for its calls"
+		out.Message = "the client's app " + client.App + " is not placed on any registered cluster, so no configuration is generated for its calls"
 	} else if len(out.Clusters) == 0 && p.Kind() == intent.KindGenerator {
-		out.Message = "it has given no cluster any object yet"
+		out.Message = "the generator has not returned objects for any cluster yet"
 	} else if len(out.Clusters) == 0 {
-		out.Message = "it affects no cluster: its apps run on no registered cluster, or there are no intents below it yet"
+		out.Message = "no cluster is affected: the apps are not placed on any registered cluster, or the object contains no intents yet"
 	}
 	return out, nil
 }
 
-// servicesAt returns the service that p is, or those below it that the caller may read.
+// servicesAt returns the service at p or, if p is not a service, the services below p that the caller may read.
 func (r *request) servicesAt(p intent.Path) []*intent.Object {
 	if p.Kind() == intent.KindService {
 		return []*intent.Object{r.State.Get(p)}
@@ -181,7 +181,7 @@ func (r *request) servicesAt(p intent.Path) []*intent.Object {
 	return out
 }
 
-// clusterDNSNames returns the state of the external names that lead to a cluster.
+// clusterDNSNames returns the state of the external DNS names that point to cluster.
 func (r *request) clusterDNSNames(cluster *intent.Object) []response.DNSName {
 	zone := cluster.ClusterSpec().DNS
 	if zone == nil || !zone.IsRFC2136() {
@@ -193,14 +193,14 @@ func (r *request) clusterDNSNames(cluster *intent.Object) []response.DNSName {
 		if o.Kind() != intent.KindService || !r.CanSee(cluster.Path, unit) || !zone.Contains(r.State.ExternalHost(o)) {
 			continue
 		}
-		if r.State.IsAppOnCluster(unit.Group(), o.ServiceSpec().App, cluster) { // else only its clients run there
+		if r.State.IsAppOnCluster(unit.Group(), o.ServiceSpec().App, cluster) { // otherwise only the service's clients run there
 			services = append(services, o)
 		}
 	}
 	return r.dnsNames(services)
 }
 
-// dnsNames returns the state of the external names of some services, at most one page.
+// dnsNames returns the state of the services' external DNS names, limited to MaxPage names.
 func (r *request) dnsNames(services []*intent.Object) []response.DNSName {
 	if r.DNSNames == nil {
 		return nil

@@ -28,8 +28,8 @@ func (s *server) states(path string) map[string]string {
 	return out
 }
 
-// TestStatusOfSameService checks that the status of a service intent names the others that
-// describe its service, and shows the objects that are generated from all of them.
+// TestStatusOfSameService checks that a service intent's status lists the other intents that describe the same
+// service, and shows the objects generated from all of them.
 func TestStatusOfSameService(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -55,30 +55,30 @@ func TestStatusOfSameService(t *testing.T) {
 func TestStatus(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	diff(t, "before any edge", map[string]string{"acme/edge-1": "Pending", "acme/edge-2": "Pending"}, s.states(servicePath))
+	diff(t, "before any cluster connects", map[string]string{"acme/edge-1": "NeverSeen", "acme/edge-2": "NeverSeen"}, s.states(servicePath))
 	fleet := s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
 	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":0,"neverSeen":2,"behind":2,"withProblems":0,"unknown":0,"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
 	diff(t, "objects", parse(t, `{"AccessPoint":1,"Client":1,"Cluster":2,"DeploymentIntentGroup":1,"Generator":0,"InboundIntent":1,"IstioResource":0,"LogicalCloud":0,"Project":0,"OutboundIntent":0,"RoleBinding":0,"RoutingRule":0,"TrafficGroupIntent":1}`), fleet["objects"])
 
 	path := intent.ClusterPath("acme", "edge-1")
-	edge := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})
+	xdsClient := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})
 	snap := s.snapshots.Build(s.store.State(), path)
 	var names []string
 	for _, typ := range resource.XDSTypes {
 		if snap.Resources(typ.ID).Len() > 0 {
 			name := typ.Group + "/" + typ.Kind
 			names = append(names, name)
-			edge.Sent(name, snap.Resources(typ.ID).Version(), snap.Revision)
+			xdsClient.Sent(name, snap.Resources(typ.ID).Version(), snap.Revision)
 		}
 	}
 	diff(t, "sent", "Sent", s.states(servicePath)["acme/edge-1"])
 	for i, name := range names {
 		typ := resource.Types[slices.IndexFunc(resource.Types[:], func(t *resource.Type) bool { return t.Group+"/"+t.Kind == name })]
 		if i == 0 {
-			edge.Rejected(name, snap.Resources(typ.ID).Version(), "no such field")
+			xdsClient.Rejected(name, snap.Resources(typ.ID).Version(), "no such field")
 			continue
 		}
-		edge.Acknowledged(name, snap.Resources(typ.ID).Version())
+		xdsClient.Acknowledged(name, snap.Resources(typ.ID).Version())
 	}
 	diff(t, "rejected", "Rejected", s.states(servicePath)["acme/edge-1"])
 	status := s.must(200, "GET", shortPath("status", edge1), "").decoded(t).(map[string]any)
@@ -86,10 +86,10 @@ func TestStatus(t *testing.T) {
 	diff(t, "types behind", 1.0, status["lag"].(map[string]any)["types"])
 	for _, name := range names {
 		typ := resource.Types[slices.IndexFunc(resource.Types[:], func(t *resource.Type) bool { return t.Group+"/"+t.Kind == name })]
-		edge.Acknowledged(name, snap.Resources(typ.ID).Version())
+		xdsClient.Acknowledged(name, snap.Resources(typ.ID).Version())
 	}
-	diff(t, "acknowledged", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "Pending"}, s.states(servicePath))
-	diff(t, "with the group's namespace", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "Pending"}, s.states(groupPath))
+	diff(t, "acknowledged", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "NeverSeen"}, s.states(servicePath))
+	diff(t, "with the group's namespace", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "NeverSeen"}, s.states(groupPath))
 	status = s.must(200, "GET", shortPath("status", edge1), "").decoded(t).(map[string]any)
 	diff(t, "lag", parse(t, `{"types":0}`), status["lag"])
 	for _, typ := range status["types"].([]any) {
@@ -98,7 +98,7 @@ func TestStatus(t *testing.T) {
 			t.Errorf("type is not acknowledged as wanted: %v", m)
 		}
 	}
-	edge.Close()
+	xdsClient.Close()
 	diff(t, "after the connection", "Disconnected", s.must(200, "GET", shortPath("status", edge1), "").member(t, "connectivity"))
 	fleet = s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
 	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":1,"neverSeen":1,"behind":1,"withProblems":0,"unknown":0,"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
@@ -118,9 +118,9 @@ func TestIntentStatus(t *testing.T) {
 	if len(objects) == 0 || objects[0].(map[string]any)["kind"] != "AuthorizationPolicy" {
 		t.Errorf("the access point's objects are %v", objects)
 	}
-	// A cluster that gets only bundles never acknowledges anything.
+	// A cluster that receives only bundles never acknowledges anything over xDS.
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"bundle","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
-	diff(t, "only the bundle", "Pending", s.states(servicePath)["acme/edge-1"])
+	diff(t, "only the bundle", "NeverSeen", s.states(servicePath)["acme/edge-1"])
 	status := s.must(200, "GET", shortPath("status", edge1), "").decoded(t).(map[string]any)
 	diff(t, "lag with only bundles", parse(t, `{"types":0}`), status["lag"])
 
@@ -147,12 +147,12 @@ func TestIntentStatus(t *testing.T) {
 	}
 	s.must(201, "POST", servicePath+"/clients", `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"a=b","namespaces":[],"cidrs":[]}}`)
 	report = s.must(200, "GET", shortPath("status", servicePath+"/clients/lone"), "").decoded(t).(map[string]any)
-	diff(t, "client placed nowhere", "its app lone runs on no registered cluster, so there is nothing to generate for its calls", report["message"])
+	diff(t, "client placed nowhere", "the client's app lone is not placed on any registered cluster, so no configuration is generated for its calls", report["message"])
 	s.must(404, "GET", shortPath("status", servicesPath+"/none"), "")
 }
 
-// TestInstallerReports checks that the status of clusters and intents shows an
-// installer's report, and that the store keeps little of it.
+// TestInstallerReports checks that the status of clusters and intents shows an installer's report, and that the
+// store keeps only a small part of the report.
 func TestInstallerReports(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -203,19 +203,19 @@ func TestInstallerReports(t *testing.T) {
 	s.must(404, "POST", clustersPath+"/none/reports", `{"revision":1,"hash":"x"}`)
 }
 
-// TestAgentReports checks that the status of clusters and intents shows the objects that istiods
-// really use, as their agent has reported them.
+// TestAgentReports checks that the status of clusters and intents shows the objects that istiods actually use,
+// as reported by their agent.
 func TestAgentReports(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	path := intent.ClusterPath("acme", "edge-1")
 	snap := s.snapshots.Build(s.store.State(), path)
-	edge := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "delta"})
+	xdsClient := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "delta"})
 	for _, typ := range resource.XDSTypes {
-		edge.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
-		edge.Acknowledged(typ.GroupKind(), snap.Resources(typ.ID).Version())
+		xdsClient.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
+		xdsClient.Acknowledged(typ.GroupKind(), snap.Resources(typ.ID).Version())
 	}
-	var first *resource.Resource // an object of the service
+	var first *resource.Resource // one of the service's objects
 	for o := range snap.Resources(resource.PeerAuthentication).All() {
 		first = o
 	}
@@ -241,7 +241,7 @@ func TestAgentReports(t *testing.T) {
 	diff(t, "intent whose objects are used", "InSync", s.states(servicePath)["acme/edge-1"])
 
 	unused := used
-	unused.Used, unused.HeldBack = 38, "the update deletes 30 of 40 objects"
+	unused.Used, unused.PauseReason = 38, "the update deletes 30 of 40 objects"
 	unused.Unused = []intent.UnusedObject{
 		{FailedObject: intent.FailedObject{Kind: "PeerAuthentication", Namespace: first.Namespace, Name: first.Name, Message: "istiod has another one"}, State: intent.Shadowed},
 		{FailedObject: intent.FailedObject{Kind: "Sidecar", Namespace: "a", Name: "b", Message: "unknown field"}, State: intent.Dropped},
@@ -250,29 +250,29 @@ func TestAgentReports(t *testing.T) {
 	got := agent().(map[string]any)
 	diff(t, "unused objects", parse(t, `[{"kind":"PeerAuthentication","namespace":"`+first.Namespace+`","name":"`+first.Name+`","message":"istiod has another one","state":"Shadowed"},
 		{"kind":"Sidecar","namespace":"a","name":"b","message":"unknown field","state":"Dropped"}]`), got["unused"])
-	diff(t, "held back", "the update deletes 30 of 40 objects", got["heldBack"])
-	diff(t, "fleet", "Rejected the agent keeps an older configuration: the update deletes 30 of 40 objects", fleet())
+	diff(t, "held back", "the update deletes 30 of 40 objects", got["pauseReason"])
+	diff(t, "fleet", "Rejected the agent has paused updates: the update deletes 30 of 40 objects", fleet())
 	status := s.must(200, "GET", shortPath("status", servicePath), "").member(t, "clusters").([]any)[0].(map[string]any)
-	diff(t, "intent with an unused object", []any{"Rejected", "istiod does not use PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{syncOf(status)["state"], syncOf(status)["message"]})
+	diff(t, "intent with an unused object", []any{"Rejected", "istiod is not using PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{syncOf(status)["state"], syncOf(status)["message"]})
 	metrics := s.must(200, "GET", "/metrics", "").body
-	for _, line := range []string{"meshwright_fleet_unused_objects 2", "meshwright_fleet_held_back_clusters 1"} {
+	for _, line := range []string{"meshwright_fleet_unused_objects 2", "meshwright_fleet_paused_clusters 1"} {
 		if !strings.Contains(metrics, line+"\n") {
 			t.Errorf("the metrics lack %s", line)
 		}
 	}
 
-	// The intent changes. The report on its old objects does not count any more.
+	// After the intent changes, the report about its old objects no longer applies.
 	s.must(200, "PUT", servicePath, changedServiceBody)
 	snap = s.snapshots.Build(s.store.State(), path)
 	for _, typ := range resource.XDSTypes {
-		edge.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
-		edge.Acknowledged(typ.GroupKind(), snap.Resources(typ.ID).Version())
+		xdsClient.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
+		xdsClient.Acknowledged(typ.GroupKind(), snap.Resources(typ.ID).Version())
 	}
 	diff(t, "intent after a change", "InSync", s.states(servicePath)["acme/edge-1"])
 }
 
-// TestUnusedObjectsOfOthers checks that only those who may read an intent hear that its objects
-// are not used.
+// TestUnusedObjectsOfOthers checks that only callers who may read an intent can see that its objects are
+// unused.
 func TestUnusedObjectsOfOthers(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	path := intent.ClusterPath("acme", "edge-1")
@@ -287,15 +287,15 @@ func TestUnusedObjectsOfOthers(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := map[string]int{}
-	for _, name := range []string{"viewer", "viewer-elsewhere", "installer", "edge"} {
+	for _, name := range []string{"viewer", "viewer-elsewhere", "installer", "cluster"} {
 		status := s.withToken(issuer.Token(name)).must(200, "GET", shortPath("status", edge1), "").decoded(t).(map[string]any)
 		got[name] = len(status["agent"].(map[string]any)["unused"].([]any))
 	}
-	diff(t, "the unused objects that they see", map[string]int{"viewer": 1, "viewer-elsewhere": 0, "installer": 1, "edge": 0}, got)
+	diff(t, "the unused objects that they see", map[string]int{"viewer": 1, "viewer-elsewhere": 0, "installer": 1, "cluster": 0}, got)
 }
 
-// TestWaitForDelivery asks for the status of an intent before the clusters have its
-// configuration. The response must come when the last one has.
+// TestWaitForDelivery requests an intent's status before the clusters have its configuration. The response must
+// arrive when the last cluster has the configuration.
 func TestWaitForDelivery(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -307,12 +307,12 @@ func TestWaitForDelivery(t *testing.T) {
 			t.Errorf("the response comes before %s has its configuration", name)
 		}
 		path := intent.ClusterPath("acme", name)
-		edge := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})
+		xdsClient := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})
 		snap := s.snapshots.Build(s.store.State(), path)
 		for _, typ := range resource.XDSTypes {
 			if all := snap.Resources(typ.ID); all.Len() > 0 {
-				edge.Sent(typ.Group+"/"+typ.Kind, all.Version(), snap.Revision)
-				edge.Acknowledged(typ.Group+"/"+typ.Kind, all.Version())
+				xdsClient.Sent(typ.Group+"/"+typ.Kind, all.Version(), snap.Revision)
+				xdsClient.Acknowledged(typ.Group+"/"+typ.Kind, all.Version())
 			}
 		}
 	}
@@ -321,18 +321,18 @@ func TestWaitForDelivery(t *testing.T) {
 	}
 }
 
-// TestWaitForDeliveryTimeout checks that the response comes after a while even if no
-// cluster has the configuration.
+// TestWaitForDeliveryTimeout checks that the response arrives after a timeout even if no cluster has the
+// configuration.
 func TestWaitForDeliveryTimeout(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.HoldTimeout = time.Millisecond })
 	s.fleet()
 	for _, c := range s.must(200, "GET", shortPath("status", servicePath)+"?wait=true", "").member(t, "clusters").([]any) {
-		diff(t, "state", "Pending", syncOf(c)["state"])
+		diff(t, "state", "NeverSeen", syncOf(c)["state"])
 	}
 }
 
-// TestAmbientStatus checks that nothing looks delivered to an ambient cluster before it is in the API server,
-// and that the status compares the data plane with the one that the agent sees.
+// TestAmbientStatus checks that nothing is reported as delivered to an ambient cluster before it is in the API
+// server, and that the status compares the configured data plane with the one that the agent observes.
 func TestAmbientStatus(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -348,16 +348,16 @@ func TestAmbientStatus(t *testing.T) {
 		}
 	}
 	agentSees(intent.Mixed)
-	diff(t, "an undeclared ztunnel", true, warns("ztunnel runs there"))
+	diff(t, "an undeclared ztunnel", true, warns("the cluster runs ztunnel"))
 
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","dataPlane":"mixed","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
-	snap, edge := s.snapshots.Build(s.store.State(), path), s.tracker.Connect(path, response.Peer{Protocol: "sotw"})
+	snap, xdsClient := s.snapshots.Build(s.store.State(), path), s.tracker.Connect(path, response.Peer{Protocol: "sotw"})
 	for _, typ := range resource.XDSTypes {
-		edge.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
-		edge.Acknowledged(typ.GroupKind(), snap.Resources(typ.ID).Version())
+		xdsClient.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
+		xdsClient.Acknowledged(typ.GroupKind(), snap.Resources(typ.ID).Version())
 	}
 	state := func() []any {
-		return []any{s.states(servicePath)["acme/edge-1"], warns("no installer has reported"), warns("ztunnel runs there")}
+		return []any{s.states(servicePath)["acme/edge-1"], warns("no installer has reported"), warns("the cluster runs ztunnel")}
 	}
 	diff(t, "after xDS alone", []any{"Pending", true, false}, state())
 
@@ -370,7 +370,7 @@ func TestAmbientStatus(t *testing.T) {
 	diff(t, "a missing ztunnel", true, warns("no ztunnel is connected"))
 }
 
-// attention returns the state and the message of each cluster that the status of the fleet names.
+// attention returns the state and message of each cluster that the fleet status lists as needing attention.
 func (s *server) attention() map[string]string {
 	s.t.Helper()
 	out := map[string]string{}
@@ -386,7 +386,7 @@ func describeState(status map[string]any) string {
 	return fmt.Sprint(syncOf(status)["state"], " ", message)
 }
 
-// connect records a connection of a cluster.
+// connect records a connection from a cluster.
 func (s *server) connect(cluster, protocol string) *clusters.Connection {
 	return s.tracker.Connect(intent.ClusterPath("acme", cluster), response.Peer{Address: "192.0.2.50:1234", Protocol: protocol})
 }
@@ -400,7 +400,7 @@ func (s *server) acknowledgeAll(c *clusters.Connection, cluster string) {
 	}
 }
 
-// agentReports stores a report of the agent of edge-1 about the current configuration.
+// agentReports stores a report from edge-1's agent about the current configuration.
 func (s *server) agentReports(report intent.AgentReport) {
 	s.t.Helper()
 	snap := s.snapshots.Build(s.store.State(), intent.ClusterPath("acme", "edge-1"))
@@ -425,7 +425,7 @@ func TestClusterStateOnAllRoutes(t *testing.T) {
 	diff(t, "the metric", true, strings.Contains(s.must(200, "GET", "/metrics", "").body, `meshwright_fleet_cluster_states{state="Unverified"} 1`))
 }
 
-// TestWorstClustersFirst checks that clusters that are only away do not push others off the page.
+// TestWorstClustersFirst checks that clusters that are merely offline do not push other clusters off the page.
 func TestWorstClustersFirst(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.MaxPage = 1 })
 	s.fleet()
@@ -433,8 +433,8 @@ func TestWorstClustersFirst(t *testing.T) {
 	diff(t, "the page", map[string]string{"acme/edge-2": "Pending "}, s.attention())
 }
 
-// TestStatusWithoutMesh checks that objects which are delivered only in bundles never
-// count as acknowledged, and that the status names the routes that have to be set up by hand.
+// TestStatusWithoutMesh checks that objects that are delivered only in bundles never count as acknowledged, and
+// that the status lists the routes that must be set up manually.
 func TestStatusWithoutMesh(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -443,12 +443,12 @@ func TestStatusWithoutMesh(t *testing.T) {
 	delete(report, "revision")
 	diff(t, "status", parse(t, `{"path":"`+path+`","warnings":[],"clusters":[
 		{"cluster":"acme/edge-1","problems":[],
-		 "sync":{"state":"Pending","message":"Service, NetworkPolicy: delivered in the cluster's bundle, whose installer has not reported"},
-		 "health":{"state":"Unknown","reason":"Facts","message":"no agent reports on the cluster"},
+		 "sync":{"state":"NeverSeen","message":"Service, NetworkPolicy: delivered in the cluster's bundle, but the installer has not reported"},
+		 "health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"},
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"NetworkPolicy","namespace":"shop","name":"mw-shop-production-clock-NAME"}]},
-		{"cluster":"acme/edge-2","sync":{"state":"Incomplete","message":"some of its objects could not be generated: see problems"},
-		 "health":{"state":"Unknown","reason":"Facts","message":"no agent reports on the cluster"},
-		 "problems":[{"intent":"`+path+`","message":"without a mesh, the route into cluster acme/edge-1 is not generated: forward the traffic that arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],
+		{"cluster":"acme/edge-2","sync":{"state":"Incomplete","message":"some of the intent's objects could not be generated: see problems"},
+		 "health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"},
+		 "problems":[{"intent":"`+path+`","message":"the service is not in a mesh, so the route into cluster acme/edge-1 is not generated: forward the traffic that arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"EndpointSlice","namespace":"shop","name":"mw-shop-production-clock-ipv4-NAME"}]}]}`),
 		withoutHashes(report))
 	s.must(422, "POST", servicesPath, `{"metadata":{"name":"clock2"},"spec":{"app":"basket","appLabel":"app=clock","serviceName":"clock2","port":123,"protocol":"UDP"}}`)
@@ -467,8 +467,8 @@ func withoutHashes(report map[string]any) map[string]any {
 	return report
 }
 
-// TestExternalServiceWithoutBundles checks that the status names certificates that can't
-// reach a cluster, because it gets no bundles.
+// TestExternalServiceWithoutBundles checks that the status reports certificates that can't be delivered because
+// the cluster receives no bundles.
 func TestExternalServiceWithoutBundles(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -478,7 +478,7 @@ func TestExternalServiceWithoutBundles(t *testing.T) {
 		"port":443,"protocol":"HTTP","tls":{"caCertificate":"`+certificate+`"}}}`)
 	_, on := s.kinds(externalServicesPath + "/pay")
 	diff(t, "state", "Incomplete", syncOf(on)["state"])
-	if problems := on["problems"].([]any); len(problems) != 1 || !strings.Contains(problems[0].(map[string]any)["message"].(string), "takes no bundles") {
+	if problems := on["problems"].([]any); len(problems) != 1 || !strings.Contains(problems[0].(map[string]any)["message"].(string), "uses only xDS delivery") {
 		t.Errorf("problems: %v", problems)
 	}
 }
@@ -486,7 +486,8 @@ func TestExternalServiceWithoutBundles(t *testing.T) {
 // syncOf returns the sync condition of a decoded status.
 func syncOf(status any) map[string]any { return asMap(asMap(status)["sync"]) }
 
-// TestWaitSkipsOffline checks that a wait ends without the offline members of a group of clusters.
+// TestWaitSkipsOffline checks that a wait completes without waiting for the offline clusters in a cluster
+// group.
 func TestWaitSkipsOffline(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -504,8 +505,8 @@ func TestWaitSkipsOffline(t *testing.T) {
 		return rows
 	}
 	connection := s.connect("a", "sotw")
-	diff(t, "before", []string{"4 clusters with tier=shop (not acme/a) Pending offline=true", "acme/a Pending offline=false"}, read("?skipOffline=true"))
+	diff(t, "before", []string{"4 clusters with tier=shop (not acme/a) NeverSeen offline=true", "acme/a Pending offline=false"}, read("?skipOffline=true"))
 	s.confirmAll(connection, "a")
-	diff(t, "after", []string{"4 clusters with tier=shop (not acme/a) Pending offline=true", "acme/a InSync offline=false"}, read("?skipOffline=true&wait=ready"))
+	diff(t, "after", []string{"4 clusters with tier=shop (not acme/a) NeverSeen offline=true", "acme/a InSync offline=false"}, read("?skipOffline=true&wait=ready"))
 	s.must(400, "GET", shortPath("status", servicePath)+"?wait=soon", "")
 }

@@ -28,7 +28,7 @@ func (r *request) listQuery() (q listQuery, err error) {
 		return q, err
 	}
 	if q.top = r.pathParameter(); q.top == "" && q.scope.Project != "" && strings.Contains(q.scope.Kind.Template(), "{project}") {
-		q.top = intent.ProjectPath(q.scope.Project) // spares the scan of other projects
+		q.top = intent.ProjectPath(q.scope.Project) // avoids scanning other projects
 	}
 	if token := r.Gin.Query("continue"); token != "" {
 		position, ok := decodePagePosition(token)
@@ -43,7 +43,8 @@ func (r *request) listQuery() (q listQuery, err error) {
 	return q, err
 }
 
-// maxPageDeliveries ends a page early, so that the client gets its first rows quickly. See [delivery.States.Deliveries].
+// maxPageDeliveries is the number of deliveries after which a page ends early, so that the client receives its
+// first rows quickly. See [delivery.States.Deliveries].
 const maxPageDeliveries = 25_000
 
 // getTable returns a page of the objects of one kind from all projects that the caller may read.
@@ -76,7 +77,7 @@ func getTable(r *request) (*rest.Response, error) {
 		table.SilentMembers = builder.states.SilentMembers()
 	}
 	resp := &rest.Response{Status: http.StatusOK, Body: table}
-	if hasMore { // the token names only an object that the caller has seen
+	if hasMore { // the token must name only an object that the caller has seen
 		resp.Link = r.nextPageLink(string(table.Rows[len(table.Rows)-1].Path))
 	}
 	return resp, nil
@@ -93,8 +94,12 @@ func (r *request) listMatching(q *listQuery) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		var hidden intent.Path // the last project that the caller may not read
 		for o := range candidates {
-			if o.Path <= q.after || !o.Path.IsWithin(q.top) || hidden != "" && o.Path.IsWithin(hidden) ||
-				!q.scope.IsInScope(o.Path) || !q.selector.Matches(labels.Set(o.Metadata.Labels)) {
+			isInRange := o.Path > q.after && o.Path.IsWithin(q.top)
+			isHidden := hidden != "" && o.Path.IsWithin(hidden)
+			if !isInRange || isHidden {
+				continue
+			}
+			if !q.scope.IsInScope(o.Path) || !q.selector.Matches(labels.Set(o.Metadata.Labels)) {
 				continue
 			}
 			if !r.CanRead(o.Path) {
@@ -106,8 +111,8 @@ func (r *request) listMatching(q *listQuery) iter.Seq[*intent.Object] {
 	}
 }
 
-// listProjects returns all projects in path order. One that only has groups or logical clouds is not stored,
-// and its object has no spec.
+// listProjects returns all projects in path order. A project that exists only through its groups or logical
+// clouds is not stored, and is returned as an object without a spec.
 func listProjects(st *state.State) []*intent.Object {
 	projects := map[intent.Path]*intent.Object{}
 	for _, kind := range []intent.Kind{intent.KindGroup, intent.KindLogicalCloud} {

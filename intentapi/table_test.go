@@ -67,7 +67,7 @@ func TestTablePages(t *testing.T) {
 	}
 }
 
-// TestTablePageEndsEarly lists more pairs of clients and different clusters than one request may examine.
+// TestTablePageEndsEarly lists more combinations of clients and distinct clusters than one request may examine.
 func TestTablePageEndsEarly(t *testing.T) {
 	s := startChain(t, fleettest.Chain{Shops: 600})
 	diff(t, "pages with equal shops", 1, len(s.tablePages("clients")))
@@ -100,7 +100,8 @@ func TestTableHidesOtherProjects(t *testing.T) {
 	}
 }
 
-// TestTableStates checks that the rows of a table sum up the statuses of their objects, whatever the clusters do.
+// TestTableStates checks that a table's rows summarize their objects' statuses, whatever state the clusters are
+// in.
 func TestTableStates(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -124,21 +125,21 @@ func TestTableStates(t *testing.T) {
 			diff(t, when+": "+string(kind), []string{want}, s.column(document.NounOf(kind).Plural, "Sync"))
 		}
 	}
-	check("before any cluster has connected", "Pending")
+	check("before any cluster has connected", "NeverSeen")
 	diff(t, "the clusters", []string{"NeverSeen", "NeverSeen"}, s.column("clusters", "Sync"))
 	diff(t, "health without agents", []string{"Unknown", "Unknown", "Unknown"}, append(s.column("clusters", "Health"), s.column("services", "Health")...))
 	first := s.connect("edge-1", "sotw")
 	s.confirmAll(first, "edge-1")
-	check("when one has confirmed", "Pending on 1 of 2")
+	check("when one has acknowledged", "NeverSeen on 1 of 2")
 	s.visit("edge-2")
 	check("when the other has confirmed and left", "InSync")
 	diff(t, "the clusters then", []string{"InSync", "Disconnected"}, s.column("clusters", "Sync"))
 
-	// The absent cluster keeps the objects of an app that has moved away.
+	// The offline cluster keeps the objects of an app that has moved away.
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
 		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`)
 	s.confirmAll(first, "edge-1")
-	check("while it is still in force", "Disconnected on 1 of 2")
+	check("while it is still in effect", "Disconnected on 1 of 2")
 	s.visit("edge-2")
 	check("when the removal is confirmed", "InSync")
 
@@ -147,7 +148,8 @@ func TestTableStates(t *testing.T) {
 	diff(t, "without placements", []any{[]string{"on no cluster"}, response.State("")}, []any{s.column("services", "Sync"), s.tablePages("services")[0].Rows[0].State})
 }
 
-// TestTableBuildsServiceOnce checks that the row of a client costs much less than the configuration of its service.
+// TestTableBuildsServiceOnce checks that a client's row costs much less than building its service's
+// configuration.
 func TestTableBuildsServiceOnce(t *testing.T) {
 	const clients = 100
 	s := start(t)

@@ -32,7 +32,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot"
 )
 
-// faultyStore is a store that can fail, or be behind the other members.
+// faultyStore is a store that can fail, or lag behind the other members.
 type faultyStore struct {
 	rest.Store
 	once          sync.Once
@@ -40,8 +40,8 @@ type faultyStore struct {
 	propose       func() error
 	beforePropose func()
 	set           func()
-	paused        atomic.Pointer[state.State] // the result of State until a barrier makes it catch up
-	cutOff        atomic.Bool                 // barriers fail, and the store is not available
+	paused        atomic.Pointer[state.State] // returned by State until a barrier makes the store catch up
+	cutOff        atomic.Bool                 // if set, barriers fail and the store is unavailable
 }
 
 func (f *faultyStore) Available() error {
@@ -103,7 +103,7 @@ type server struct {
 	token     string // sent with each request, unless empty
 }
 
-// withToken returns the same server, called with a token.
+// withToken returns a copy of s that sends token with each request.
 func (s *server) withToken(token string) *server {
 	other := *s
 	other.token = token
@@ -135,7 +135,7 @@ func start(t testing.TB, configure ...func(*intentapi.Config, *raftstore.Config)
 	return startWithSource(t, func(store snapshot.Source) snapshot.Source { return store }, configure...)
 }
 
-// startWithSource is start with something between the store and the snapshot cache.
+// startWithSource is like start, but uses wrap to intercept the snapshot cache's access to the store.
 func startWithSource(t testing.TB, wrap func(snapshot.Source) snapshot.Source, configure ...func(*intentapi.Config, *raftstore.Config)) *server {
 	t.Helper()
 	registry := prometheus.NewRegistry()
@@ -144,7 +144,7 @@ func startWithSource(t testing.TB, wrap func(snapshot.Source) snapshot.Source, c
 	config, storeConfig := intentapi.DefaultConfig(), raftstore.DefaultConfig()
 	config.IsStoreEncrypted = true
 	storeConfig.Dir, config.AgentHubs = t.TempDir(), []string{"hub.example:15012"}
-	config.RateLimit = 0 // a busy machine must not make tenants pause
+	config.RateLimit = 0 // tenants must not be rate limited just because the machine is busy
 	for _, f := range configure {
 		f(&config, &storeConfig)
 	}
@@ -211,8 +211,8 @@ func (s *server) do(method, path, body string, headers ...string) reply {
 	return r
 }
 
-// raw is do without the check. If there is no response, the test fails and the reply
-// is empty, so any goroutine may call it.
+// raw is like do, but skips the checks. If there is no response, it marks the test as failed and returns an
+// empty reply, so it may be called from any goroutine.
 func (s *server) raw(method, path, body string, headers ...string) reply {
 	s.t.Helper()
 	resp, err := s.open(s.t.Context(), method, path, body, headers...)
@@ -229,7 +229,7 @@ func (s *server) raw(method, path, body string, headers ...string) reply {
 	return reply{resp.StatusCode, resp.Header, string(text)}
 }
 
-// must is like do, but the request must get a certain status.
+// must is like do, but fails the test unless the response has the given status.
 func (s *server) must(status int, method, path, body string, headers ...string) reply {
 	s.t.Helper()
 	r := s.do(method, path, body, headers...)
@@ -239,7 +239,7 @@ func (s *server) must(status int, method, path, body string, headers ...string) 
 	return r
 }
 
-// waitForHeldRequest waits until the server holds a request.
+// waitForHeldRequest waits until a long-polling request is blocked in the server.
 func (s *server) waitForHeldRequest() {
 	s.t.Helper()
 	wait.True(s.t, "the held request", func() bool {
@@ -247,23 +247,23 @@ func (s *server) waitForHeldRequest() {
 	})
 }
 
-// decoded returns the body as plain values.
+// decoded returns the body as generic JSON values.
 func (r reply) decoded(t testing.TB) any {
 	t.Helper()
 	return parse(t, r.body)
 }
 
-// member returns a member of the object in the body.
+// member returns the named field of the JSON object in the body.
 func (r reply) member(t testing.TB, name string) any { return r.decoded(t).(map[string]any)[name] }
 
-// parse decodes JSON as plain values.
+// parse decodes text into generic JSON values.
 func parse(t testing.TB, text string) (v any) {
 	t.Helper()
 	parseInto(t, text, &v)
 	return v
 }
 
-// parseInto decodes JSON into a pointer.
+// parseInto decodes JSON into the value that into points to.
 func parseInto(t testing.TB, text string, into any) {
 	t.Helper()
 	if err := json.Unmarshal([]byte(text), into); err != nil {
@@ -281,7 +281,7 @@ func encode(t testing.TB, v any) string {
 	return string(text)
 }
 
-// problem returns a problem without its request id, which differs in each run.
+// problem returns the problem in the body without its request ID, which differs in each run.
 func (r reply) problem(t testing.TB) any {
 	t.Helper()
 	if got := r.header.Get("Content-Type"); got != "application/problem+json" {
@@ -308,7 +308,8 @@ func diff(t testing.TB, what string, want, got any) {
 // shortPath returns the URL of an operation, such as "status", on the object at a storage path.
 func shortPath(operation, path string) string { return document.URLPath(operation, intent.Path(path)) }
 
-// documentAt returns the JSON body of the object at a path as a document, which does not replace the object's children.
+// documentAt converts the JSON body of the object at path into a document. Applying the document does not
+// replace the object's children.
 func documentAt(path, body string) string { return `{"anchor":"` + path + `",` + body[1:] + "\n" }
 
 // Paths that most tests use.
@@ -323,8 +324,8 @@ const (
 	accessPath   = clientPath + "/access-points/read"
 )
 
-// fleet creates two clusters, an inbound service on the first one, a client on the
-// second one, and the client's access point.
+// fleet creates two clusters, a service on the first cluster, a client on the second, and the client's access
+// point.
 func (s *server) fleet() {
 	s.t.Helper()
 	for _, w := range []struct{ path, body string }{
@@ -344,9 +345,10 @@ func (s *server) fleet() {
 
 const serviceBody = `{"metadata":{"name":"basket"},"spec":{"app":"basket","appLabel":"app=basket","serviceName":"basket","port":8080,"protocol":"HTTP"}}`
 
-// changedServiceBody changes the objects of both clusters. Those of the serving cluster depend only on the targetPort.
+// changedServiceBody changes the objects of both clusters. It sets targetPort because the serving cluster's
+// objects depend only on that port.
 var changedServiceBody = strings.Replace(serviceBody, `"port":8080`, `"port":8081,"targetPort":8081`, 1)
 
 // peerWarning is returned by the write that first enforces the clients of serviceBody.
-const peerWarning = "service basket: its pods can't call each other, because the service account of app basket is unknown. " +
-	"If they need to, give the app its own service account. Otherwise set peers: deny"
+const peerWarning = "service basket: the service's pods can't call each other, because the service account of app basket is unknown. " +
+	"If they need to, use a dedicated service account for the app. Otherwise set peers: deny"

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/natural"
@@ -17,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// getTraffic returns who may call whom: by the stored intents, or for one cluster by those that it
-// has confirmed.
+// getTraffic returns the call graph. For the fleet it is based on the stored intents, and for one cluster on
+// the revision that the cluster has acknowledged.
 func getTraffic(r *request) (*rest.Response, error) {
 	cluster, err := r.clusterParameter()
 	if err != nil {
@@ -40,36 +39,36 @@ func getTraffic(r *request) (*rest.Response, error) {
 	return trafficResponse(graph, err)
 }
 
-// trafficSource returns the State for the call graph of a cluster, or for "" of the fleet. The note says
-// which one it is, unless the clusters have the current one.
+// trafficSource returns the State for cluster's call graph, or for the fleet's if cluster is "". If any of
+// these clusters is behind, note explains which revision the graph shows.
 func (r *request) trafficSource(cluster intent.Path) (st *state.State, note string) {
 	if cluster == "" {
 		if behind := r.Delivery.Behind(r.Context, r.State); len(behind) > 0 {
-			note = "these are the calls that the intents ask for, but they are not confirmed by " + nameSome(behind) + ": choose one cluster to see the calls that it has"
+			note = "this graph shows the calls that the stored intents allow, but they have not been acknowledged by " + nameSome(behind) + "; specify a cluster to see the calls that are in effect there"
 		}
 		return r.State, note
 	}
-	name, confirmed := cluster.ClusterName(), r.Delivery.Acknowledged(r.Context, r.State, cluster)[cluster]
+	name, confirmed := cluster.ShortClusterName(), r.Delivery.Acknowledged(r.Context, r.State, cluster)[cluster]
 	if confirmed == r.State.Revision() {
 		return r.State.ForCluster(cluster), ""
 	}
 	if reason := delivery.ExplainUnknownRevision(r.State, cluster, confirmed); reason != "" {
-		return r.State.ForCluster(cluster), fmt.Sprintf("these are the calls that %s should have, because %s", name, reason)
+		return r.State.ForCluster(cluster), fmt.Sprintf("this graph shows the desired calls for %s, because %s", name, reason)
 	}
 	st, _ = r.State.AsOf(confirmed)
-	return st.ForCluster(cluster), fmt.Sprintf("these are the calls at revision %s, the last one that %s has confirmed: its status lists the pending changes", confirmed, name)
+	return st.ForCluster(cluster), fmt.Sprintf("this graph shows the calls at revision %s, the last revision that %s acknowledged; the cluster's status lists the pending changes", confirmed, name)
 }
 
-// nameSome names the first of some clusters, and counts the others.
+// nameSome lists the names of the first few clusters, followed by the number of remaining clusters.
 func nameSome(clusters []intent.Path) string {
 	var names []string
 	for _, cluster := range natural.Sorted(clusters)[:min(len(clusters), response.MaxNamedClusters)] {
 		names = append(names, cluster.ClusterName())
 	}
 	if more := len(clusters) - len(names); more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), more)
+		return fmt.Sprintf("%s and %d more", intent.FormatClusters(names...), more)
 	}
-	return strings.Join(names, ", ")
+	return intent.FormatClusters(names...)
 }
 
 // getOutage returns the impact that the loss of a cluster would have on the others.

@@ -3,9 +3,11 @@ package intentapi_test
 import (
 	"strings"
 	"testing"
+
+	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// texts returns the member text of each element of a list.
+// texts returns the "text" field of each element of list, one per line.
 func texts(list any) string {
 	var out []string
 	for _, item := range list.([]any) {
@@ -14,8 +16,7 @@ func texts(list any) string {
 	return strings.Join(out, "\n")
 }
 
-// TestTraffic checks the graph of calls, its changes in a dry run, and the impact of the loss of a
-// cluster.
+// TestTraffic checks the call graph, its changes in a dry run, and the impact of losing a cluster.
 func TestTraffic(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -27,7 +28,7 @@ func TestTraffic(t *testing.T) {
 			{"id":"`+web+`","kind":"app","name":"web","group":"`+groupPath+`","clusters":["acme/edge-2"]}],
 		"calls": [{"from":"`+web+`","identity":"shop/web","to":"`+basket+`","host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","intent":"`+servicePath+`","ways":[
 			{"clusters":["acme/edge-2"],"possible":true,"gateways":["eastwest"],
-			 "summary":["GET /basket/* is allowed","goes to acme/edge-1","uses mutual TLS","passes an east-west gateway"],
+			 "summary":["GET /basket/* is allowed","goes to acme/edge-1","uses mutual TLS","passes through an east-west gateway"],
 			 "access":[{"allow":[{"methods":["GET"],"paths":["/basket/*"]}]}],
 			 "routes":[{"shares":[{"weight":100,"clusters":[["acme/edge-1"]],"tls":"MUTUAL"}]}]}]}]}`)
 	for _, query := range []string{"", "?path=" + groupPath, "?path=/v2/projects/", "?path=" + servicePath, "?cluster=acme/edge-1", "?cluster=acme/edge-2"} {
@@ -35,20 +36,21 @@ func TestTraffic(t *testing.T) {
 	}
 	diff(t, "another project", parse(t, `{"nodes":[],"calls":[]}`), s.must(200, "GET", "/v2/traffic?path=/v2/projects/bank", "").decoded(t))
 	diff(t, "the root of the drawing", "svg", s.must(200, "GET", "/v2/traffic?drawing=true", "").member(t, "drawing").(map[string]any)["name"])
-	s.must(400, "GET", "/v2/traffic?cluster=edge-1", "")
+	s.must(400, "GET", "/v2/traffic?cluster=a/b/c", "")
+	s.must(404, "GET", "/v2/traffic?cluster=edge-1", "") // edge-1 belongs to acme, not to the default provider
 	s.must(404, "GET", "/v2/traffic?cluster=acme/edge-9", "")
 
 	preview := s.must(200, "DELETE", clientPath+"?dryRun=true&cascade=true", "").decoded(t).(map[string]any)
-	diff(t, "dry run", "production/web on acme/edge-2 can no longer call basket.shop.mesh.internal:8080: no intent declares it as a client any more", texts(preview["traffic"]))
+	diff(t, "dry run", "production/web on acme/edge-2 can no longer call basket.shop.mesh.internal:8080: the app is no longer declared as a client", texts(preview["traffic"]))
 
 	outage := s.must(200, "GET", edge1+"/outage", "").decoded(t).(map[string]any)
-	diff(t, "lost services", "basket.shop.mesh.internal runs nowhere else, and is lost", texts(outage["services"]))
-	diff(t, "lost calls", "calls of production/web on acme/edge-2 to basket.shop.mesh.internal:8080 fail", texts(outage["calls"]))
+	diff(t, "lost services", "basket.shop.mesh.internal runs nowhere else, and becomes unavailable", texts(outage["services"]))
+	diff(t, "lost calls", "calls from production/web on acme/edge-2 to basket.shop.mesh.internal:8080 fail", texts(outage["calls"]))
 	diff(t, "a cluster without services", parse(t, `{"cluster":"acme/edge-2","services":[],"calls":[]}`), s.must(200, "GET", clustersPath+"/edge-2/outage", "").decoded(t))
 	s.must(404, "GET", clustersPath+"/edge-9/outage", "")
 }
 
-// TestTrafficAccess checks that callers see only the calls of services that they may read.
+// TestTrafficAccess checks that callers see only the calls to services that they may read.
 func TestTrafficAccess(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, elsewhere := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
@@ -57,4 +59,15 @@ func TestTrafficAccess(t *testing.T) {
 	}
 	diff(t, "the graph of an editor of project bank", parse(t, `{"nodes":[],"calls":[]}`), elsewhere.must(200, "GET", "/v2/traffic", "").decoded(t))
 	diff(t, "the outage for an editor of project bank", parse(t, `{"cluster":"acme/edge-1","services":[],"calls":[]}`), elsewhere.must(200, "GET", edge1+"/outage", "").decoded(t))
+}
+
+// TestClusterParameterWithoutProvider checks that a cluster name without a provider refers to the default
+// provider's cluster.
+func TestClusterParameterWithoutProvider(t *testing.T) {
+	s := startChain(t, fleettest.Chain{Shops: 2})
+	graph := func(query string) any { return s.must(200, "GET", "/v2/traffic"+query, "").decoded(t) }
+	diff(t, "the graph", graph("?cluster=edge/shop-1"), graph("?cluster=shop-1"))
+	diff(t, "the note", "this graph shows the desired calls for shop-1, because no istiod or installer there has acknowledged a configuration",
+		graph("?cluster=shop-1").(map[string]any)["note"])
+	diff(t, "an unknown cluster", "cluster warehouse not found", s.must(404, "GET", "/v2/traffic?cluster=warehouse", "").member(t, "detail"))
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// postTransaction carries out all operations of a transaction, or none.
+// postTransaction applies a transaction's operations atomically.
 func postTransaction(r *request) (*rest.Response, error) {
 	body, err := r.ReadBody()
 	if err != nil {
@@ -56,7 +56,8 @@ func postTransaction(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: out, Revision: done.Revision}, nil
 }
 
-// resolveTransaction returns the command for some operations. updates contains the updates among them, by index.
+// resolveTransaction returns the command for ops. updates holds the partial updates, keyed by their index in
+// ops.
 func resolveTransaction(st *state.State, ops []intent.Op, updates map[int]*update) (rules.Command, []string, error) {
 	resolved, warnings, err := resolveUpdates(st, ops, updates)
 	if err == nil && len(updates) > 0 {
@@ -68,15 +69,15 @@ func resolveTransaction(st *state.State, ops []intent.Op, updates map[int]*updat
 	return pipeline.Transaction(resolved...), warnings, err
 }
 
-// decodeTransaction reads all operations. Those that are updates have no object yet. The error has everything that is wrong with
-// the form of their bodies, or else everything that is wrong with the values.
+// decodeTransaction decodes all operations. Operations that are partial updates have no object yet. The error
+// lists all schema violations or, if there are none, all invalid values.
 func decodeTransaction(decoder codec.Decoder, body any) ([]intent.Op, map[int]*update, error) {
 	if violations := decoder.Document.Check("Transaction", body); len(violations) > 0 {
 		return nil, nil, problem.Malformed(violations...)
 	}
 	list := body.(map[string]any)["operations"].([]any)
 	if len(list) == 0 || len(list) > intent.MaxOps {
-		return nil, nil, problem.Malformed(field.Violation{Field: "/operations", Message: "must hold 1 to " + strconv.Itoa(intent.MaxOps) + " operations, has " + strconv.Itoa(len(list))})
+		return nil, nil, problem.Malformed(field.Violation{Field: "/operations", Message: "must contain 1 to " + strconv.Itoa(intent.MaxOps) + " operations, got " + strconv.Itoa(len(list))})
 	}
 	var ops []intent.Op
 	updates := map[int]*update{}
@@ -113,11 +114,11 @@ func decodeTransaction(decoder codec.Decoder, body any) ([]intent.Op, map[int]*u
 }
 
 func invalidObjects(violations []field.Violation) error {
-	return problem.New(http.StatusUnprocessableEntity, "the transaction has invalid objects", violations...)
+	return problem.New(http.StatusUnprocessableEntity, "the transaction contains invalid objects", violations...)
 }
 
-// decodeOperation reads one operation, which the schema allows. The fields of its errors
-// are relative to the operation.
+// decodeOperation decodes one operation that has passed schema validation. The field pointers in its errors are
+// relative to the operation.
 func decodeOperation(decoder codec.Decoder, item map[string]any) (intent.Op, *update, error) {
 	op := intent.Op{Method: intent.Method(item["method"].(string))}
 	ifNoneMatch, _ := item["ifNoneMatch"].(string)
@@ -148,7 +149,7 @@ func decodeOperation(decoder codec.Decoder, item map[string]any) (intent.Op, *up
 		}
 	}
 	if err == nil && kind != intent.KindAgentCA && !slices.Contains(intent.Kinds, kind) {
-		err = intent.Errorf(intent.Malformed, "%s is written by the server only", document.Name(path))
+		err = intent.Errorf(intent.Malformed, "%s can be written only by the hub", document.Name(path))
 	}
 	if err != nil {
 		return op, nil, err
@@ -166,7 +167,7 @@ func decodeOperation(decoder codec.Decoder, item map[string]any) (intent.Op, *up
 			return op, nil, problem.Malformed(field.Violation{Field: "/body", Message: "is missing"})
 		}
 	default:
-		return op, nil, problem.Malformed(field.Violation{Field: "/method", Message: "is not one of POST, PUT, DELETE"})
+		return op, nil, problem.Malformed(field.Violation{Field: "/method", Message: "must be POST, PUT or DELETE"})
 	}
 	op.Object, err = decoder.DecodeObject(kind, path, isCollection, body)
 	if op.Object != nil {
@@ -178,7 +179,8 @@ func decodeOperation(decoder codec.Decoder, item map[string]any) (intent.Op, *up
 	return op, nil, nil
 }
 
-// transactionView is a State with the earlier operations of a transaction applied, for the updates in it.
+// transactionView is a State with a transaction's earlier operations applied. The transaction's partial updates
+// read from it.
 type transactionView struct {
 	state   *state.State
 	written map[intent.Path]*intent.Object // nil for a deleted object
@@ -195,7 +197,8 @@ func (v *transactionView) get(p intent.Path) *intent.Object {
 func (v *transactionView) LabeledClusters(provider, label string) []intent.Path {
 	out := slices.DeleteFunc(v.state.LabeledClusters(provider, label), func(p intent.Path) bool { _, isWritten := v.written[p]; return isWritten })
 	for p, o := range v.written {
-		if o != nil && o.Kind() == intent.KindCluster && p.Segment(2) == provider && slices.Contains(emco.LabelsOf(o), emco.ClusterLabel{ClusterLabel: label}) {
+		isProviderCluster := o != nil && o.Kind() == intent.KindCluster && p.Segment(2) == provider
+		if isProviderCluster && slices.Contains(emco.LabelsOf(o), emco.ClusterLabel{ClusterLabel: label}) {
 			out = append(out, p)
 		}
 	}
@@ -203,8 +206,8 @@ func (v *transactionView) LabeledClusters(provider, label string) []intent.Path 
 	return out
 }
 
-// resolveUpdates returns the operations of a transaction with whole objects in the place of
-// its updates. Each update sees the writes of the operations before it.
+// resolveUpdates returns ops with each partial update replaced by a write of the whole object. Each update sees
+// the writes of the preceding operations.
 func resolveUpdates(st *state.State, ops []intent.Op, updates map[int]*update) (resolved []intent.Op, warnings []string, err error) {
 	resolved = slices.Clone(ops)
 	view := &transactionView{state: st, written: map[intent.Path]*intent.Object{}}

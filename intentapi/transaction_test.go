@@ -49,20 +49,20 @@ func TestInvalidTransactions(t *testing.T) {
 		want any
 	}{
 		"form of the transaction": {`{"operations":[{"path":1,"color":"red"}]}`, problemJSON(400, shapeDetail,
-			"/operations/0/color", "is not a known field", "/operations/0/method", "is missing", "/operations/0/path", "must be a string, is a number")},
-		"no operation":     {tx(), problemJSON(400, shapeDetail, "/operations", "must hold 1 to 1000 operations, has 0")},
-		"too many":         {tx(many...), problemJSON(400, shapeDetail, "/operations", "must hold 1 to 1000 operations, has 1001")},
-		"wrong method":     {tx(good, op("PATCH", servicePath)), problemJSON(400, shapeDetail, "/operations/1/method", "is not one of POST, PUT, DELETE")},
+			"/operations/0/color", "is not a known field", "/operations/0/method", "is missing", "/operations/0/path", "must be a string, got a number")},
+		"no operation":     {tx(), problemJSON(400, shapeDetail, "/operations", "must contain 1 to 1000 operations, got 0")},
+		"too many":         {tx(many...), problemJSON(400, shapeDetail, "/operations", "must contain 1 to 1000 operations, got 1001")},
+		"wrong method":     {tx(good, op("PATCH", servicePath)), problemJSON(400, shapeDetail, "/operations/1/method", "must be POST, PUT or DELETE")},
 		"missing body":     {tx(good, op("PUT", servicePath)), problemJSON(400, shapeDetail, "/operations/1/body", "is missing")},
 		"superfluous body": {tx(good, op("DELETE", servicePath, `,"body":{}`)), problemJSON(400, shapeDetail, "/operations/1/body", "must be absent for a DELETE")},
 		"condition":        {tx(good, op("DELETE", servicePath, `,"ifNoneMatch":"3"`)), problemJSON(400, shapeDetail, "/operations/1/ifNoneMatch", "must be * for a write")},
 		"empty If-Match": {tx(good, op("PUT", clustersPath+"/edge-1", `,"body":{"metadata":{"name":"edge-1"}},"ifMatch":""`)), problemJSON(400, shapeDetail,
-			"/operations/1/ifMatch", "is empty: send the ETag of the object as you read it")},
-		"no path": {tx(good, op("DELETE", "/v2/x")), problemJSON(400, shapeDetail, "/operations/1/path", `"/v2/x" is not the path of an object: see the OpenAPI document for the resource tree`)},
+			"/operations/1/ifMatch", "must not be empty; send the ETag that you received when you read the object")},
+		"no path": {tx(good, op("DELETE", "/v2/x")), problemJSON(400, shapeDetail, "/operations/1/path", `"/v2/x" is not an object path: see the OpenAPI document for the resource tree`)},
 		"form of all bodies": {tx(op("PUT", servicePath, port(`true`)), good, op("PUT", servicePath, port(`[]`)), op("PUT", servicePath, port(`0`))), problemJSON(400, shapeDetail,
-			"/operations/0/body/spec/port", "must be a whole number, is a boolean", "/operations/2/body/spec/port", "must be a whole number, is an array")},
-		"values of all bodies": {tx(op("PUT", servicePath, port(`0`)), good, op("PUT", servicePath, port(`"70000"`))), problemJSON(422, "the transaction has invalid objects",
-			"/operations/0/body/spec/port", "must be from 1 to 65535, is 0", "/operations/2/body/spec/port", "must be from 1 to 65535, is 70000")},
+			"/operations/0/body/spec/port", "must be a whole number, got a boolean", "/operations/2/body/spec/port", "must be a whole number, got an array")},
+		"values of all bodies": {tx(op("PUT", servicePath, port(`0`)), good, op("PUT", servicePath, port(`"70000"`))), problemJSON(422, "the transaction contains invalid objects",
+			"/operations/0/body/spec/port", "must be from 1 to 65535, but is 0", "/operations/2/body/spec/port", "must be from 1 to 65535, but is 70000")},
 		"absent": {tx(good, op("DELETE", servicesPath+"/x")), problemJSON(404, objectName(servicesPath+"/x")+": the service does not exist",
 			"/operations/1/path", "the service does not exist")},
 		"If-Match": {tx(good, op("DELETE", accessPath, `,"ifMatch":"1"`)), problemJSON(412, objectName(accessPath)+": If-Match: the object is at resourceVersion 7: read it again and repeat the change",
@@ -70,7 +70,7 @@ func TestInvalidTransactions(t *testing.T) {
 		"unknown cluster": {
 			tx(good, op("PUT", groupPath, `,"body":{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"a","clusters":[{"clusterProvider":"x","cluster":"y"}]}]}}`)),
 			problemJSON(409, objectName(groupPath)+": a placement names a cluster that does not exist: register it first",
-				"/operations/1/body/spec/placements/0/clusters/0", "cluster x/y does not exist"),
+				"/operations/1/body/spec/placements/0/clusters/0", "cluster x/y not found"),
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -11,9 +11,9 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// updateObject replaces an object with the result of update for the current one, which is
-// nil if there is none. If somebody else changes the object meanwhile, it calls update
-// again. content is as for [request.updateOptions].
+// updateObject replaces the object at p with the result of update, which receives the current object, or nil if
+// there is none. If the object changes concurrently, update is called again. content is passed to
+// [request.updateOptions].
 func (r *request) updateObject(p intent.Path, content []any, consent pipeline.Consent, update func(st *state.State, old *intent.Object) (*intent.Object, error)) (commitResult, error) {
 	ifMatch, ifNoneMatch, err := r.readConditions()
 	if err != nil {
@@ -39,8 +39,8 @@ func (r *request) updateObject(p intent.Path, content []any, consent pipeline.Co
 	return done, locateViolations(err, p)
 }
 
-// updateOptions returns the options for a write whose operations depend on the stored objects. Its
-// Idempotency-Key stands for the content of the request, and not for the objects that follow from it.
+// updateOptions returns the options for a write whose operations depend on the stored objects. The
+// Idempotency-Key is bound to the request's content, not to the resulting objects.
 func (r *request) updateOptions(content []any) (pipeline.Options, error) {
 	key, err := r.IdempotencyKey()
 	if err != nil || key == "" {

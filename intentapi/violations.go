@@ -10,8 +10,8 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// locateViolations makes the fields of a rejection point into the request's body. A
-// violation in another object than p names that object in its message.
+// locateViolations makes a rejection's field pointers refer to the request body. For a violation in an object
+// other than p, the message names that object.
 func locateViolations(err error, p intent.Path) error {
 	var rejection *intent.Error
 	if !errors.As(err, &rejection) || rejection.Path == "" || rejection.Path == p {
@@ -22,8 +22,8 @@ func locateViolations(err error, p intent.Path) error {
 	return &located
 }
 
-// describeViolations moves violations in an object that the request did not write to a
-// field of the request. Their messages name the object.
+// describeViolations attributes the violations in an object that the request did not write to the request field
+// place. Each message names the object.
 func describeViolations(rejection *intent.Error, place string) []field.Violation {
 	var out []field.Violation
 	for _, v := range rejection.Violations {
@@ -32,14 +32,14 @@ func describeViolations(rejection *intent.Error, place string) []field.Violation
 	return out
 }
 
-// locateOperation makes the rejection of a transaction name the object that is refused, and point to its operation.
+// locateOperation makes a transaction's rejection name the rejected object and point to its operation.
 func locateOperation(err error, ops []intent.Op) error {
 	var rejection *intent.Error
-	if !errors.As(err, &rejection) || rejection.Path == "" || rejection.Op >= len(ops) { // without a path, the whole transaction is refused
+	if !errors.As(err, &rejection) || rejection.Path == "" || rejection.Op >= len(ops) { // without a path, the rejection applies to the whole transaction
 		return err
 	}
 	op := ops[rejection.Op]
-	for i := range ops { // a rejection of Istio's validation has only the path
+	for i := range ops { // a rejection from Istio's validation has only a path
 		if ops[i].Path == rejection.Path {
 			if op.Path != rejection.Path {
 				op, rejection.Op = ops[i], i
@@ -72,7 +72,7 @@ func locateOperation(err error, ops []intent.Op) error {
 	return &located
 }
 
-// inMember returns an error about a member of an operation.
+// inMember returns err with its field pointers prefixed by name.
 func inMember(name string, err error) error {
 	p := *problem.From(err)
 	for i, v := range p.Errors {

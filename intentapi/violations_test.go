@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// problemJSON returns the problem of a status. The errors are pairs of field and
-// message.
+// problemJSON returns the expected problem for status. errors contains alternating fields and messages.
 func problemJSON(status int, detail string, errors ...string) any {
 	kinds := map[int][2]string{
 		400: {"malformed", "Bad Request"}, 403: {"forbidden", "Forbidden"}, 404: {"not-found", "Not Found"}, 409: {"conflict", "Conflict"},
@@ -47,12 +46,12 @@ func TestInvalidInput(t *testing.T) {
 		want                     any
 	}{
 		{"empty", "POST", servicesPath, " ", nil, problemJSON(400, "the body is empty")},
-		{"not JSON", "POST", servicesPath, "{", nil, problemJSON(400, "the body is not JSON: it ends too early")},
-		{"more after it", "POST", servicesPath, "{} {}", nil, problemJSON(400, "the body is not JSON: there is more after the value")},
+		{"not JSON", "POST", servicesPath, "{", nil, problemJSON(400, "the body is not JSON: unexpected end of input")},
+		{"more after it", "POST", servicesPath, "{} {}", nil, problemJSON(400, "the body is not JSON: unexpected data after the value")},
 		{"not UTF-8", "POST", servicesPath, "\"\xff\"", nil, problemJSON(400, "the body is not UTF-8")},
-		{"deep", "POST", servicesPath, strings.Repeat("[", 100), nil, problemJSON(400, "the body is not JSON: it nests more than 64 levels")},
-		{"no object", "POST", servicesPath, "[]", nil, problemJSON(400, shapeDetail, "", "must be an object, is an array")},
-		{"null", "POST", servicesPath, "null", nil, problemJSON(400, shapeDetail, "", "must be an object, is null")},
+		{"deep", "POST", servicesPath, strings.Repeat("[", 100), nil, problemJSON(400, "the body is not JSON: nested more than 64 levels deep")},
+		{"no object", "POST", servicesPath, "[]", nil, problemJSON(400, shapeDetail, "", "must be an object, got an array")},
+		{"null", "POST", servicesPath, "null", nil, problemJSON(400, shapeDetail, "", "must be an object, got null")},
 		{
 			"wrong content type", "POST", servicesPath, serviceBody,
 			[]string{"Content-Type: application/x-www-form-urlencoded"},
@@ -63,23 +62,23 @@ func TestInvalidInput(t *testing.T) {
 			[]string{"Content-Type: application/json; charset=latin1"},
 			problemJSON(415, "the body must be application/json or application/yaml, in UTF-8"),
 		},
-		{"too large", "POST", servicesPath, `{"metadata":{"name":"` + strings.Repeat("x", 1<<20) + `"}}`, nil, problemJSON(413, "the body has more than 1048576 bytes: split the request")},
-		{"too large transaction", "POST", "/v2/transactions", strings.Repeat(" ", 1<<20+1), nil, problemJSON(413, "the body has more than 1048576 bytes: split the request")},
+		{"too large", "POST", servicesPath, `{"metadata":{"name":"` + strings.Repeat("x", 1<<20) + `"}}`, nil, problemJSON(413, "the body exceeds 1048576 bytes; split the request")},
+		{"too large transaction", "POST", "/v2/transactions", strings.Repeat(" ", 1<<20+1), nil, problemJSON(413, "the body exceeds 1048576 bytes; split the request")},
 		{
 			"repeated members", "POST", servicesPath, `{"metadata":{"name":"a","name":"b"},"spec":{"a/b":1,"a/b":2}}`, nil,
-			problemJSON(400, shapeDetail, "/metadata/name", "is given more than once", "/spec/a~1b", "is given more than once"),
+			problemJSON(400, shapeDetail, "/metadata/name", "is specified more than once", "/spec/a~1b", "is specified more than once"),
 		},
 		{
 			"every violation of shape", "POST", servicesPath, `{"metadata":{"labels":{"a":1},"color":"red"},"spec":{"app":7,"port":"http","ports":[{"port":1.5}],"Protocol":"HTTP","headless":"no"},"state":{}}`, nil,
 			problemJSON(400, shapeDetail,
 				"/metadata/color", "is not a known field",
-				"/metadata/labels/a", "must be a string, is a number",
+				"/metadata/labels/a", "must be a string, got a number",
 				"/metadata/name", "is missing",
 				"/spec/Protocol", "is not a known field",
-				"/spec/app", "must be a string, is a number",
-				"/spec/headless", "must be a boolean, is a string",
-				"/spec/port", "must be a whole number, is a string",
-				"/spec/ports/0/port", "must be a whole number, is a number",
+				"/spec/app", "must be a string, got a number",
+				"/spec/headless", "must be a boolean, got a string",
+				"/spec/port", "must be a whole number, got a string",
+				"/spec/ports/0/port", "must be a whole number, got a number",
 				"/spec/ports/0/protocol", "is missing",
 				"/spec/protocol", "is missing",
 				"/spec/serviceName", "is missing",
@@ -87,11 +86,11 @@ func TestInvalidInput(t *testing.T) {
 		},
 		{
 			"a number too large", "POST", servicesPath, spec(`{"app":"a","appLabel":"a=b","serviceName":"s","port":1e30,"protocol":"TCP"}`), nil,
-			problemJSON(400, shapeDetail, "/spec/port", "must be a whole number, and not so large"),
+			problemJSON(400, shapeDetail, "/spec/port", "must be an integer within the supported range"),
 		},
 		{
 			"null field", "PUT", servicePath, strings.Replace(serviceBody, "8080", "null", 1), nil,
-			problemJSON(400, shapeDetail, "/spec/port", "must be a whole number, is null"),
+			problemJSON(400, shapeDetail, "/spec/port", "must be a whole number, got null"),
 		},
 		{
 			"no name in a POST", "POST", servicesPath, strings.Replace(serviceBody, `"name":"basket"`, "", 1), nil,
@@ -100,46 +99,46 @@ func TestInvalidInput(t *testing.T) {
 		{
 			"every violation of value", "POST", servicesPath, `{"metadata":{"name":"-x","labels":{"a b":"c"}},"spec":{"app":"","appLabel":"x","serviceName":"A","port":70000,"protocol":"SMTP"}}`, nil,
 			problemJSON(422, "the service is invalid",
-				"/metadata/name", `"-x" must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`,
+				"/metadata/name", `"-x" must start and end with a letter or digit and contain only letters, digits, '-', '_' and '.'`,
 				"/metadata/labels/a b", `label key "a b": must be 1 to 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit`,
 				"/spec/app", "must not be empty",
-				"/spec/appLabel", `"x" must be a label as key=value`,
+				"/spec/appLabel", `"x" must be a label in the form key=value`,
 				"/spec/serviceName", `"A" must be a DNS-1123 label: lower-case letters, digits and '-', starting and ending with a letter or digit`,
-				"/spec/port", "must be from 1 to 65535, is 70000",
+				"/spec/port", "must be from 1 to 65535, but is 70000",
 				"/spec/protocol", `"SMTP" is not one of GRPC, GRPC-WEB, HTTP, HTTP2, HTTPS, MONGO, MYSQL, REDIS, TCP, TLS, UDP`),
 		},
 		{
 			"another name than in the path", "PUT", servicePath, strings.Replace(serviceBody, `"name":"basket"`, `"name":"x"`, 1), nil,
-			problemJSON(422, "the service is invalid", "/metadata/name", `"x" is not the name in the path, "basket"`),
+			problemJSON(422, "the service is invalid", "/metadata/name", `"x" does not match the name in the path, "basket"`),
 		},
 		{
 			"a name in the path that is none", "PUT", servicesPath + "/a%2Fb", serviceBody, nil,
-			problemJSON(400, `path segment {inbound}: "a/b" must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`),
+			problemJSON(400, `path segment {inbound}: "a/b" must start and end with a letter or digit and contain only letters, digits, '-', '_' and '.'`),
 		},
 		{
 			"unknown cluster in a placement", "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"a","clusters":[{"clusterProvider":"acme","cluster":"edge-1"},{"clusterProvider":"acme","cluster":"nowhere"}]}]}}`, nil,
-			problemJSON(409, "a placement names a cluster that does not exist: register it first", "/spec/placements/0/clusters/1", "cluster acme/nowhere does not exist"),
+			problemJSON(409, "a placement names a cluster that does not exist: register it first", "/spec/placements/0/clusters/1", "cluster acme/nowhere not found"),
 		},
 		{
 			"host conflict", "POST", servicesPath, `{"metadata":{"name":"x"},"spec":{"app":"web","appLabel":"a=b","serviceName":"other","port":1,"protocol":"TCP","globalName":"basket.shop.mesh.internal"}}`, nil,
-			problemJSON(409, "it conflicts with another intent", "/spec/globalName", `host "basket.shop.mesh.internal" is claimed by `+objectName(servicePath)+`: choose another globalName, or add the port to that intent's ports`),
+			problemJSON(409, "the object conflicts with another intent", "/spec/globalName", `host "basket.shop.mesh.internal" is claimed by `+objectName(servicePath)+`: choose another globalName, or add the port to that intent's ports`),
 		},
 		{"no If-None-Match of a write", "PUT", servicePath, serviceBody, []string{`If-None-Match: "3"`}, problemJSON(400, "If-None-Match: must be * for a write")},
 		{
 			"deletion with children", "DELETE", servicePath, "", nil,
-			problemJSON(409, "it still has children, "+objectName(clientPath)+" for one: delete them first, or all at once with --cascade or ?cascade=true"),
+			problemJSON(409, "the object still has children, such as "+objectName(clientPath)+": delete them first, or delete everything with --cascade or ?cascade=true"),
 		},
 		{
 			"unknown key of EMCO's", "POST", clustersPath + "/edge-1/kv-pairs", `{"spec":{"kv":[{"istioIngressGatewayAddress":"192.0.2.7"},{"color":"red"}]}}`, nil,
-			problemJSON(422, "the key-value pairs are invalid", "/spec/kv/1/color", "is not a key that Meshwright supports: it supports istioIngressGatewayAddress, istioIngressGatewayHttpPort, istioIngressGatewayHttpsPort, istioIngressGatewayInternalPort, istioIngressGatewayPort"),
+			problemJSON(422, "the key-value pairs are invalid", "/spec/kv/1/color", "is not a supported key: supported keys are istioIngressGatewayAddress, istioIngressGatewayHttpPort, istioIngressGatewayHttpsPort, istioIngressGatewayInternalPort, istioIngressGatewayPort"),
 		},
 		{
 			"key twice", "POST", clustersPath + "/edge-1/kv-pairs", `{"spec":{"kv":[{"istioIngressGatewayPort":"1"},{"istioIngressGatewayPort":2}]}}`, nil,
-			problemJSON(400, shapeDetail, "/spec/kv/1/istioIngressGatewayPort", "is given more than once"),
+			problemJSON(400, shapeDetail, "/spec/kv/1/istioIngressGatewayPort", "is specified more than once"),
 		},
 		{
 			"shape of pairs", "POST", clustersPath + "/edge-1/kv-pairs", `{"spec":{"kv":[{"istioIngressGatewayPort":true}]}}`, nil,
-			problemJSON(400, shapeDetail, "/spec/kv/0/istioIngressGatewayPort", "must be a whole number or a string, is a boolean"),
+			problemJSON(400, shapeDetail, "/spec/kv/0/istioIngressGatewayPort", "must be a whole number or a string, got a boolean"),
 		},
 		{
 			"no API version", "POST", resources, raw(`{"apiVersion":"x","kind":"VirtualService","metadata":{"name":"a"}}`), nil,
@@ -157,8 +156,8 @@ func TestInvalidInput(t *testing.T) {
 	}
 }
 
-// TestIstioValidation sends Istio resources of the right form that Istio refuses. The
-// messages are Istio's.
+// TestIstioValidation sends well-formed IstioResources that Istio's validation rejects. The error messages come
+// from Istio.
 func TestIstioValidation(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -186,8 +185,8 @@ func TestIstioValidation(t *testing.T) {
 	}
 }
 
-// TestMemoryOfInvalidBodies sends short bodies that stand for long ones, or that have
-// very many errors. None of them may take much more memory than its size.
+// TestMemoryOfInvalidBodies sends short bodies that expand to very large values, or that contain very many
+// errors. No body may use much more memory than its own size.
 func TestMemoryOfInvalidBodies(t *testing.T) {
 	s := start(t)
 	long := strings.Repeat("x", 100_000)
@@ -214,8 +213,8 @@ func TestMemoryOfInvalidBodies(t *testing.T) {
 	}
 }
 
-// TestObjectFromKubectl writes an object as kubectl get -o yaml prints it. The fields
-// of the Kubernetes API server are dropped, and other unknown fields are refused.
+// TestObjectFromKubectl writes an object as kubectl get -o yaml prints it. Fields set by the Kubernetes API
+// server are dropped, and other unknown fields are rejected.
 func TestObjectFromKubectl(t *testing.T) {
 	s := start(t)
 	s.fleet()

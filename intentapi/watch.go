@@ -55,16 +55,16 @@ func (r *request) watch(encode func([]state.Transaction) eventSeq) (*rest.Respon
 	}
 	if _, ok := r.Store.Since(from); !ok {
 		release()
-		return nil, problem.New(http.StatusGone, "the changes after revision "+from.String()+" are no longer kept: list the objects again, then watch from the Meshwright-Revision of the first list")
+		return nil, problem.New(http.StatusGone, "the changes after revision "+from.String()+" are no longer retained; list the objects again, and then watch from the Meshwright-Revision of the first list response")
 	}
 	return r.eventStream(release, func(send sendFunc) error { return r.streamEvents(send, from, encode) }), nil
 }
 
-// sendFunc sends events at once. It returns false if the client has disconnected.
+// sendFunc writes and flushes events. It returns false if the client has disconnected.
 type sendFunc func(text []byte) (ok bool)
 
-// eventStream returns a response of server-sent events, which ends when the caller's credential
-// expires. It then releases the watcher.
+// eventStream returns a server-sent events response that ends when the caller's credential expires. It calls
+// release when the stream ends.
 func (r *request) eventStream(release func(), stream func(sendFunc) error) *rest.Response {
 	r.Gin.Header("Cache-Control", "no-store")
 	return &rest.Response{Status: http.StatusOK, ContentType: "text/event-stream", Stream: func(w http.ResponseWriter) error {
@@ -84,7 +84,7 @@ func (r *request) watchStart() (intent.Revision, error) {
 	if last := r.Gin.GetHeader("Last-Event-ID"); last != "" {
 		n, err := strconv.ParseUint(last, 10, 64)
 		if err != nil {
-			return 0, problem.New(http.StatusBadRequest, "Last-Event-ID: must be a revision, as events have it in their id")
+			return 0, problem.New(http.StatusBadRequest, "Last-Event-ID: must be a revision, as in an event's id field")
 		}
 		return intent.Revision(n), nil
 	}
@@ -95,9 +95,8 @@ func (r *request) watchStart() (intent.Revision, error) {
 	return from, err
 }
 
-// streamEvents writes events until the client disconnects. It also ends the stream of a
-// client that is so far behind that the store no longer has its next events: when the
-// client reconnects, it gets a 410.
+// streamEvents writes events until the client disconnects. It also closes the stream if the client is so far
+// behind that the store no longer has its next events. That client receives a 410 when it reconnects.
 func (r *request) streamEvents(send sendFunc, from intent.Revision, encode func([]state.Transaction) eventSeq) error {
 	if !send([]byte(": watching from revision " + from.String() + "\n\n")) {
 		return nil
@@ -134,20 +133,18 @@ func (r *request) streamEvents(send sendFunc, from intent.Revision, encode func(
 	}
 }
 
-// maxEventsInMemory bounds the events that one watcher has in memory: a restore can
-// change every object.
+// maxEventsInMemory limits the events that one watcher buffers, because a restore can change every object.
 const maxEventsInMemory = 1000
 
-// encodeEvents yields the events of a transaction that the caller may read, many at a
-// time. Only the last event has the id: a client that loses the connection before it
-// gets the whole transaction again.
+// encodeEvents yields, in batches, the events of t that the caller may read. Only the last event has an id, so
+// a client that disconnects earlier receives the whole transaction again.
 func (r *request) encodeEvents(t state.Transaction) eventSeq {
 	changes := slices.DeleteFunc(slices.Clone(t.Changes), func(c state.Change) bool {
 		return c.Path.Kind() == intent.KindGeneratorResult || !r.CanRead(c.Path)
 	})
 	return func(yield func([]byte, error) bool) {
 		left := len(changes)
-		if left == 0 { // settings or a lease have changed, or objects that the caller may not read
+		if left == 0 { // only settings, a lease, or objects that the caller may not read have changed
 			yield(fmt.Appendf(nil, "id: %d\n: no event\n\n", t.Revision), nil)
 		}
 		for chunk := range slices.Chunk(changes, maxEventsInMemory) {
@@ -159,13 +156,13 @@ func (r *request) encodeEvents(t state.Transaction) eventSeq {
 				}
 				data, err := manifest.EncodeJSON(e)
 				if err != nil {
-					yield(nil, fmt.Errorf("write the event of %s: %w", c.Path, err))
+					yield(nil, fmt.Errorf("encode the event for %s: %w", c.Path, err))
 					return
 				}
 				if left--; left == 0 {
 					fmt.Fprintf(&b, "id: %d\n", t.Revision)
 				}
-				fmt.Fprintf(&b, "data: %s\n", data) // data ends with a newline of its own
+				fmt.Fprintf(&b, "data: %s\n", data) // data already ends with a newline
 			}
 			if !yield(b.Bytes(), nil) {
 				return

@@ -20,7 +20,7 @@ type event struct {
 	Data string
 }
 
-// events watches the changes of objects.
+// events opens a watch for object changes.
 func (s *server) events(ctx context.Context, query string, headers ...string) <-chan event {
 	s.t.Helper()
 	return s.stream(ctx, "/v2/watch"+query, headers...)
@@ -93,7 +93,7 @@ func TestWatch(t *testing.T) {
 	diff(t, "deletion", event{"", `{"revision":2,"path":"` + clustersPath + `/a","type":"DELETE"}`}, next(t, events))
 	diff(t, "last of a transaction", event{"2", put("2", "c")}, next(t, events))
 
-	// A watch without a revision starts now, one with Last-Event-ID where the client was.
+	// A watch without a revision starts now. A watch with Last-Event-ID resumes where the client left off.
 	now := s.events(t.Context(), "")
 	again := s.events(t.Context(), "?sinceRevision=0", "Last-Event-ID: 2")
 	s.must(204, "DELETE", clustersPath+"/b", "")
@@ -145,7 +145,7 @@ func TestWatchWithoutGaps(t *testing.T) {
 		}
 	}
 	stop()
-	for range early { // ends with the request
+	for range early { // the stream closes when the request is canceled
 	}
 }
 
@@ -156,7 +156,7 @@ func TestWatchCompacted(t *testing.T) {
 	}
 	r := s.must(410, "GET", "/v2/watch?sinceRevision=1", "")
 	diff(t, "compacted", parse(t, `{"type":"urn:meshwright:problem:compacted","title":"Gone","status":410,
-		"detail":"the changes after revision 1 are no longer kept: list the objects again, then watch from the Meshwright-Revision of the first list"}`), r.problem(t))
+		"detail":"the changes after revision 1 are no longer retained; list the objects again, and then watch from the Meshwright-Revision of the first list response"}`), r.problem(t))
 	events := s.events(t.Context(), "?sinceRevision=3")
 	diff(t, "id", "4", next(t, events).ID)
 }
@@ -172,7 +172,7 @@ func TestWatcherLimit(t *testing.T) {
 	events := s.events(ctx, "")
 	r := s.must(429, "GET", "/v2/watch", "")
 	diff(t, "too many", parse(t, `{"type":"urn:meshwright:problem:too-many-requests","title":"Too Many Requests","status":429,
-		"detail":"this node already serves 1 watches, its limit: ask another node, or try again later"}`), r.problem(t))
+		"detail":"this node has reached its limit of 1 watches; use another node, or try again later"}`), r.problem(t))
 	diff(t, "Retry-After", "5", r.header.Get("Retry-After"))
 	stop()
 	for range events {

@@ -14,10 +14,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// maxCallPathBytes limits the path of a call in a question, which is compared with each pattern.
+// maxCallPathBytes limits the request path in a query, because the path is matched against every pattern.
 const maxCallPathBytes = 2048
 
-// getExplanation says whether a call succeeds, and why.
+// getExplanation explains whether a call succeeds, and why.
 func getExplanation(r *request) (*rest.Response, error) {
 	q, err := r.serviceQuestion()
 	if err != nil {
@@ -31,9 +31,9 @@ func getExplanation(r *request) (*rest.Response, error) {
 		return nil, rest.InvalidParameter("client", "must name the calling app")
 	case q.Method == "" && q.Path == "":
 	case field.CheckToken(q.Method) != "" || strings.Contains(q.Method, "*") || len(q.Method) > 32:
-		return nil, rest.InvalidParameter("method", "must be one method, such as GET")
+		return nil, rest.InvalidParameter("method", "must be a single HTTP method, such as GET")
 	case !strings.HasPrefix(q.Path, "/") || len(q.Path) > maxCallPathBytes || strings.ContainsAny(q.Path, " #") || field.CheckText(q.Path) != "":
-		return nil, rest.InvalidParameter("path", "must be the path of a request, such as /items/7, of at most "+strconv.Itoa(maxCallPathBytes)+" bytes")
+		return nil, rest.InvalidParameter("path", "must be a request path, such as /items/7, of at most "+strconv.Itoa(maxCallPathBytes)+" bytes")
 	}
 	return r.inquire(func(in traffic.QueryContext) (any, error) {
 		examiner := r.Delivery.NewCallExaminer(r.Context, r.State, r.CanSee)
@@ -49,7 +49,8 @@ func getExplanation(r *request) (*rest.Response, error) {
 	})
 }
 
-// getCallers says who may call a service. It leaves out the facts, because a row stands for many clusters.
+// getCallers lists who may call a service. It does not use the clusters' facts, because one row can represent
+// many clusters.
 func getCallers(r *request) (*rest.Response, error) {
 	q, err := r.serviceQuestion()
 	if err != nil {
@@ -75,7 +76,7 @@ func (r *request) serviceQuestion() (q traffic.Question, err error) {
 	return q, err
 }
 
-// inquire answers a question about calls.
+// inquire calls ask with the request's query context, and returns the result as the response.
 func (r *request) inquire(ask func(traffic.QueryContext) (any, error)) (*rest.Response, error) {
 	body, err := ask(traffic.QueryContext{
 		State: r.State, CanSee: r.CanSee,
@@ -87,7 +88,7 @@ func (r *request) inquire(ask func(traffic.QueryContext) (any, error)) (*rest.Re
 		},
 	})
 	if errors.Is(err, traffic.ErrTooLarge) {
-		return nil, problem.New(http.StatusUnprocessableEntity, "the service has too many callers to list: ask for one client, cluster and port")
+		return nil, problem.New(http.StatusUnprocessableEntity, "the service has too many callers to list; specify a client, a cluster and a port")
 	}
 	return &rest.Response{Status: http.StatusOK, Body: body}, err
 }

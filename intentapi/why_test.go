@@ -15,7 +15,8 @@ const (
 	writeBody = `{"metadata":{"name":"write"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["PUT"]}}`
 )
 
-// why returns the verdict, cause and message of an answer, and the verdict after the pending changes.
+// why returns the verdict, cause and message of a why response, followed by the verdict that applies after any
+// pending changes.
 func (s *server) why(query string) string {
 	s.t.Helper()
 	var e response.Explanation
@@ -27,7 +28,8 @@ func (s *server) why(query string) string {
 	return text
 }
 
-// TestWhy compares whole answers for clusters that have confirmed over xDS, and refuses malformed questions.
+// TestWhy compares entire responses for clusters that have acknowledged their configuration over xDS, and
+// checks that malformed queries are rejected.
 func TestWhy(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -39,18 +41,18 @@ func TestWhy(t *testing.T) {
 		"host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","method":"GET","path":"/basket/1",
 		"verdict":"allowed","cause":"Client","message":"`+message+`","decidedBy":"`+accessPath+`",
 		"destinations":[{"cluster":"acme/edge-1","hops":[
-			{"kind":"name","cluster":"acme/edge-2","verdict":"allowed","message":"web knows the service as basket.shop.mesh.internal"},
+			{"kind":"name","cluster":"acme/edge-2","verdict":"allowed","message":"web resolves the service as basket.shop.mesh.internal"},
 			{"kind":"route","cluster":"acme/edge-2","verdict":"allowed","message":"calls go to acme/edge-1"},
-			{"kind":"gateway","cluster":"acme/edge-1","verdict":"allowed","message":"the gateway at 192.0.2.1 leads to the service"},
+			{"kind":"gateway","cluster":"acme/edge-1","verdict":"allowed","message":"the gateway at 192.0.2.1 routes to the service"},
 			{"kind":"tls","cluster":"acme/edge-1","verdict":"allowed","message":"mutual TLS, as cluster.local/ns/shop/sa/web"},
 			{"kind":"policy","cluster":"acme/edge-1","verdict":"allowed","cause":"Client","message":"`+message+`","decidedBy":"`+accessPath+`"}]}],
-		"notes":["No agent reports the facts of acme/edge-2 and acme/edge-1, so pods and certificates there were not checked."],
-		"clusters":[{"cluster":"acme/edge-2","revision":`+revision+`,"current":true,"health":{"state":"Unknown","reason":"Facts","message":"no agent reports on the cluster"}},
-			{"cluster":"acme/edge-1","revision":`+revision+`,"current":true,"health":{"state":"Unknown","reason":"Facts","message":"no agent reports on the cluster"}}]}`),
+		"notes":["No agent reports facts for acme/edge-2 and acme/edge-1, so pods and certificates there were not checked."],
+		"clusters":[{"cluster":"acme/edge-2","revision":`+revision+`,"current":true,"health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"}},
+			{"cluster":"acme/edge-1","revision":`+revision+`,"current":true,"health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"}}]}`),
 		s.must(200, "GET", whyBasket+"&method=GET&path=/basket/1", "").decoded(t))
 	diff(t, "the callers", parse(t, `{"service":"`+servicePath+`","host":"basket.shop.mesh.internal","callers":[
 		{"client":"shop/store/v1/production/web","identity":"shop/web","clusters":["acme/edge-2"],"port":8080,"verdict":"unknown","cause":"DependsOnRequest",
-		 "message":"GET /basket/* is allowed","decidedBy":"`+clientPath+`","fix":"Ask again with a method and a path."}]}`),
+		 "message":"GET /basket/* is allowed","decidedBy":"`+clientPath+`","fix":"Specify a method and a path."}]}`),
 		s.must(200, "GET", "/v2/callers?service="+servicePath, "").decoded(t))
 	for query, status := range map[string]int{
 		"/v2/why": 400, "/v2/why?service=" + servicePath: 400, "/v2/why?client=web&service=" + groupPath: 400, whyBasket + "/": 400, whyBasket + "%00": 400,
@@ -63,10 +65,11 @@ func TestWhy(t *testing.T) {
 	}
 }
 
-// TestWhyDuringRollout follows a new access point to the service's cluster, and then loses the history.
+// TestWhyDuringRollout follows the rollout of a new access point to the service's cluster, and then repeats the
+// query after the history is lost.
 func TestWhyDuringRollout(t *testing.T) {
 	const (
-		rejection = "no access point of client shop/store/v1/production/traffic/basket/web allows PUT /basket/1"
+		rejection = "no rule of client shop/store/v1/production/traffic/basket/web allows PUT /basket/1"
 		admission = "accesspoint shop/store/v1/production/traffic/basket/web/write allows PUT /basket/1"
 	)
 	s := start(t)
@@ -80,20 +83,21 @@ func TestWhyDuringRollout(t *testing.T) {
 	s.visit("edge-1")
 	diff(t, "before its wave", "refused Outdated: a rollout has not reached acme/edge-2, where "+rejection+"; then allowed", s.why(whyWrite))
 	s.must(200, "POST", rollout+"/promote", "")
-	diff(t, "before it confirms", "refused Outdated: acme/edge-2 still has revision "+before+", where "+rejection+"; then allowed", s.why(whyWrite))
+	diff(t, "before it confirms", "refused Outdated: acme/edge-2 is still at revision "+before+", where "+rejection+"; then allowed", s.why(whyWrite))
 	s.visit("edge-2")
 	diff(t, "in its wave", "allowed Client: "+admission, s.why(whyWrite))
 	reached := s.currentRevision()
 	s.must(200, "POST", rollout+"/abort", "")
-	diff(t, "after an abort", "allowed Outdated: acme/edge-2 still has revision "+reached+", where "+admission+"; then refused", s.why(whyWrite))
+	diff(t, "after an abort", "allowed Outdated: acme/edge-2 is still at revision "+reached+", where "+admission+"; then refused", s.why(whyWrite))
 
 	backup := s.must(200, "GET", "/v2/backup", "").body
 	s = startWithHistoryGap(t, backup)
-	diff(t, "in another store", "unknown NotConfirmed: the configuration of acme/edge-2 is unknown, because it has confirmed no configuration; then allowed",
+	diff(t, "in another store", "unknown NotAcknowledged: the configuration of acme/edge-2 is unknown, because no istiod or installer there has acknowledged a configuration; then allowed",
 		s.why(whyBasket+"&cluster=acme/edge-2&method=GET&path=/basket/1"))
 }
 
-// TestWhyHidesOtherProjects has the project bank run an app and a policy beside the shop's service.
+// TestWhyHidesOtherProjects has the project "bank" run an app and a policy alongside a service of the project
+// "shop".
 func TestWhyHidesOtherProjects(t *testing.T) {
 	const bank = "/v2/projects/bank/composite-apps/default/v1/deployment-intent-groups/vault"
 	s, issuer := startWithAccess(t)
@@ -142,7 +146,7 @@ func TestWhyHidesOtherProjects(t *testing.T) {
 	}
 }
 
-// TestWhyForClientOfOtherProject has the bank ask about its calls to the shop's service.
+// TestWhyForClientOfOtherProject has the project "bank" ask about its calls to a service of the project "shop".
 func TestWhyForClientOfOtherProject(t *testing.T) {
 	const (
 		bank   = "/v2/projects/bank/composite-apps/default/v1/deployment-intent-groups/vault"
@@ -160,7 +164,7 @@ func TestWhyForClientOfOtherProject(t *testing.T) {
 		for _, query := range queries {
 			if r := tenant.do("GET", query, ""); r.status == 200 {
 				body := r.decoded(t).(map[string]any)
-				delete(body, "clusters") // it has the revision
+				delete(body, "clusters") // contains the revision
 				out = append(out, body)
 			} else {
 				out = append(out, r.problem(t))
@@ -189,7 +193,7 @@ func TestWhyForClientOfOtherProject(t *testing.T) {
 			{"kind":"policy","cluster":"acme/edge-1","verdict":"allowed","cause":"Client","message":"the service allows the call"}]}],
 		"notes":["Details are hidden because service shop/store/v1/production/traffic/basket belongs to another project. Its owners can ask the same question to see them."]}`)
 	diff(t, "an allowed call", []any{want, want, want}, answers(byPath+read, byHost+read, byPath+"vault/"+read))
-	diff(t, "a refused call", "refused NoAccessPoint: no access point of this client allows the call", tenant.why(byPath+"teller&method=PUT&path=/"))
+	diff(t, "a refused call", "refused NoMatchingRule: no rule of this client allows the call", tenant.why(byPath+"teller&method=PUT&path=/"))
 	diff(t, "questions about other apps", probed, answers(probes...))
 	tenant.must(404, "GET", byPath+read+"&cluster=acme/edge-1", "")
 

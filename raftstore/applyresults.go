@@ -14,20 +14,19 @@ import (
 // applyResult is the FSM's response to an entry.
 type applyResult struct {
 	result state.Result
-	term   uint64 // of the entry
+	term   uint64 // the entry's term
 	err    error  // a rejection, or why there is no result
 
 	traceParent string // see [state.Transaction]
 }
 
-// Why an entry has no result.
+// These errors explain why an entry has no result.
 var (
 	errSnapshotInstalled = errors.New("this node installed a snapshot in the meantime")
 	errTermEnded         = errors.New("another leader was elected first")
 )
 
-// check returns the result, and an error when the entry has none. A rejection by the
-// FSM is a result.
+// check returns r, and an error if the entry has no result. A rejection by the FSM counts as a result.
 func (r applyResult) check() (applyResult, error) {
 	switch {
 	case r.err == nil || isRejection(r.err):
@@ -38,10 +37,10 @@ func (r applyResult) check() (applyResult, error) {
 	return r, fmt.Errorf("%w: %w", intent.ErrUnknownOutcome, r.err)
 }
 
-// applyResults delivers the FSM's result to the local caller that proposed the entry,
-// even when another node was leader. By then, State shows the result.
+// applyResults delivers the FSM's result to the local caller that proposed the entry, even if another node was
+// the leader. State already reflects the result when it is delivered.
 type applyResults struct {
-	nodePrefix [8]byte // random, for each start
+	nodePrefix [8]byte // random, regenerated at each start
 
 	mu         sync.Mutex // guards the rest
 	lastNumber uint64
@@ -73,7 +72,7 @@ func (r *applyResults) unregister(p proposalID) {
 	delete(r.waiting, p)
 }
 
-// deliver sends an entry's result to its caller, if that is on this node.
+// deliver sends an entry's result to its caller, if the caller is on this node.
 func (r *applyResults) deliver(p proposalID, result applyResult) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -83,8 +82,8 @@ func (r *applyResults) deliver(p proposalID, result applyResult) {
 	}
 }
 
-// failAll ends all waits after a snapshot was installed: it may include entries that
-// this node never applied one by one.
+// failAll fails all waiting callers after a snapshot is installed, because the snapshot may include their
+// entries, which this node will then never apply individually.
 func (r *applyResults) failAll() {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -8,17 +8,16 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// leaderProbeInterval is the time between two checks that this node reaches the leader.
+// leaderProbeInterval is how often this node checks that it can reach the leader.
 const leaderProbeInterval = time.Second
 
-// Available returns nil while callers should use this node. Otherwise it says why they
-// should use another one: this node is not ready, or can't take writes. An election is
-// too short to make a node unavailable.
+// Available returns nil if callers should use this node. Otherwise it returns the reason to use another node:
+// this node is not ready, or can't accept writes. An election is too brief to make a node unavailable.
 func (s *Store) Available() error {
 	if err := s.Ready(); err != nil {
 		return err
 	}
-	if s.IsLeader() { // with a full disk, it leads only while no member has room
+	if s.IsLeader() { // a node with a full disk remains the leader only if no other member has free space
 		return nil
 	}
 	if s.logs.Reserve.IsFull() {
@@ -39,8 +38,8 @@ func (s *Store) watchLeader(ctx context.Context) {
 	}
 }
 
-// canReachLeader reports whether this node leads, or gets an answer from the leader. raft's
-// heartbeats show only that the leader reaches this node, and writes go the other way.
+// canReachLeader reports whether this node is the leader or receives a response from the leader. Raft
+// heartbeats show only that the leader can reach this node, but writes travel in the other direction.
 func (s *Store) canReachLeader(ctx context.Context) bool {
 	address, id := s.raft.LeaderWithID()
 	if id == "" || id == s.transport.NodeID {
@@ -57,14 +56,14 @@ func (s *Store) recordLeaderContact() { s.leaderContact.Store(new(time.Now())) }
 // degradedAfter is how long a node waits for a leader before it serves its local state.
 const degradedAfter = 30 * time.Second
 
-// Degraded returns nil unless this node is ready but has found no leader for a while.
-// The error says since when: other members may have gone on without this one.
+// Degraded returns an error if this node is ready but has had no leader for degradedAfter, and nil otherwise.
+// The other members may have continued without this node. The error includes the time of the last contact.
 func (s *Store) Degraded() error {
 	if _, leader := s.raft.LeaderWithID(); leader != "" || s.Ready() != nil {
 		return nil //nolint:nilerr // A node that is not ready serves nothing that could be old.
 	}
 	if since := s.raft.LastContact(); time.Since(since) > degradedAfter {
-		return fmt.Errorf("no leader since %s: this node takes no writes, and its data may be stale", since.UTC().Format(time.RFC3339))
+		return fmt.Errorf("no leader since %s: this node does not accept writes, and its data may be stale", since.UTC().Format(time.RFC3339))
 	}
 	return nil
 }

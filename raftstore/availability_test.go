@@ -22,8 +22,8 @@ func availableHosts(all []*Store) string {
 	return strings.Join(hosts, " ")
 }
 
-// TestAvailableOnlyWithLeader cuts members off. They must stay ready and be unavailable,
-// until the network is repaired.
+// TestAvailableOnlyWithLeader isolates members from the network. They must stay ready, but be unavailable until
+// the network is repaired.
 func TestAvailableOnlyWithLeader(t *testing.T) {
 	for _, test := range []struct {
 		name string
@@ -38,7 +38,7 @@ func TestAvailableOnlyWithLeader(t *testing.T) {
 			bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 				all := threeMembers(t, w)
 				isolate(w, test.cut...)
-				time.Sleep(leaderTimeout + 2*leaderProbeInterval) // the bubble's time
+				time.Sleep(leaderTimeout + 2*leaderProbeInterval) // on synctest's fake clock
 				if got := availableHosts(all); got != test.want {
 					t.Errorf("%q are available, want %q", got, test.want)
 				}
@@ -54,17 +54,17 @@ func TestAvailableOnlyWithLeader(t *testing.T) {
 	}
 }
 
-// TestUnavailableWithoutWayToLeader lets a follower hear the leader, while it can't open a
-// connection itself, as with a firewall. It has a leader, but can't forward a write.
+// TestUnavailableWithoutWayToLeader simulates a firewall that lets a follower receive the leader's messages but
+// blocks the follower's outgoing connections. The follower has a leader, but can't forward writes.
 func TestUnavailableWithoutWayToLeader(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		mustClose(t, all[2])
 		c := hostConfig(t, w, "c")
-		c.Dir, c.Network.Dial = all[2].config.Dir, w.Of("x"+port).Dial // its own connections come from x
+		c.Dir, c.Network.Dial = all[2].config.Dir, w.Of("x"+port).Dial // the follower's outgoing connections originate from x
 		all[2] = mustBeReady(t, c)
 		w.Cut([]string{"a" + port, "b" + port, "x" + port}, func(from, _ string) bool { return from == "x"+port })
-		time.Sleep(leaderTimeout + 2*leaderProbeInterval) // the bubble's time
+		time.Sleep(leaderTimeout + 2*leaderProbeInterval) // on synctest's fake clock
 		if _, leader := all[2].raft.LeaderWithID(); leader == "" {
 			t.Error("the follower does not hear the leader")
 		}
@@ -75,13 +75,13 @@ func TestUnavailableWithoutWayToLeader(t *testing.T) {
 	})
 }
 
-// TestAvailableDuringElection loses the leader without a handover. The others must be
-// available all the time.
+// TestAvailableDuringElection isolates the leader without a leadership transfer. The other members must stay
+// available throughout the election.
 func TestAvailableDuringElection(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		isolate(w, "a")
-		for end := time.Now().Add(3 * leaderTimeout); time.Now().Before(end); time.Sleep(10 * time.Millisecond) { // the bubble's time
+		for end := time.Now().Add(3 * leaderTimeout); time.Now().Before(end); time.Sleep(10 * time.Millisecond) { // on synctest's fake clock
 			if err := errors.Join(all[1].Available(), all[2].Available()); err != nil {
 				t.Fatal(err)
 			}
@@ -90,8 +90,8 @@ func TestAvailableDuringElection(t *testing.T) {
 	})
 }
 
-// TestAvailableWithFullDisk fills the disk of a follower, and then the leader's. Only the
-// leader must stay available, so that reads go on.
+// TestAvailableWithFullDisk fills a follower's disk, and then the leader's. Only the leader must stay
+// available, so that reads continue to be served.
 func TestAvailableWithFullDisk(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		first, second := hostConfig(t, w, "a"), hostConfig(t, w, "b", "a")
@@ -112,8 +112,8 @@ func TestAvailableWithFullDisk(t *testing.T) {
 	})
 }
 
-// TestDegraded isolates all members. WaitCurrent must wait for a leader, and return without
-// one after degradedAfter.
+// TestDegraded isolates all members. WaitCurrent must wait for a leader, and return without a leader once
+// degradedAfter has elapsed.
 func TestDegraded(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)

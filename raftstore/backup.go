@@ -8,9 +8,8 @@ import (
 	"github.com/meshwright/meshwright/raftstore/archive"
 )
 
-// WriteBackup writes a State of this store as a backup. The backup is written from memory
-// and holds up no write. It is encrypted when the disk is. Its content is defined in
-// internal/state/record.go.
+// WriteBackup writes st to w as a backup. The backup is written from memory and does not block writes. It is
+// encrypted if the data directory is encrypted. Its content is defined in internal/state/record.go.
 func (s *Store) WriteBackup(ctx context.Context, w io.Writer, st *state.State) error {
 	return s.keys.WriteBackup(ctx, w, st.ForBackup())
 }

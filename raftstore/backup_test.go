@@ -34,7 +34,7 @@ func mustRead(t testing.TB, s *Store, backup []byte) *state.State {
 	return st
 }
 
-// pairCommand returns a command that gives two clusters the same network.
+// pairCommand returns a command that sets the same network on two clusters.
 func pairCommand(network string) rules.Command {
 	c := cluster("one", "two")
 	for i := range c.Ops {
@@ -44,8 +44,8 @@ func pairCommand(network string) rules.Command {
 	return c
 }
 
-// TestBackupUnderLoad makes a backup and restores it while others write. Both must be
-// of one moment.
+// TestBackupUnderLoad takes a backup and restores it during concurrent writes. Both the backup and the restore
+// must be atomic.
 func TestBackupUnderLoad(t *testing.T) {
 	c := testConfig(t.TempDir())
 	s := mustBeReady(t, c)
@@ -109,7 +109,7 @@ func TestReadBackupErrors(t *testing.T) {
 	if _, err := s.ReadBackup(iotest.ErrReader(lost)); !errors.Is(err, lost) {
 		t.Errorf("error %v, want the reader's", err)
 	}
-	backup[len("MWSET\r\n")]++ // the format
+	backup[len("MWSET\r\n")]++ // increment the format version
 	if _, err := s.ReadBackup(bytes.NewReader(backup)); err == nil || !strings.Contains(err.Error(), "newer") {
 		t.Errorf("a newer release's backup: error %v", err)
 	}

@@ -9,11 +9,12 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// barrierQueue has those who wait for a barrier: each sends the channel for its result.
+// barrierQueue queues the callers that are waiting for a barrier. Each caller sends the channel on which it
+// wants the result.
 type barrierQueue chan chan<- error
 
-// serve calls commit for all who wait at that moment, so that they share one log entry.
-// Whoever comes later needs another one.
+// serve calls commit once for all callers that are currently waiting, so that they share one log entry. Callers
+// that arrive later wait for the next entry.
 func (q barrierQueue) serve(ctx context.Context, commit func(context.Context) error) {
 	for {
 		var waiting []chan<- error
@@ -38,9 +39,8 @@ func (q barrierQueue) serve(ctx context.Context, commit func(context.Context) er
 	}
 }
 
-// barrierEntry is a log entry that changes nothing. Once this node has applied it, it
-// has applied all that was committed before. raft's own barrier would wait for the
-// leader alone.
+// barrierEntry is a no-op log entry. Once this node has applied it, the node has also applied everything that
+// was committed earlier. The raft library's own Barrier works only on the leader.
 var barrierEntry = func() []byte {
 	entry, err := (&state.Outcome{}).Encode(state.OldestFormat)
 	if err != nil {
@@ -88,8 +88,8 @@ func (s *Store) Barrier(ctx context.Context) error {
 	return fmt.Errorf("barrier: %w: %w", intent.ErrUnavailable, err)
 }
 
-// WaitCurrent is a [Store.Barrier] for readers who prefer old data to none: it returns
-// without one when the node is degraded.
+// WaitCurrent is like [Store.Barrier], for readers that prefer stale data to none: it skips the barrier if the
+// node is degraded.
 func (s *Store) WaitCurrent(ctx context.Context) error {
 	for s.Degraded() == nil {
 		if err := s.Barrier(ctx); err == nil || !s.sleep(ctx, retryPause) {

@@ -11,7 +11,7 @@ import (
 
 func TestBarrierSeesWrites(t *testing.T) {
 	s := mustBeReady(t, testConfig(t.TempDir()))
-	// Straight into raft, so that nothing but the barrier waits for it.
+	// Submit the entry directly to Raft, so that only the barrier waits for it.
 	s.raft.ApplyLog(newLogEntry([]proposal{{proposalID{term: s.raft.CurrentTerm()}, entry(t, cluster("a")).Data}}), 0)
 	mustCatchUp(t, s)
 	if s.State().Get(clusterPath("a")) == nil {
@@ -19,8 +19,8 @@ func TestBarrierSeesWrites(t *testing.T) {
 	}
 }
 
-// TestSharedBarrier waits for barriers while another one is under way. They must share
-// the next entry.
+// TestSharedBarrier requests barriers while another barrier is in progress. The waiting barriers must share the
+// next log entry.
 func TestSharedBarrier(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const callers = 100

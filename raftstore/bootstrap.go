@@ -13,34 +13,33 @@ import (
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
-// New nodes bootstrap a store together, and must never make a second one. A new node
-// can't tell a store that does not exist from one that is down. Therefore Config.Join
-// lists every node that may have the store, and a node bootstraps only when each of them
-// answers, has no store, and promises to join. A node has one promise at a time and keeps
-// it on its disk. The store gets the id of the node that bootstrapped it.
+// New nodes bootstrap a store together, and must never create a second store. A new node can't distinguish a
+// store that does not exist from a store that is down. Config.Join therefore lists every node that may have the
+// store, and a node bootstraps only when each of those nodes responds, has no store, and promises to join. A
+// node holds one promise at a time and persists it on disk. The store's ID is the ID of the node that
+// bootstrapped it.
 
-// hasJoined reports whether this node has a part of a store's log.
+// hasJoined reports whether this node has received any part of a store's log.
 func (s *Store) hasJoined() bool { return s.isMember.Load() || s.raft.LastIndex() > 0 }
 
-// waitsForBootstrap reports whether this node leaves it to others to bootstrap.
+// waitsForBootstrap reports whether this node leaves bootstrapping to other nodes.
 func (s *Store) waitsForBootstrap() bool {
 	return s.config.BootstrapExpect == 0 || s.config.ReadReplica
 }
 
-// findStore finds the store that a new node is to join, given the status of other
-// nodes, or bootstraps one with them. inviter is who had this node's promise before they
-// were asked.
+// findStore finds the store that a new node should join, given the statuses of the other nodes, or bootstraps a
+// store with those nodes. inviter is the node that held this node's promise before the statuses were queried.
 func (s *Store) findStore(ctx context.Context, nodes map[raft.ServerID]nodeStatus, unreachable []error, inviter *raft.ServerAddress) error {
 	promised, mustWait := s.transport.StoreID(), len(unreachable) > 0
-	var candidates []nodeStatus // that may bootstrap
+	var candidates []nodeStatus // the nodes that may bootstrap
 	for _, n := range nodes {
 		switch {
 		case n.Joined && n.Store == promised:
 			return nil
-		case n.Joined && n.Store != "": // the store that this node has promised to join was never made
+		case n.Joined && n.Store != "": // the store that this node promised to join was never created
 			return s.promiseToJoin(n)
 		case n.ID == raft.ServerID(promised):
-			mustWait = n.Store == promised // else that node has given up its bootstrap
+			mustWait = n.Store == promised // otherwise that node has abandoned its bootstrap
 		}
 		if !n.WaitsForBootstrap {
 			candidates = append(candidates, n)
@@ -49,21 +48,21 @@ func (s *Store) findStore(ctx context.Context, nodes map[raft.ServerID]nodeStatu
 	var err error
 	switch {
 	case promised != "" && mustWait:
-		err = fmt.Errorf("store %s, which this node has promised to join, is not there yet", promised)
+		err = fmt.Errorf("store %s, which this node has promised to join, is not available yet", promised)
 	case promised != "":
 		return s.withdrawPromise(inviter)
 	case s.waitsForBootstrap():
-		err = errors.New("none of the nodes that --join names has a store")
+		err = errors.New("none of the nodes listed in --join has a store")
 	case mustWait || len(candidates)+1 < s.config.BootstrapExpect:
-		err = fmt.Errorf("only %d of the %d nodes that --join names answer, and the others may have a store", len(candidates)+1, s.config.BootstrapExpect)
+		err = fmt.Errorf("only %d of the %d nodes listed in --join responded, and the others may already have a store", len(candidates)+1, s.config.BootstrapExpect)
 	default:
 		return s.bootstrapWith(ctx, candidates)
 	}
 	return errors.Join(append([]error{err}, unreachable...)...)
 }
 
-// bootstrapWith asks the other candidates to promise that they join this node, and
-// makes it the first member of a new store. Only the node with the lowest id does so.
+// bootstrapWith asks the other candidates to promise to join this node, and then makes this node the first
+// member of a new store. Only the node with the lowest ID bootstraps.
 func (s *Store) bootstrapWith(ctx context.Context, candidates []nodeStatus) error {
 	self := string(s.transport.NodeID)
 	for _, n := range candidates {
@@ -74,11 +73,11 @@ func (s *Store) bootstrapWith(ctx context.Context, candidates []nodeStatus) erro
 	s.promiseMutex.Lock()
 	isFree := s.transport.StoreID() == ""
 	if isFree {
-		s.transport.SetStoreID(self) // a promise to itself, in memory alone
+		s.transport.SetStoreID(self) // a promise to itself, kept only in memory
 	}
 	s.promiseMutex.Unlock()
 	if !isFree {
-		return nil // another node got this one's promise meanwhile
+		return nil // this node promised to join another node in the meantime
 	}
 	invitation := nodeStatus{ID: s.transport.NodeID, Address: s.transport.Address, Store: self}
 	var errs []error
@@ -88,18 +87,18 @@ func (s *Store) bootstrapWith(ctx context.Context, candidates []nodeStatus) erro
 	s.promiseMutex.Lock()
 	defer s.promiseMutex.Unlock()
 	if s.transport.StoreID() != self {
-		return nil // this node has promised to join another one meanwhile
+		return nil // this node promised to join another node in the meantime
 	}
 	if err := errors.Join(errs...); err != nil {
 		s.transport.SetStoreID("")
-		return errors.Join(errors.New("not all nodes that --join names have promised to join a new store"), err)
+		return errors.Join(errors.New("not all nodes listed in --join have promised to join a new store"), err)
 	}
-	s.log.Info("store is bootstrapped", "store", self, "nodes", len(candidates)+1)
+	s.log.Info("bootstrapped the store", "store", self, "nodes", len(candidates)+1)
 	return s.bootstrap()
 }
 
-// promiseToJoin promises that this node joins the store of another one, which exists
-// or is about to be bootstrapped. When two nodes bootstrap, the lower id wins.
+// promiseToJoin promises that this node will join other's store, which exists or is about to be bootstrapped.
+// If two nodes try to bootstrap, the lower ID wins.
 func (s *Store) promiseToJoin(other nodeStatus) error {
 	s.promiseMutex.Lock()
 	defer s.promiseMutex.Unlock()
@@ -111,22 +110,21 @@ func (s *Store) promiseToJoin(other nodeStatus) error {
 			return err
 		}
 		s.transport.SetStoreID(other.Store)
-		s.log.Info("this node is going to join a store", "store", other.Store)
+		s.log.Info("this node will join a store", "store", other.Store)
 	default:
-		return intent.Errorf(intent.Conflict, "node %s belongs to store %s: to let it join another one, start it with an empty data directory", self, current)
+		return intent.Errorf(intent.Conflict, "node %s belongs to store %s: to join a different store, start the node with an empty data directory", self, current)
 	}
 	_, address := transport.ParseAddress(other.Address)
-	inviter := raft.ServerAddress(address) // without an id: any node there will do
+	inviter := raft.ServerAddress(address) // no node ID, so any node at this address is accepted
 	s.inviter.Store(&inviter)
 	return nil
 }
 
-// withdrawPromise drops this node's promise, unless it was given again since the inviter
-// was read.
+// withdrawPromise drops this node's promise, unless the promise was renewed after inviter was read.
 func (s *Store) withdrawPromise(inviter *raft.ServerAddress) error {
 	s.promiseMutex.Lock()
 	defer s.promiseMutex.Unlock()
-	if s.inviter.Load() != inviter { // each promise has a pointer of its own
+	if s.inviter.Load() != inviter { // each promise stores a new pointer
 		return nil
 	}
 	s.log.Info("the store that this node was going to join was not bootstrapped", "store", s.transport.StoreID())
@@ -137,7 +135,7 @@ func (s *Store) withdrawPromise(inviter *raft.ServerAddress) error {
 	return nil
 }
 
-// becomeMember notes on the disk that this node is a member of its store.
+// becomeMember records on disk that this node is a member of store.
 func (s *Store) becomeMember(store string) error {
 	if s.isMember.Load() {
 		return nil

@@ -17,8 +17,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// TestBootstrapRaces starts new nodes at random times, and kills and wipes some of them
-// meanwhile. They must bootstrap exactly one store.
+// TestBootstrapRaces starts new nodes at random times, while killing some of them and wiping their disks. The
+// nodes must bootstrap exactly one store.
 func TestBootstrapRaces(t *testing.T) {
 	if *historySeed != 0 {
 		bootstrapRace(t, *historySeed)
@@ -40,11 +40,11 @@ func bootstrapRace(t *testing.T, seed uint64) {
 		}
 		for _, host := range hosts {
 			must(f.start(host, hosts...))
-			time.Sleep(time.Duration(random.Int64N(int64(200 * time.Millisecond)))) // the bubble's time
+			time.Sleep(time.Duration(random.Int64N(int64(200 * time.Millisecond)))) // on synctest's fake clock
 			if up := f.nodes(); random.IntN(3) == 0 && len(up) > 0 {
 				victim := up[random.IntN(len(up))].Address()
 				must(f.crash(victim))
-				synctest.Wait() // A node may be about to join the store of the victim, whose disk must then stay.
+				synctest.Wait() // A node may be about to join the victim's store, in which case the victim's disk must be kept.
 				if hasStore := len(joinedStores(f)) > 0; random.IntN(2) == 0 && !hasStore {
 					must(os.RemoveAll(f.disks[victim]))
 				}
@@ -62,8 +62,7 @@ func bootstrapRace(t *testing.T, seed uint64) {
 	})
 }
 
-// joinedStores returns the stores that running nodes have joined, with the number of
-// nodes.
+// joinedStores returns the number of running nodes that have joined each store, keyed by store ID.
 func joinedStores(f *rig) map[string]int {
 	ids := map[string]int{}
 	for _, s := range f.nodes() {
@@ -74,8 +73,8 @@ func joinedStores(f *rig) map[string]int {
 	return ids
 }
 
-// replicaConfig returns the config of a node whose Join lists some hosts, which are to
-// bootstrap a store together. The Helm chart configures its pods so.
+// replicaConfig returns the config of a node that bootstraps a store together with the given hosts, which are
+// listed in Join. The Helm chart configures its pods in the same way.
 func replicaConfig(t *testing.T, w *memorynetwork.Network, host string, hosts ...string) Config {
 	t.Helper()
 	c := hostConfig(t, w, host, hosts...)
@@ -83,9 +82,9 @@ func replicaConfig(t *testing.T, w *memorynetwork.Network, host string, hosts ..
 	return c
 }
 
-// TestNoSecondStore grows a store from one node to three, and stops all of them. Then some
-// lose their disks, and start long before those that still have the store. They must wait,
-// and then take that store for theirs, even if it has lost its majority.
+// TestNoSecondStore grows a store from one node to three, and stops all of them. Some nodes then lose their
+// disks and restart long before the nodes that still have the data. The empty nodes must wait and then join the
+// existing store, even if it has lost its majority.
 func TestNoSecondStore(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-long runs this test")
@@ -110,8 +109,8 @@ func TestNoSecondStore(t *testing.T) {
 				for host := range strings.SplitSeq(lost, "") {
 					empty = append(empty, mustOpen(t, replicaConfig(t, w, host, hosts...)))
 				}
-				time.Sleep(time.Minute) // the bubble's time
-				want := fmt.Sprintf("this node has not joined a store yet: only %d of the 3 nodes that --join names answer, and the others may have a store", len(lost))
+				time.Sleep(time.Minute) // on synctest's fake clock
+				want := fmt.Sprintf("this node has not joined a store yet: only %d of the 3 nodes listed in --join responded, and the others may already have a store", len(lost))
 				for _, s := range empty {
 					if got := fmt.Sprint(s.Ready()); got != want {
 						t.Errorf("%s says %q, want %q", s.Address(), got, want)
@@ -125,7 +124,7 @@ func TestNoSecondStore(t *testing.T) {
 						mustOpen(t, c)
 					}
 				}
-				time.Sleep(time.Minute) // the bubble's time
+				time.Sleep(time.Minute) // on synctest's fake clock
 				for _, s := range empty {
 					if got := s.transport.StoreID(); got != store {
 						t.Errorf("%s belongs to store %q, want %s", s.Address(), got, store)
@@ -136,13 +135,13 @@ func TestNoSecondStore(t *testing.T) {
 	}
 }
 
-// TestScaleUpBeforeFirstNode starts two more nodes while the first one, which was to be
-// alone, has not started yet. All three must end up in one store.
+// TestScaleUpBeforeFirstNode starts two additional nodes before the first node, which was originally configured
+// to run alone. All three must end up in one store.
 func TestScaleUpBeforeFirstNode(t *testing.T) {
-	for _, firstJoin := range [][]string{{"a"}, {"a", "b", "c"}} { // it may still have its old settings
+	for _, firstJoin := range [][]string{{"a"}, {"a", "b", "c"}} { // the first node may still have its old settings
 		bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 			all := []*Store{mustOpen(t, replicaConfig(t, w, "b", "a", "b", "c")), mustOpen(t, replicaConfig(t, w, "c", "a", "b", "c"))}
-			time.Sleep(time.Minute) // the bubble's time
+			time.Sleep(time.Minute) // on synctest's fake clock
 			all = append(all, mustOpen(t, replicaConfig(t, w, "a", firstJoin...)))
 			var stores []string
 			for _, s := range all {
@@ -173,8 +172,8 @@ func TestBootstrapTogether(t *testing.T) {
 	})
 }
 
-// TestBootstrapWithReadReplica bootstraps a store while a read replica, which has the
-// lowest id, waits for one.
+// TestBootstrapWithReadReplica bootstraps a store while a read replica with the lowest node ID is waiting to
+// join.
 func TestBootstrapWithReadReplica(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		replica := hostConfig(t, w, "d", "all")

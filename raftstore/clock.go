@@ -11,30 +11,29 @@ import (
 )
 
 const (
-	// maxClockError is how far the leader's clock may be off before the store uses the
-	// other members' time. A comparison is exact to half a round trip, which is less.
+	// maxClockError is how far the leader's clock may drift before the store uses the other members' time
+	// instead. A comparison is accurate to half a round trip, which is less than this.
 	maxClockError = time.Second
-	// clockInterval is the time between two comparisons.
+	// clockInterval is how often the members' clocks are compared.
 	clockInterval = 10 * time.Second
 )
 
-// storeClock sets the time in the log entries that this node appends as the leader. All
-// members take the times of objects and leases from there. That time never runs
-// backwards: a leader whose clock is an hour ahead would hold it ahead for an hour, and
-// no lease would end. So each member compares its clock with those of the others, and a
-// leader whose clock is wrong uses the median of all.
+// storeClock sets the timestamp of the log entries that this node appends as the leader. All members derive the
+// times of objects and leases from that timestamp, which never moves backward. A leader whose clock is an hour
+// ahead would therefore freeze the store's time for an hour, and no lease would expire. To prevent this, each
+// member compares its clock with the other members' clocks, and a leader whose clock is wrong uses the median.
 type storeClock struct {
 	raft.LogStore
 	isLeader func() bool
-	offset   time.Duration // in tests: how far this node's clock is wrong
+	offset   time.Duration // for tests: the skew of this node's clock
 
 	median   atomic.Pointer[clockReading]
 	mu       sync.Mutex                     // guards readings
-	readings map[raft.ServerID]clockReading // the last ones of the other members
+	readings map[raft.ServerID]clockReading // the latest reading of each other member's clock
 }
 
-// clockReading is the time that a clock showed at a moment of this node's monotonic
-// clock. So it stays right when this node's own time is changed.
+// clockReading is the time that a clock showed at a given instant of this node's monotonic clock, so it stays
+// valid when this node's wall clock is changed.
 type clockReading struct {
 	time time.Time
 	at   time.Time
@@ -42,7 +41,7 @@ type clockReading struct {
 
 func (r clockReading) timeAt(at time.Time) time.Time { return r.time.Add(at.Sub(r.at)) }
 
-// localTime returns the time of this node's clock at a moment.
+// localTime returns this node's wall-clock time at the instant at.
 func (c *storeClock) localTime(at time.Time) time.Time { return at.Add(c.offset).Round(0) }
 
 // timeAt is like localTime, but returns the members' median time if this node's clock is wrong.
@@ -53,11 +52,12 @@ func (c *storeClock) timeAt(at time.Time) time.Time {
 	return c.localTime(at)
 }
 
-// Now returns the time at which to decide a write. It is correct as long as the clocks of most members are.
+// Now returns the time to use when deciding a write. It is correct as long as a majority of the members' clocks
+// are correct.
 func (s *Store) Now() time.Time { return s.clock.timeAt(time.Now()) }
 
-// StoreLogs stores entries. raft has set their time when this node is the leader, and
-// replicates and applies them as they are stored.
+// StoreLogs stores logs, correcting their timestamps if this node is the leader. The raft library has already
+// set the timestamps, and it replicates and applies the entries as they are stored.
 func (c *storeClock) StoreLogs(logs []*raft.Log) error {
 	if c.isLeader() {
 		for _, l := range logs {
@@ -67,10 +67,10 @@ func (c *storeClock) StoreLogs(logs []*raft.Log) error {
 	return c.LogStore.StoreLogs(logs)
 }
 
-// updateMedian determines the median of all members' clocks, and returns how far this
-// node's clock is ahead of it. Of an even number of clocks two are in the middle, and
-// any time between them will do: it takes the one nearest to this node's own time. So
-// with two members, which can't tell whose clock is wrong, the leader's own clock counts.
+// updateMedian computes the median of all members' clocks, and returns how far this node's clock is ahead of
+// it. With an even number of clocks, any time between the two middle values is a median, and updateMedian picks
+// the time closest to this node's. With two members, where it is impossible to tell whose clock is wrong, the
+// leader therefore uses its own clock.
 func (c *storeClock) updateMedian(at time.Time) (offset time.Duration) {
 	own := c.localTime(at)
 	clocks := []time.Time{own}
@@ -88,8 +88,8 @@ func (c *storeClock) updateMedian(at time.Time) (offset time.Duration) {
 	return own.Sub(median)
 }
 
-// watchClocks compares this node's clock with those of the other members until ctx is
-// done, so that a node knows the time before it becomes leader.
+// watchClocks compares this node's clock with the other members' clocks until ctx is done, so that the node has
+// the correct time before it becomes the leader.
 func (s *Store) watchClocks(ctx context.Context) {
 	s.compareClocks(ctx)
 	for s.sleep(ctx, clockInterval) {
@@ -97,8 +97,8 @@ func (s *Store) watchClocks(ctx context.Context) {
 	}
 }
 
-// compareClocks asks the other members for their time. It keeps the last reading of
-// members that don't answer.
+// compareClocks queries the other members for their time. It keeps the last reading for members that don't
+// respond.
 func (s *Store) compareClocks(ctx context.Context) {
 	members, statuses := s.queryStatuses(ctx)
 	s.metrics.unreachable.Set(float64(countUnreachable(members, statuses)))
@@ -117,6 +117,6 @@ func (s *Store) compareClocks(ctx context.Context) {
 	offset := s.clock.updateMedian(time.Now())
 	s.metrics.clockOffset.Set(offset.Seconds())
 	if offset.Abs() > maxClockError && s.limiter.Allow("clock") {
-		s.log.Warn("this node's clock is wrong: while it leads, the store uses the other members' time", "ahead", offset.String())
+		s.log.Warn("this node's clock is wrong: while it is the leader, the store uses the other members' time", "ahead", offset.String())
 	}
 }

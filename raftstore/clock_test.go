@@ -16,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// TestProposerWithWrongClock proposes through a member whose clock is an hour ahead.
-// The leader's clock must count, on each member and after a restart.
+// TestProposerWithWrongClock proposes through a member whose clock is an hour ahead. The leader's time must be
+// used, on every member and after a restart.
 func TestProposerWithWrongClock(t *testing.T) {
 	a := mustBeReady(t, peerConfig(t))
 	config := peerConfig(t, a)
@@ -36,8 +36,8 @@ func TestProposerWithWrongClock(t *testing.T) {
 	checkRestart(t, b, config)
 }
 
-// TestLeaderWithWrongClock lets a node lead whose clock is wrong. The store's time
-// stays right, so leases end when they should, under any later leader.
+// TestLeaderWithWrongClock makes a node with a wrong clock the leader. The store's time must stay correct, so
+// that leases expire on time under any later leader.
 func TestLeaderWithWrongClock(t *testing.T) {
 	for name, ahead := range map[string]time.Duration{"ahead": time.Hour, "behind": -time.Hour} {
 		t.Run(name, func(t *testing.T) {
@@ -71,7 +71,7 @@ func TestLeaderWithWrongClock(t *testing.T) {
 				if _, err := acquire(all[0], "second"); !errors.As(err, &rejection) {
 					t.Errorf("a lease that is held: %v", err)
 				}
-				time.Sleep(time.Minute) // the bubble's time
+				time.Sleep(time.Minute) // on synctest's fake clock
 				if _, err := acquire(all[0], "second"); err != nil {
 					t.Errorf("a lease that ran out: %v", err)
 				}
@@ -80,12 +80,12 @@ func TestLeaderWithWrongClock(t *testing.T) {
 	}
 }
 
-// TestUpdateMedian compares this node's clock with those of others.
+// TestUpdateMedian compares this node's clock with the other nodes' clocks.
 func TestUpdateMedian(t *testing.T) {
 	now := time.Now()
 	for name, tc := range map[string]struct {
-		others []time.Duration // how far they are ahead of this node's
-		want   time.Duration   // how far this one is ahead of the median
+		others []time.Duration // how far the other clocks are ahead of this node's clock
+		want   time.Duration   // how far this node's clock is ahead of the median
 	}{
 		"alone":                     {nil, 0},
 		"two":                       {[]time.Duration{-time.Hour}, 0},

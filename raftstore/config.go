@@ -19,64 +19,64 @@ import (
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
-// Config says how to open a [Store]. Start from [DefaultConfig].
+// Config configures a [Store]. Start from [DefaultConfig].
 type Config struct {
-	Dir  string // data directory; is created if necessary
+	Dir  string // the data directory, which is created if necessary
 	Addr string // host:port on which this node listens for the other nodes
 
-	// Advertise is the host:port under which the other nodes reach Addr; "" means
-	// Addr. They look a host name up at each connection.
+	// Advertise is the host:port at which the other nodes reach Addr. It defaults to Addr. A host name is
+	// resolved again for each connection.
 	Advertise string
-	// TLS returns, for each handshake, this node's certificate, and as ClientCAs the
-	// authorities of the other nodes' certificates. nil means plaintext.
+	// TLS is called for each handshake. It returns this node's certificate, and in ClientCAs the CAs that sign
+	// the other nodes' certificates. nil means plaintext.
 	TLS func() *tls.Config
-	// StayAlone, unless it is "", is the reason why this node refuses all requests at Addr. It
-	// then opens no store that has other members.
+	// StayAlone, if not empty, makes this node refuse all requests at Addr, and is the reason that it reports.
+	// The node then refuses to open a store that has other members.
 	StayAlone string
-	// Join lists nodes of the store to join, as host:port. A host name may lead to
-	// all of them. Without any, a new node bootstraps a store of its own.
+	// Join lists nodes of the store to join, as host:port. A single host name may resolve to all of them. If
+	// Join is empty, a new node bootstraps its own store.
 	Join []string
-	// BootstrapExpect is the number of nodes that bootstrap a store together when none
-	// of them has one. Join must then list exactly these nodes, one address for each,
-	// including this node's own. 0 means that this node waits for a store.
+	// BootstrapExpect is the number of nodes that bootstrap a store together if none of them has a store. Join
+	// must then list exactly these nodes, with one address each, including this node's own. 0 means that this
+	// node waits for an existing store.
 	BootstrapExpect int
-	// Replace lets a new node take the place of the member that has its address, which
-	// is removed for good. Otherwise the node is refused: the member may only be away.
+	// Replace lets a new node replace the member that has the same address, which is removed permanently.
+	// Otherwise the new node is refused, because the member may only be down temporarily.
 	Replace bool
 	// ReadReplica keeps the node from voting and leading.
 	ReadReplica bool
 
-	// Settings are written into the store before the node is ready, if they differ
-	// from those there. Empty fields leave the store's as they are.
+	// Settings are written to the store before the node becomes ready, if they differ from the stored settings.
+	// Empty fields leave the stored values unchanged.
 	Settings intent.Settings
 
 	// EncryptionKeyFile holds the keys that encrypt everything on the disk: see
 	// [archive.Keyring]. "" means no encryption.
 	EncryptionKeyFile string
 
-	Network    network.Network // to the other nodes
+	Network    network.Network // used to connect to the other nodes
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer // nil: metrics are not registered
 
-	// ElectionTimeout is how long a node waits for a leader before it starts an
-	// election. The only member of a store starts one at once.
+	// ElectionTimeout is how long a node waits for a leader before it starts an election. A store's only member
+	// starts an election immediately.
 	ElectionTimeout time.Duration
-	// DiskTimeout bounds one write to the log. A node whose disk takes longer fails, so
-	// that another one can lead.
+	// DiskTimeout limits a single write to the log. A node whose disk takes longer fails, so that another node
+	// can become the leader.
 	DiskTimeout time.Duration
 
-	SnapshotInterval  time.Duration // between two checks whether a snapshot is due; raft adds up to as much at random
-	SnapshotThreshold uint64        // log entries since the last snapshot that make one due
+	SnapshotInterval  time.Duration // how often to check whether a snapshot is due; Raft adds up to 100% jitter
+	SnapshotThreshold uint64        // the number of log entries since the last snapshot that triggers a new snapshot
 
 	RecentTransactions int // how many transactions Since can return
 
 	// For tests.
-	newestFormat intent.Format // that this node can read: another release's
+	newestFormat intent.Format // the newest format that this node can read, to simulate another release
 	disk         disk
-	clockOffset  time.Duration // how far this node's clock is wrong
+	clockOffset  time.Duration // the skew of this node's clock
 }
 
-// disk lets tests replace the disk by one that fails.
+// disk lets tests inject disk failures.
 type disk struct {
 	wrapLog   func(logstore.Store) logstore.Store
 	freeSpace func(dir string) (uint64, error)
@@ -85,9 +85,9 @@ type disk struct {
 const (
 	// proposeTimeout bounds a proposal whose context has no deadline.
 	proposeTimeout = 10 * time.Second
-	// maxRecentChanges is how many changes the recent transactions may have together.
+	// maxRecentChanges limits the total number of changes in the recent transactions.
 	maxRecentChanges = 100_000
-	// maxRecentBytes bounds the replaced objects that they keep in memory.
+	// maxRecentBytes limits the total size of the replaced objects that the recent transactions keep in memory.
 	maxRecentBytes = 64 << 20
 )
 
@@ -107,8 +107,8 @@ func DefaultConfig() Config {
 	}
 }
 
-// Validate returns an error for the first field that can't be used. Open also returns
-// those that raft has about its timeouts.
+// Validate returns an error for the first invalid field. Open additionally returns the raft library's errors
+// about timeouts.
 func (c Config) Validate() error {
 	switch {
 	case c.Dir == "":
@@ -116,13 +116,13 @@ func (c Config) Validate() error {
 	case c.Addr == "":
 		return errors.New("field Addr must be the host:port to listen on for other nodes")
 	case c.StayAlone != "" && len(c.Join) > 0:
-		return errors.New("fields StayAlone and Join exclude each other")
+		return errors.New("fields StayAlone and Join are mutually exclusive")
 	case c.BootstrapExpect > 0 && len(c.Join) != c.BootstrapExpect:
-		return fmt.Errorf("field Join must have an address for each of the %d nodes that BootstrapExpect counts, has %d", c.BootstrapExpect, len(c.Join))
+		return fmt.Errorf("field Join must have one address for each of the %d nodes in BootstrapExpect, got %d", c.BootstrapExpect, len(c.Join))
 	case c.BootstrapExpect > 0 && !c.ReadReplica && !slices.Contains(c.Join, cmp.Or(c.Advertise, c.Addr)):
-		return fmt.Errorf("field Join must have this node's address %s, because BootstrapExpect is set", cmp.Or(c.Advertise, c.Addr))
+		return fmt.Errorf("field Join must include this node's address %s, because BootstrapExpect is set", cmp.Or(c.Advertise, c.Addr))
 	case c.DiskTimeout < time.Millisecond:
-		return fmt.Errorf("field DiskTimeout must be at least 1ms, is %s", c.DiskTimeout)
+		return fmt.Errorf("field DiskTimeout must be at least 1ms, got %s", c.DiskTimeout)
 	}
 	if err := c.Settings.WithDefaults(intent.DefaultSettings()).Validate(); err != nil {
 		return fmt.Errorf("field Settings: %w", err)
@@ -134,7 +134,7 @@ func (c Config) Validate() error {
 // follower, and in one batch of the FSM.
 const maxAppendEntries = 128
 
-// raftConfig returns raft's configuration. DESIGN.md has the reason for each line.
+// raftConfig returns the Raft configuration. DESIGN.md explains each setting.
 func (c Config) raftConfig(id raft.ServerID, log *slog.Logger) *raft.Config {
 	rc := raft.DefaultConfig()
 	rc.LocalID = id

@@ -20,8 +20,8 @@ import (
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
-// usedDir makes a data directory with two snapshots and a log of small and large
-// entries. The log reaches back to the older snapshot, or only to the newer one.
+// usedDir creates a data directory with two snapshots and a log of small and large entries. If reachesBack is
+// true, the log extends back to the older snapshot, and otherwise only to the newer snapshot.
 func usedDir(t *testing.T, c Config, reachesBack bool) (want []string) {
 	t.Helper()
 	s := mustBeReady(t, c)
@@ -45,8 +45,8 @@ func usedDir(t *testing.T, c Config, reachesBack bool) (want []string) {
 	return want
 }
 
-// TestFlippedBits flips random bits in random files. A start must serve exactly the stored
-// data, or refuse and name the file.
+// TestFlippedBits flips random bits in random files. The node must either start and serve exactly the stored
+// data, or fail with an error that names the damaged file.
 func TestFlippedBits(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-long runs this test")
@@ -83,7 +83,7 @@ func TestFlippedBits(t *testing.T) {
 	}
 }
 
-// flipBits flips bits in one file, and returns which ones.
+// flipBits flips random bits in one file in dir, and returns the file's path and the bit positions.
 func flipBits(t *testing.T, dir string, bits int) string {
 	t.Helper()
 	var files []string
@@ -98,11 +98,11 @@ func flipBits(t *testing.T, dir string, bits int) string {
 	}
 	path := files[rand.IntN(len(files))]
 	if rand.IntN(2) == 0 {
-		path = filepath.Join(dir, logstore.FileName) // has the most ways to go wrong
+		path = filepath.Join(dir, logstore.FileName) // the log has the most failure modes
 	}
 	data := []byte(testfile.Read(t, path))
 	where := path
-	used := len(bytes.TrimRight(data, "\x00")) // a log's file has room for more
+	used := len(bytes.TrimRight(data, "\x00")) // the log file ends with unused space
 	for range bits {
 		at := rand.IntN(used)
 		if rand.IntN(10) == 0 {
@@ -116,7 +116,7 @@ func flipBits(t *testing.T, dir string, bits int) string {
 	return where
 }
 
-// startDamaged reports whether a node started. Its data must be correct.
+// startDamaged tries to start a node and reports whether it started. If so, its data must match want.
 func startDamaged(t *testing.T, c Config, want []string, flips string) bool {
 	t.Helper()
 	var log strings.Builder

@@ -20,7 +20,7 @@ import (
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
-// dataDir has the open files of a data directory. DESIGN.md lists them.
+// dataDir holds the open files of a data directory. DESIGN.md lists them.
 type dataDir struct {
 	keys      archive.Keyring
 	bolt      *logstore.BoltStore
@@ -28,8 +28,8 @@ type dataDir struct {
 	hasState  bool // there are log entries or snapshots
 }
 
-// openDataDir opens a data directory, and creates it when it does not exist. When its
-// content is not encrypted with the current key, openDataDir rewrites it first.
+// openDataDir opens a data directory, creating it if necessary. If the content is not encrypted with the
+// current key, openDataDir rewrites it first.
 func openDataDir(dir, keyFile string, log *slog.Logger) (d dataDir, err error) {
 	if d.keys, err = archive.ReadKeyring(keyFile); err != nil {
 		return d, err
@@ -64,8 +64,8 @@ func checkLogExists(dir string) error {
 	return logstore.DamagedError(dir, fmt.Errorf("a node has used this directory, but %s is missing", logstore.FileName))
 }
 
-// encryptionKeyName is the name of the value in the log's file that has the id of the
-// key by which everything in the data directory is encrypted.
+// encryptionKeyName is the name under which the log file stores the ID of the key that encrypts the data
+// directory.
 const encryptionKeyName = "EncryptedBy"
 
 // openFiles verifies the snapshots, and rewrites the directory if necessary.
@@ -96,12 +96,13 @@ func (d *dataDir) openFiles(dir string, log *slog.Logger) (isRewritten bool, err
 	case !d.hasState:
 		return false, d.bolt.Set([]byte(encryptionKeyName), []byte(current))
 	}
-	log.Info("data directory is rewritten, encrypted with another key", "dir", dir, "key", current)
+	log.Info("re-encrypting the data directory with a different key", "dir", dir, "key", current)
 	return true, d.rotateKey(dir, current)
 }
 
-// checkFormat refuses a directory that began at an earlier format, and records the format of
-// a new one. It runs before raft appends to the log, so that the earlier version can still read it.
+// checkFormat rejects a data directory that was created with an unsupported earlier format, and records the
+// format in a new directory. It runs before Raft appends to the log, so that the earlier release can still read
+// the directory.
 func (d *dataDir) checkFormat(dir string) error {
 	format, err1 := getValue(d.bolt, logstore.FormatKey)
 	node, err2 := getValue(d.bolt, logstore.NodeIDKey)
@@ -116,9 +117,9 @@ func (d *dataDir) checkFormat(dir string) error {
 	return nil
 }
 
-// rotateKey encrypts everything with the current key. It copies the log into a new file,
-// because the old one still has the deleted entries. That file takes its place at
-// last: after a crash, the next start rewrites everything again.
+// rotateKey re-encrypts everything with the current key. It copies the log into a new file, because the old
+// file still contains deleted entries. Replacing the old file is the last step, so after a crash the next start
+// simply rewrites everything again.
 func (d *dataDir) rotateKey(dir, keyID string) error {
 	err := logstore.Replace(dir, func(next *logstore.BoltStore) error {
 		next.Cipher = d.keys
@@ -133,22 +134,22 @@ func (d *dataDir) rotateKey(dir, keyID string) error {
 	return nil
 }
 
-// hasState reports whether there are log entries or snapshots. raft's own function also
-// counts the term, which is written first: a node that was killed between the term and
-// its first entry would never have a member.
+// hasState reports whether there are any log entries or snapshots. The raft library's own check also counts the
+// term, which is written first. With that check, a node that was killed between writing the term and its first
+// entry would never have any members.
 func hasState(logs raft.LogStore, snapshots raft.SnapshotStore) (bool, error) {
 	last, err1 := logs.LastIndex()
-	list, err2 := snapshots.List() // verifies them, too
+	list, err2 := snapshots.List() // also verifies the snapshots
 	return last > 0 || len(list) > 0, errors.Join(err1, err2)
 }
 
-// nodeID returns the node's id, and creates one in a new directory: a node whose disk
-// was lost is another node.
+// nodeID returns the node's ID, generating one for a new directory. A node that lost its disk therefore becomes
+// a different node.
 func (d *dataDir) nodeID() (raft.ServerID, error) {
 	id, err := getValue(d.bolt, logstore.NodeIDKey)
 	if err == nil && id == "" {
 		if d.hasState {
-			return "", errors.New(logstore.FileName + " does not have the id of the node that the log or the snapshots belong to: restore that file, or empty the data directory to make a new node")
+			return "", errors.New(logstore.FileName + " does not contain the ID of the node that the log or the snapshots belong to: restore that file, or empty the data directory to create a new node")
 		}
 		id = newID()
 		err = d.bolt.Set([]byte(logstore.NodeIDKey), []byte(id))
@@ -156,9 +157,9 @@ func (d *dataDir) nodeID() (raft.ServerID, error) {
 	return raft.ServerID(id), err
 }
 
-// storeID returns the store that the node belongs to, and whether as a member or by a
-// promise; "" when there is none. The log has the id, too, but a node needs it before
-// it has applied the log.
+// storeID returns the ID of the store that the node belongs to, or "" if there is none. isMember is false if
+// the node has only promised to join. The log contains the ID too, but a node needs it before it has applied
+// the log.
 func (d *dataDir) storeID() (id string, isMember bool, err error) {
 	if id, err = getValue(d.bolt, logstore.StoreIDKey); err != nil || id != "" {
 		return id, true, err

@@ -28,7 +28,7 @@ func TestDirectoryInUse(t *testing.T) {
 	}
 }
 
-// setNodeID gives a new data directory a node id.
+// setNodeID initializes a new data directory with the given node ID.
 func setNodeID(t *testing.T, dir, id string) {
 	t.Helper()
 	log, err := logstore.Open(dir)
@@ -41,7 +41,7 @@ func setNodeID(t *testing.T, dir, id string) {
 	}
 }
 
-// TestNodeID restarts a node, which must keep its id, and loses its log but not its
+// TestNodeID checks that a node keeps its ID across a restart. It then deletes the node's log, but not its
 // snapshots.
 func TestNodeID(t *testing.T) {
 	c := testConfig(t.TempDir())
@@ -68,12 +68,13 @@ func TestNodeID(t *testing.T) {
 	if err := logstore.Replace(c.Dir, func(*logstore.BoltStore) error { return nil }); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), logstore.FileName+" does not have the id") {
+	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), logstore.FileName+" does not contain the ID") {
 		t.Errorf("with a new log: error %v, want one that names its file", err)
 	}
 }
 
-// TestLostLog checks that a node without snapshots refuses every start after it has lost its log.
+// TestLostLog checks that a node without snapshots refuses to start after losing its log, even on repeated
+// attempts.
 func TestLostLog(t *testing.T) {
 	c := testConfig(t.TempDir())
 	s := mustBeReady(t, c)
@@ -108,8 +109,8 @@ func TestUnusedDirectory(t *testing.T) {
 	mustPropose(t, mustBeReady(t, c), cluster("a"))
 }
 
-// TestUnfinishedBootstrap starts a node that was killed after the first write of its
-// bootstrap, the term.
+// TestUnfinishedBootstrap starts a node that was killed during bootstrap, after it had written only the Raft
+// term.
 func TestUnfinishedBootstrap(t *testing.T) {
 	c := testConfig(t.TempDir())
 	log, err := logstore.Open(c.Dir)
@@ -125,8 +126,8 @@ func TestUnfinishedBootstrap(t *testing.T) {
 	mustPropose(t, mustBeReady(t, c), cluster("a"))
 }
 
-// TestRefuseEarlierFormat opens directories that have no format, or an earlier one. Their logs
-// must not grow, because the earlier version has to read them for an export.
+// TestRefuseEarlierFormat opens data directories with a missing or earlier format version. Their logs must not
+// grow, because the earlier release must still be able to read them for an export.
 func TestRefuseEarlierFormat(t *testing.T) {
 	for _, format := range [][]byte{nil, {byte(state.OldestFormat - 1)}} {
 		c := testConfig(t.TempDir())
@@ -163,8 +164,8 @@ func TestRemoveUnfinishedSnapshot(t *testing.T) {
 	}
 }
 
-// TestEncryptedDirectory writes a secret with and without a key. With a key, neither the
-// data directory nor a backup may show it.
+// TestEncryptedDirectory writes a secret with and without an encryption key. With a key, neither the data
+// directory nor a backup may contain the secret in plaintext.
 func TestEncryptedDirectory(t *testing.T) {
 	const secret = "q7Zk1vX0pR8sT3uW5yB2nD4fG6hJ9kL"
 	for _, encrypted := range []bool{false, true} {
@@ -201,14 +202,14 @@ func TestEncryptedDirectory(t *testing.T) {
 	}
 }
 
-// TestMembersWithDifferentKeys connects members that have keys of their own, or none.
+// TestMembersWithDifferentKeys connects members that have different encryption keys, or no key.
 func TestMembersWithDifferentKeys(t *testing.T) {
 	config := peerConfig(t)
 	config.EncryptionKeyFile = accesstest.KeyringFile(t, accesstest.NewEncryptionKey())
 	a := mustBeReady(t, config)
 	mustPropose(t, a, cluster("a"))
 	short := a.raft.ReloadableConfig()
-	short.TrailingLogs = 0 // so that the others can't do without the snapshot
+	short.TrailingLogs = 0 // so that the other members need the snapshot
 	if err := a.raft.ReloadConfig(short); err != nil {
 		t.Fatal(err)
 	}
@@ -225,8 +226,8 @@ func TestMembersWithDifferentKeys(t *testing.T) {
 	}
 }
 
-// writeSecret makes a data directory with a secret in its log, among deleted log
-// entries, and in a snapshot.
+// writeSecret creates a data directory that contains secret in its log, in deleted log entries, and in a
+// snapshot.
 func writeSecret(t *testing.T, c Config, secret string) []string {
 	t.Helper()
 	s := mustBeReady(t, c)
@@ -249,8 +250,8 @@ func writeSecret(t *testing.T, c Config, secret string) []string {
 	return records(t, s.State())[1:]
 }
 
-// TestRotateKey gives a node without encryption a key, then another one. It must not
-// start without the right key.
+// TestRotateKey enables encryption on an unencrypted node and then rotates the key. The node must not start
+// without the right key.
 func TestRotateKey(t *testing.T) {
 	const secret = "q7Zk1vX0pR8sT3uW5yB2nD4fG6hJ9kL"
 	c := testConfig(t.TempDir())
@@ -268,7 +269,7 @@ func TestRotateKey(t *testing.T) {
 	}
 	for i, step := range []struct {
 		keys []string
-		want string // "" when it starts
+		want string // "" if the node must start
 	}{
 		{[]string{one}, ""},
 		{nil, "encrypted with key " + idOf(one)},
@@ -281,7 +282,7 @@ func TestRotateKey(t *testing.T) {
 		if len(step.keys) > 0 {
 			c.EncryptionKeyFile = accesstest.KeyringFile(t, step.keys...)
 		}
-		if i == 3 { // the remains of a crash during the copy
+		if i == 3 { // simulate a file left behind by a crash during the copy
 			testfile.Write(t, filepath.Join(c.Dir, logstore.FileName+".tmp"), secret)
 		}
 		if step.want != "" {

@@ -28,7 +28,8 @@ type stateDigest struct {
 	Hash  string `json:"hash"`
 }
 
-// watchDigests requests digests while this node leads, and compares them, until ctx is done.
+// watchDigests compares the members' digests until ctx is done. While this node is the leader, it also requests
+// new digests.
 func (s *Store) watchDigests(ctx context.Context) {
 	var requestedAt time.Time
 	differs := map[raft.ServerID]bool{}
@@ -46,7 +47,7 @@ func (s *Store) requestDigest(ctx context.Context) error {
 	return err
 }
 
-// computeDigest answers the latest request, if there is a new one.
+// computeDigest computes the digest for the latest request, if there is a new request.
 func (s *Store) computeDigest(ctx context.Context) {
 	request := s.fsm.digestRequest.Swap(nil)
 	if request == nil {
@@ -56,7 +57,7 @@ func (s *Store) computeDigest(ctx context.Context) {
 	if err == nil {
 		s.digest.Store(&stateDigest{request.index, hash})
 	} else if ctx.Err() == nil {
-		s.log.Error("the state can't be compared with that of other members", "error", err)
+		s.log.Error("failed to compute the state digest for comparison with other members", "error", err)
 	}
 }
 
@@ -77,7 +78,7 @@ func (s *Store) compareDigests(ctx context.Context, differs map[raft.ServerID]bo
 		}
 		count++
 		if s.limiter.Allow("diverged " + string(m.ID)) {
-			s.log.Error("a member's state differs from that of this node: see docs/tasks/troubleshooting.md#members-have-diverged", "member", string(m.ID))
+			s.log.Error("a member's state differs from this node's state: see docs/tasks/troubleshooting.md#members-have-diverged", "member", string(m.ID))
 		}
 	}
 	s.metrics.diverged.Set(float64(count))

@@ -10,7 +10,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 )
 
-// TestDivergedMembers compares three equal members, and then changes the state of one outside the log.
+// TestDivergedMembers compares the digests of three identical members, and then modifies one member's state
+// without going through the log.
 func TestDivergedMembers(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
@@ -19,7 +20,7 @@ func TestDivergedMembers(t *testing.T) {
 		}
 		expect := func(want ...float64) {
 			t.Helper()
-			time.Sleep(4 * digestPollInterval) // the bubble's time
+			time.Sleep(4 * digestPollInterval) // on synctest's fake clock
 			var got []float64
 			for _, s := range all {
 				if s.digest.Load() == nil {

@@ -13,20 +13,20 @@ import (
 )
 
 var (
-	// ErrClosed is why a closed store is not ready.
+	// ErrClosed is returned by Ready after the store is closed.
 	ErrClosed = errors.New("the store is closed")
-	// ErrRemoved is the error of a node that was removed from its store.
+	// ErrRemoved indicates that this node was removed from its store.
 	ErrRemoved = transport.ErrRemoved
 )
 
-// classifyRaftError returns [intent.ErrUnavailable] when raft certainly did not append
-// the outcome that it was given. All else is [intent.ErrUnknownOutcome], including a
-// failed write: it may be on the disk all the same.
+// classifyRaftError returns [intent.ErrUnavailable] if err proves that Raft did not append the proposal. For
+// any other error it returns [intent.ErrUnknownOutcome]. That includes a failed disk write, which may have
+// reached the disk anyway.
 func classifyRaftError(err error) error {
 	for _, notAppended := range []error{
 		raft.ErrNotLeader, raft.ErrEnqueueTimeout, raft.ErrLeadershipTransferInProgress,
 		intent.ErrDiskFull,   // the log store wrote nothing
-		raft.ErrRaftShutdown, // only before the outcome was queued: Close waits for queued ones
+		raft.ErrRaftShutdown, // occurs only before the proposal is queued, because Close waits for queued proposals
 	} {
 		if errors.Is(err, notAppended) {
 			return intent.ErrUnavailable
@@ -57,8 +57,8 @@ func outcomeLabel(err error) string {
 	return "error"
 }
 
-// messageKey reduces an error to the key of the log limiter: its first line without
-// digits. Ports and times don't make a new message, nor does the order of the lines.
+// messageKey reduces err to a key for the log limiter: its first line, without digits. Errors that differ only
+// in ports, times or later lines therefore count as the same message.
 func messageKey(err error) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsDigit(r) {

@@ -24,8 +24,8 @@ const (
 	timeoutHeader    = "Meshwright-Timeout"
 )
 
-// forwardToLeader sends an entry to the leader, which is another node. It returns nil
-// once the leader has applied the entry; errors are those of [groupCommit.append].
+// forwardToLeader sends an entry to the leader, which is another node. It returns nil once the leader has
+// applied the entry, and otherwise the same errors as [groupCommit.append].
 func (s *Store) forwardToLeader(ctx context.Context, leader raft.ServerAddress, id proposalID, entry []byte) error {
 	header := http.Header{proposalIDHeader: {hex.EncodeToString(id.encode())}}
 	if deadline, ok := ctx.Deadline(); ok {
@@ -50,7 +50,7 @@ func (s *Store) handleProposal(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	if s.logs.Reserve.IsFull() && !bytes.Equal(entry, barrierEntry) { // without barriers nobody could read either
+	if s.logs.Reserve.IsFull() && !bytes.Equal(entry, barrierEntry) { // allow barriers, because reads depend on them
 		transport.Reply(w, nil, fmt.Errorf("%w: %w", intent.ErrUnavailable, intent.ErrDiskFull))
 		return
 	}

@@ -24,17 +24,17 @@ type view struct {
 // fsm adapts [state.State] to raft: it decodes an entry, applies it, and publishes the
 // result. raft calls its methods from one goroutine at a time.
 type fsm struct {
-	closing         context.Context // done: stop writing a snapshot
-	newestFormat    intent.Format   // that this node can read
-	maxTransactions int             // of view.recent
+	closing         context.Context // when done, aborts writing a snapshot
+	newestFormat    intent.Format   // the newest format that this node can read
+	maxTransactions int             // the limit for view.recent
 	metrics         *metrics
 	results         *applyResults
 	fail            func(error)     // stops the node
-	applyErr        error           // why no entry is applied any more
-	restoreErr      error           // of the last Restore
+	applyErr        error           // if set, why the FSM has stopped applying entries
+	restoreErr      error           // the error from the last Restore
 	ready           <-chan struct{} // closed once the store is ready
 	view            atomic.Pointer[view]
-	digestRequest   atomic.Pointer[digestRequest] // the latest one that has not been answered
+	digestRequest   atomic.Pointer[digestRequest] // the latest unanswered request
 }
 
 func newFSM(closing context.Context, c Config, m *metrics, fail func(error)) *fsm {
@@ -56,8 +56,8 @@ func (f *fsm) publish(st *state.State, recent recentChanges) {
 // Apply applies one entry.
 func (f *fsm) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch applies entries in order and publishes one view. The result of an entry is
-// that of its last proposal.
+// ApplyBatch applies entries in order and publishes a single view. An entry's result is the result of its last
+// proposal.
 func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	current := f.view.Load()
 	st, recent := current.state, current.recent
@@ -68,7 +68,7 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	}
 	var proposals []applied // in all entries
 	for i, l := range logs {
-		if l.Type != raft.LogCommand { // raft handles changes of the members
+		if l.Type != raft.LogCommand { // Raft handles membership changes itself
 			continue
 		}
 		entry, err := readLogEntry(l)
@@ -119,8 +119,8 @@ func (f *fsm) apply(st *state.State, l *raft.Log, p proposal) (*state.State, app
 	return next, applyResult{result, l.Term, err, traceParent}
 }
 
-// stop stops the FSM for good, because this release can't read a log entry. If the entry
-// were skipped, this node would differ from the others.
+// stop stops the FSM permanently, because this release can't read a log entry. If the entry were skipped, this
+// node would differ from the others.
 func (f *fsm) stop(l *raft.Log, err error) applyResult {
 	if f.applyErr == nil {
 		f.applyErr = fmt.Errorf("apply log entry %d: %w", l.Index, err)
@@ -129,8 +129,8 @@ func (f *fsm) stop(l *raft.Log, err error) applyResult {
 	return applyResult{err: f.applyErr}
 }
 
-// Snapshot copies a pointer. It fails when the FSM has stopped, because raft would
-// take the snapshot for the state after entries that were not applied.
+// Snapshot captures the current State, which only copies a pointer. It fails if the FSM has stopped, because
+// Raft would assume that the snapshot includes entries that were never applied.
 func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if f.applyErr != nil {
 		return nil, f.applyErr
@@ -138,8 +138,8 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	return &fsmSnapshot{state: f.view.Load().state, closing: f.closing, metrics: f.metrics}, nil
 }
 
-// Restore reads and verifies a whole snapshot before it publishes the State. The recent
-// changes start anew, since a snapshot has no transactions.
+// Restore reads and verifies a whole snapshot before it publishes the State. It resets the recent changes,
+// because a snapshot contains no transactions.
 func (f *fsm) Restore(r io.ReadCloser) error {
 	st, err := archive.ReadState(r, f.newestFormat)
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// entry returns the log entry of a command that was decided on an empty store.
+// entry returns the log entry for a command that is evaluated against an empty store.
 func entry(t testing.TB, c rules.Command) *raft.Log {
 	t.Helper()
 	return entryOn(t, state.New(), c)
@@ -39,15 +39,14 @@ func newTestFSM(t testing.TB, fail func(error)) *fsm {
 	return newFSM(t.Context(), testConfig(t.TempDir()), newMetrics(nil), fail)
 }
 
-// TestApplyBatch applies entries of all kinds in one batch. The FSM must publish one
-// state.
+// TestApplyBatch applies entries of all kinds in one batch. The FSM must publish a new state only once.
 func TestApplyBatch(t *testing.T) {
 	f := newTestFSM(t, func(err error) { t.Error(err) })
 	changed := f.view.Load().changed
 	answers := f.ApplyBatch([]*raft.Log{
 		entry(t, cluster("a")),
 		{Type: raft.LogConfiguration},
-		entry(t, cluster("a")), // refused
+		entry(t, cluster("a")), // rejected
 		entry(t, cluster("b")),
 	})
 	<-changed
@@ -73,8 +72,8 @@ func TestApplyBatch(t *testing.T) {
 	}
 }
 
-// TestUnknownEntryStopsFSM applies an entry that this release can't read. Earlier
-// entries must count, later ones must not be applied, and no snapshot may hide it.
+// TestUnknownEntryStopsFSM applies an entry that this release can't decode. Earlier entries must take effect,
+// later entries must not be applied, and no snapshot may skip over the unknown entry.
 func TestUnknownEntryStopsFSM(t *testing.T) {
 	for name, data := range map[string][]byte{
 		"version": {99, '{', '}'},
@@ -105,8 +104,8 @@ func TestUnknownEntryStopsFSM(t *testing.T) {
 	}
 }
 
-// TestUnknownEntryFailsNode does the same in a whole node, which must fail, and again
-// after a restart.
+// TestUnknownEntryFailsNode is like TestUnknownEntryStopsFSM, but uses a complete node. The node must fail, and
+// fail again after a restart.
 func TestUnknownEntryFailsNode(t *testing.T) {
 	c := testConfig(t.TempDir())
 	s := mustBeReady(t, c)
@@ -132,8 +131,8 @@ func TestUnknownEntryFailsNode(t *testing.T) {
 	}
 }
 
-// TestApplyWithoutRevision applies a acknowledgment, which makes no revision. Since must
-// not return the transaction before it again.
+// TestApplyWithoutRevision applies an acknowledgment, which does not create a revision. Since must not return
+// the preceding transaction a second time.
 func TestApplyWithoutRevision(t *testing.T) {
 	f := newTestFSM(t, func(err error) { t.Error(err) })
 	f.Apply(entry(t, cluster("a")))
@@ -144,7 +143,7 @@ func TestApplyWithoutRevision(t *testing.T) {
 	}
 	again := cluster("a")
 	again.ID, again.Ops[0].Method = "0190c2f0-0000-7000-8000-000000000001", intent.Put
-	f.Apply(entryOn(t, f.view.Load().state, again)) // changes nothing, but is remembered
+	f.Apply(entryOn(t, f.view.Load().state, again)) // changes nothing, but its idempotency key is stored
 	f.Apply(entry(t, cluster("b")))
 	if got := len(f.view.Load().state.ClusterStatus(clusterPath("a")).Types); got != 1 {
 		t.Fatalf("%d acknowledgments, want 1", got)

@@ -20,21 +20,21 @@ import (
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
-// smallDisk mounts a disk of 16 MiB.
+// smallDisk mounts a 16 MiB file system on dir.
 func smallDisk(t *testing.T, dir string) {
 	t.Helper()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=16m"); err != nil {
 		t.Skipf("this test mounts a small disk, which takes root: %v", err)
 	}
 	t.Cleanup(func() {
-		// raft leaves the file of a snapshot that failed to the garbage collector.
+		// Raft leaves a failed snapshot's file open until it is garbage collected.
 		if err := syscall.Unmount(dir, syscall.MNT_DETACH); err != nil {
 			t.Error(err)
 		}
 	})
 }
 
-// fillDisk leaves room for some bytes, until the file that it returns is removed.
+// fillDisk fills the disk with a ballast file, leaving room bytes free. It returns the file's path.
 func fillDisk(t *testing.T, dir string, room int) (ballast string) {
 	t.Helper()
 	ballast = filepath.Join(dir, "ballast")
@@ -51,14 +51,14 @@ func fillDisk(t *testing.T, dir string, room int) (ballast string) {
 	return ballast
 }
 
-// TestSnapshotOnFullDisk takes snapshots for which there is no room. They must leave no
-// files, or the disk would stay full.
+// TestSnapshotOnFullDisk takes snapshots that don't fit on the disk. They must not leave files behind, or the
+// disk would stay full.
 func TestSnapshotOnFullDisk(t *testing.T) {
 	c := testConfig(t.TempDir())
 	smallDisk(t, c.Dir)
 	s := mustBeReady(t, c)
 	mustPropose(t, s, cluster("a"))
-	for _, room := range []int{0, 1 << 12, 1 << 13, 1 << 14} { // for more and more of its files
+	for _, room := range []int{0, 1 << 12, 1 << 13, 1 << 14} { // each step has space for more of the snapshot's files
 		fillDisk(t, c.Dir, room)
 		failed := s.raft.Snapshot().Error()
 		left, err := filepath.Glob(filepath.Join(c.Dir, "snapshots", "*.tmp"))
@@ -69,8 +69,8 @@ func TestSnapshotOnFullDisk(t *testing.T) {
 	}
 }
 
-// A log that finds no room is as it was before the write. The node goes on reading,
-// and writes again once there is room.
+// TestLogOnFullDisk checks that a write that runs out of space leaves the log unchanged. The node keeps serving
+// reads, and accepts writes again once space is available.
 func TestLogOnFullDisk(t *testing.T) {
 	c := testConfig(t.TempDir())
 	smallDisk(t, c.Dir)
@@ -80,7 +80,7 @@ func TestLogOnFullDisk(t *testing.T) {
 	mustPropose(t, s, cluster("a"))
 	ballast := fillDisk(t, c.Dir, 0)
 	written := 0
-	for ; ; written++ { // the log's file has some room left, then there is the reserve
+	for ; ; written++ { // use up the free space in the log file, and then the reserve
 		big := cluster(fmt.Sprint("b", written))
 		big.Ops[0].Object.Metadata.Description = strings.Repeat("long ", 40_000)
 		if _, err := rules.Commit(t.Context(), s, big); errors.Is(err, intent.ErrDiskFull) {
@@ -107,7 +107,7 @@ func TestLogOnFullDisk(t *testing.T) {
 	}
 }
 
-// TestRotateKeyOnFullDisk changes the key without room for a second log. The data
+// TestRotateKeyOnFullDisk rotates the key when there is no space for a second copy of the log. The data
 // directory must stay readable with the old key.
 func TestRotateKeyOnFullDisk(t *testing.T) {
 	c := testConfig(t.TempDir())
@@ -115,7 +115,7 @@ func TestRotateKeyOnFullDisk(t *testing.T) {
 	one, two := accesstest.NewEncryptionKey(), accesstest.NewEncryptionKey()
 	c.EncryptionKeyFile = accesstest.KeyringFile(t, one)
 	want := writeSecret(t, c, "secret")
-	ballast := fillDisk(t, c.Dir, 1<<14) // the snapshot's copy fits in
+	ballast := fillDisk(t, c.Dir, 1<<14) // enough space for the snapshot's copy
 	c.EncryptionKeyFile = accesstest.KeyringFile(t, two, one)
 	if _, err := Open(c); !errors.Is(err, syscall.ENOSPC) {
 		t.Fatalf("error %v, want that there is no room for another log", err)

@@ -24,8 +24,8 @@ import (
 
 var noSpace = &fs.PathError{Op: "write", Path: "log", Err: syscall.ENOSPC}
 
-// fullDisk returns switches for the config's disk: one leaves no room but the reserve,
-// the other makes room again.
+// fullDisk returns two switches that control the disk of c. Setting full simulates a disk with no free space
+// except the reserve, and setting room simulates freed space.
 func fullDisk(c *Config) (full, room *atomic.Bool) {
 	full, room = new(atomic.Bool), new(atomic.Bool)
 	reserved := filepath.Join(c.Dir, logstore.ReserveName)
@@ -45,8 +45,8 @@ func fullDisk(c *Config) (full, room *atomic.Bool) {
 	return full, room
 }
 
-// TestFullDisk fills the disk. The write that finds it full must succeed, later ones
-// must be refused, and reads must go on.
+// TestFullDisk fills the disk. The write that first hits the full disk must succeed, later writes must be
+// rejected, and reads must keep working.
 func TestFullDisk(t *testing.T) {
 	c := testConfig(t.TempDir())
 	reg := prometheus.NewPedanticRegistry()
@@ -82,9 +82,9 @@ func TestFullDisk(t *testing.T) {
 	}
 }
 
-// TestFullDisksOfAllMembers fills the disks of all members. They must not transfer
-// leadership again and again, since each term takes up room. Reads go on, and the first
-// member with room leads.
+// TestFullDisksOfAllMembers fills the disks of all members. They must not transfer leadership repeatedly,
+// because each new term uses disk space. Reads must keep working, and the first member with free space must
+// become the leader.
 func TestFullDisksOfAllMembers(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		var all []*Store
@@ -103,7 +103,7 @@ func TestFullDisksOfAllMembers(t *testing.T) {
 			full.Store(true)
 		}
 		mustPropose(t, all[0], cluster("a"))
-		time.Sleep(10 * time.Second) // the bubble's
+		time.Sleep(10 * time.Second) // on synctest's fake clock
 		before := all[0].raft.CurrentTerm()
 		time.Sleep(time.Minute)
 		if now := all[0].raft.CurrentTerm(); now != before {
@@ -114,7 +114,7 @@ func TestFullDisksOfAllMembers(t *testing.T) {
 				t.Errorf("node %d: %v", i, err)
 			}
 		}
-		// One that had given up standing for election leads as any other.
+		// A member that had stopped standing for election must behave like any other leader.
 		leads := slices.IndexFunc(all, func(s *Store) bool { return s.raft.State() == raft.Leader })
 		next, third := all[(leads+1)%3], (leads+2)%3
 		mustHandOver(t, all[leads], next)
@@ -127,8 +127,8 @@ func TestFullDisksOfAllMembers(t *testing.T) {
 	})
 }
 
-// TestFullDiskWithUnreachableMember fills the leader's disk while one member does not
-// answer. The other one must lead soon.
+// TestFullDiskWithUnreachableMember fills the leader's disk while one follower is unreachable. The other
+// follower must become the leader quickly.
 func TestFullDiskWithUnreachableMember(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		c := hostConfig(t, w, "a")
@@ -139,7 +139,7 @@ func TestFullDiskWithUnreachableMember(t *testing.T) {
 		wait.True(t, "all vote", func() bool { return voters(t, a) == "a b c" })
 		isolate(w, "b")
 		full.Store(true)
-		start := time.Now() // the bubble's
+		start := time.Now() // on synctest's fake clock
 		mustPropose(t, a, cluster("a"))
 		wait.True(t, "the member with room leads", func() bool { return third.raft.State() == raft.Leader })
 		if took := time.Since(start); took > 3*time.Second {

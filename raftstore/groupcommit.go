@@ -11,15 +11,14 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// groupCommit hands proposals to raft in groups, one after the other, so that all who
-// propose at the same time share one transaction of the log. Left alone, raft begins the
-// next transaction while the last proposers still wait for their results, and each
-// transaction has only half of them.
+// groupCommit submits proposals to Raft in sequential groups, so that concurrent proposals share one log
+// transaction. Without it, Raft begins the next transaction while the previous proposers are still waiting for
+// their results, so each transaction includes only half of the proposers.
 type groupCommit struct {
 	raft    *raft.Raft
 	queue   chan *queuedProposal
 	done    chan struct{}               // closed when run has ended
-	applied func(last raft.ApplyFuture) // called after each group of which an entry was applied
+	applied func(last raft.ApplyFuture) // called after each group in which at least one entry was applied
 }
 
 // maxGroupWait bounds how long a proposal waits for others to share its transaction. A
@@ -28,8 +27,8 @@ const maxGroupWait = 10 * time.Millisecond
 
 type queuedProposal struct {
 	proposal
-	deadline time.Time  // for entering raft's queue
-	result   chan error // gets nil once this node has applied the outcome
+	deadline time.Time  // the deadline for entering Raft's queue
+	result   chan error // receives nil once this node has applied the outcome
 	span     trace.Span // ends with the result
 }
 
@@ -37,12 +36,12 @@ func newGroupCommit(r *raft.Raft, applied func(last raft.ApplyFuture)) *groupCom
 	return &groupCommit{raft: r, queue: make(chan *queuedProposal, 4*maxAppendEntries), done: make(chan struct{}), applied: applied}
 }
 
-// append appends a proposal to the log of this node, which leads. The channel gets nil
-// once the outcome is applied here, or an error that wraps [intent.ErrUnavailable] or
+// append appends a proposal to the log. This node must be the leader. The returned channel receives nil once
+// the outcome is applied on this node, or an error that wraps [intent.ErrUnavailable] or
 // [intent.ErrUnknownOutcome].
 func (g *groupCommit) append(ctx context.Context, p proposal) <-chan error {
-	// The deadline is earlier than that of ctx, so that the outcome is known when the
-	// time runs out in raft's queue.
+	// Use a deadline earlier than ctx's, so that the caller learns the definite outcome if the proposal times
+	// out in Raft's queue.
 	end, _ := ctx.Deadline()
 	e := &queuedProposal{proposal: p, deadline: time.Now().Add(time.Until(end) * 9 / 10), result: make(chan error, 1)}
 	_, e.span = startSpan(ctx, "commit")
@@ -61,8 +60,8 @@ func (g *groupCommit) run() {
 	lastSize, lastDuration := 1, time.Duration(0)
 	for first := range g.queue {
 		group := []*queuedProposal{first}
-		// Those who got their results just now may have more to write. To have them in
-		// this group is worth a short wait.
+		// Callers that just received their results may have more to write. Wait briefly to include them in this
+		// group.
 		waited := time.After(min(lastDuration, maxGroupWait))
 		for waiting := true; waiting && len(group) < lastSize; {
 			select {
@@ -88,7 +87,7 @@ func (g *groupCommit) commit(group []*queuedProposal) {
 		proposals, deadline := make([]proposal, len(entry)), entry[0].deadline
 		for j, p := range entry {
 			proposals[j] = p.proposal
-			if p.deadline.After(deadline) { // nobody's proposal fails because another's time is over
+			if p.deadline.After(deadline) { // use the latest deadline, so that no proposal fails because another has timed out
 				deadline = p.deadline
 			}
 		}
@@ -112,7 +111,7 @@ func (g *groupCommit) commit(group []*queuedProposal) {
 	}
 }
 
-// close waits for the proposals in the queue. Nobody may append any more.
+// close waits for the queued proposals to finish. append must not be called afterward.
 func (g *groupCommit) close() error {
 	close(g.queue)
 	<-g.done

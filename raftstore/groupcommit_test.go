@@ -11,12 +11,12 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 )
 
-// TestGroupCommit lets several writers write at the same time. Nearly all of them must
-// share each entry of the log, and so its transaction.
+// TestGroupCommit runs several concurrent writers. Each log entry, and therefore each disk transaction, must
+// batch the writes of nearly all writers.
 func TestGroupCommit(t *testing.T) {
 	const writers, each = 16, 20
 	const most = each * 3 / 2
-	// The bubble's time moves on only while all wait, so a busy machine changes nothing.
+	// The fake clock advances only when all goroutines are blocked, so machine load does not affect the result.
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		c := hostConfig(t, w, "a")
 		var transactions atomic.Int64
@@ -48,14 +48,14 @@ func TestGroupCommit(t *testing.T) {
 	})
 }
 
-// TestSlowGroup lets a lone write follow a group whose writes to the disk took seconds.
-// It must not wait that long for others to join it.
+// TestSlowGroup sends a single write after a batch that took seconds to write to disk. The write must not wait
+// equally long for other writes to join its batch.
 func TestSlowGroup(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		var delay atomic.Int64
 		c := hostConfig(t, w, "a")
 		c.disk.wrapLog = breaks(func() error {
-			time.Sleep(time.Duration(delay.Load())) // the bubble's time
+			time.Sleep(time.Duration(delay.Load())) // on synctest's fake clock
 			return nil
 		})
 		s := mustBeReady(t, c)

@@ -15,15 +15,15 @@ import (
 )
 
 const (
-	membershipInterval = time.Second            // between two attempts that need an operator or a newer release
-	joinRetryPause     = 100 * time.Millisecond // between two checks of this node's entry among the members
-	statusTimeout      = time.Second            // for the status of other nodes
-	lookupTimeout      = time.Second            // for the addresses of their names
+	membershipInterval = time.Second            // between retries of failures that need an operator or a newer release
+	joinRetryPause     = 100 * time.Millisecond // between checks of this node's membership entry
+	statusTimeout      = time.Second            // for querying other nodes' status
+	lookupTimeout      = time.Second            // for resolving other nodes' host names
 )
 
-// maintainMembership keeps this node's entry among the members correct until ctx is
-// done. A new node joins, and asks for a vote once it has caught up. A node whose
-// address changed reports the new one. A node that was removed finds out and fails.
+// maintainMembership keeps this node's membership entry up to date until ctx is done. A new node joins, and
+// asks to become a voter once it has caught up. A node whose address has changed reports the new address. A
+// node that was removed detects this and fails.
 func (s *Store) maintainMembership(ctx context.Context) {
 	for {
 		var err error
@@ -31,7 +31,7 @@ func (s *Store) maintainMembership(ctx context.Context) {
 			err = s.requestJoin(ctx)
 		}
 		pause := joinRetryPause
-		refused := errors.As(err, new(*intent.Error)) // until an operator acts
+		refused := errors.As(err, new(*intent.Error)) // persists until an operator intervenes
 		if refused {
 			s.setNotReady(fmt.Errorf("the store refuses this node: %w", err))
 			pause = membershipInterval
@@ -44,7 +44,7 @@ func (s *Store) maintainMembership(ctx context.Context) {
 			return
 		case err == nil || ctx.Err() != nil || !s.limiter.Allow(messageKey(err)):
 		case s.hasJoined():
-			s.log.Warn("the leader has not updated this node's entry among the members yet", "error", err.Error())
+			s.log.Warn("the leader has not updated this node's membership entry yet", "error", err.Error())
 		case refused:
 			s.log.Warn("the store refuses this node", "reason", err.Error())
 		default:
@@ -56,8 +56,8 @@ func (s *Store) maintainMembership(ctx context.Context) {
 	}
 }
 
-// isRegistered reports whether the members include this node with its current
-// address and vote. It is false while no leader is known.
+// isRegistered reports whether this node is a member with its current address and desired voting status. It
+// returns false while no leader is known.
 func (s *Store) isRegistered() bool {
 	if leader, _ := s.raft.LeaderWithID(); leader == "" {
 		return false
@@ -72,8 +72,8 @@ func (s *Store) isRegistered() bool {
 
 func (s *Store) wantsVote() bool { return !s.config.ReadReplica && s.Ready() == nil }
 
-// requestJoin sends a memberChange for this node to the leader. A new node first
-// finds the store that it is to join.
+// requestJoin sends a memberChange for this node to the leader. A new node first finds the store that it should
+// join.
 func (s *Store) requestJoin(ctx context.Context) error {
 	request := memberChange{
 		ID: s.transport.NodeID, Address: s.transport.Address, Voter: s.wantsVote(),
@@ -97,9 +97,9 @@ func (s *Store) requestJoin(ctx context.Context) error {
 	return errors.Join(append([]error{errNoLeader}, unreachable...)...)
 }
 
-// findNodes asks all other nodes that may know this node's store for their status: the
-// members that this node knows, the node that invited it, and all those that Config.Join
-// leads to. unreachable says why others can't be asked.
+// findNodes queries the status of all other nodes that may know this node's store: the known members, the node
+// that invited this node, and all nodes that Config.Join resolves to. unreachable has an error for each node
+// that could not be queried.
 func (s *Store) findNodes(ctx context.Context) (nodes map[raft.ServerID]nodeStatus, unreachable []error) {
 	addresses, lookupErrors := s.resolveJoin(ctx)
 	for _, m := range s.raftMembers() {
@@ -113,9 +113,9 @@ func (s *Store) findNodes(ctx context.Context) (nodes map[raft.ServerID]nodeStat
 	return nodes, append(lookupErrors, unreachable...)
 }
 
-// resolveJoin returns the addresses that Config.Join leads to, and an error for each name
-// that leads nowhere. The lookups run in parallel, because the one for a node that is away
-// may hang. This node's own name needs none.
+// resolveJoin returns the addresses that Config.Join resolves to, and an error for each name that does not
+// resolve. The lookups run in parallel, because the lookup for a node that is down may hang. This node's own
+// name is skipped.
 func (s *Store) resolveJoin(ctx context.Context) (addresses []raft.ServerAddress, errs []error) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()

@@ -19,7 +19,7 @@ import (
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
-// restartOn restarts a node, with its disk, on another host.
+// restartOn restarts a node on another host, with the same data directory.
 func restartOn(t *testing.T, w *memorynetwork.Network, s *Store, host string, join ...string) *Store {
 	t.Helper()
 	mustClose(t, s)
@@ -28,8 +28,8 @@ func restartOn(t *testing.T, w *memorynetwork.Network, s *Store, host string, jo
 	return mustBeReady(t, c)
 }
 
-// TestChangeAddresses restarts one member, and then all of them, at new addresses. They
-// must find each other.
+// TestChangeAddresses restarts one member, and then all members, at new addresses. The members must rediscover
+// each other.
 func TestChangeAddresses(t *testing.T) {
 	if raceDetector {
 		t.Skip("raft reads a peer's address for its log lines while it changes")
@@ -58,8 +58,8 @@ func TestChangeAddresses(t *testing.T) {
 	})
 }
 
-// TestDuplicateNode starts a node with a copy of a member's data directory. It would
-// vote a second time for that member, so it must fail.
+// TestDuplicateNode starts a node with a copy of a member's data directory. The node must fail, because it
+// would otherwise cast a second vote for that member.
 func TestDuplicateNode(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
@@ -102,8 +102,8 @@ func TestSwapAddresses(t *testing.T) {
 	})
 }
 
-// TestReuseAddress starts a new node at the former address of a member that has moved.
-// Any leader must still find that member.
+// TestReuseAddress starts a new node at the former address of a member that has moved. Whichever node leads
+// must still be able to reach the moved member.
 func TestReuseAddress(t *testing.T) {
 	if raceDetector {
 		t.Skip("see TestChangeAddresses")
@@ -124,8 +124,8 @@ func TestReuseAddress(t *testing.T) {
 	}
 }
 
-// TestJoinAtMemberAddress starts a new node at the address of a member that is away. It
-// must be refused, and the member must come back.
+// TestJoinAtMemberAddress starts a new node at the address of a member that is down. The new node must be
+// refused, and the member must be able to return.
 func TestJoinAtMemberAddress(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
@@ -134,7 +134,7 @@ func TestJoinAtMemberAddress(t *testing.T) {
 		newcomer := mustOpen(t, hostConfig(t, w, "c", "a"))
 		wait.True(t, "the new node says which member has its address", func() bool {
 			err := newcomer.Ready()
-			return err != nil && strings.Contains(err.Error(), "member "+string(away.transport.NodeID)+" has the address c"+port) && strings.Contains(err.Error(), "--replace")
+			return err != nil && strings.Contains(err.Error(), "member "+string(away.transport.NodeID)+" already has the address c"+port) && strings.Contains(err.Error(), "--replace")
 		})
 		_, err := all[0].InviteMember(t.Context(), "c"+port)
 		if rejection, ok := errors.AsType[*intent.Error](err); !ok || rejection.Kind != intent.Conflict || !strings.Contains(rejection.Detail, string(away.transport.NodeID)) {
@@ -150,14 +150,14 @@ func TestJoinAtMemberAddress(t *testing.T) {
 	})
 }
 
-// TestJoinAfterRemoval removes the member whose address a new node has. The new node
-// must join by itself.
+// TestJoinAfterRemoval removes the member whose address a new node is using. The new node must then join
+// automatically.
 func TestJoinAfterRemoval(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		mustClose(t, all[2])
 		newcomer := mustOpen(t, hostConfig(t, w, "c", "a"))
-		time.Sleep(5 * time.Second) // the bubble's time
+		time.Sleep(5 * time.Second) // on synctest's fake clock
 		if err := all[0].RemoveMember(t.Context(), string(all[2].transport.NodeID)); err != nil {
 			t.Fatal(err)
 		}
@@ -165,8 +165,8 @@ func TestJoinAfterRemoval(t *testing.T) {
 	})
 }
 
-// TestReplaceMember starts a node that lost its disk, with Replace. It must take the
-// place of the old member.
+// TestReplaceMember starts a node that lost its disk, with Config.Replace set. The node must replace the old
+// member.
 func TestReplaceMember(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
@@ -186,8 +186,8 @@ func TestReplaceMember(t *testing.T) {
 	})
 }
 
-// TestJoinWhileLookupHangs lets a node join although the name of another one, which is
-// away, gets no answer from DNS.
+// TestJoinWhileLookupHangs checks that a node can join even though the DNS lookup for another node, which is
+// down, hangs.
 func TestJoinWhileLookupHangs(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		mustBeReady(t, hostConfig(t, w, "b"))
@@ -202,7 +202,7 @@ func TestJoinWhileLookupHangs(t *testing.T) {
 	})
 }
 
-// TestExpiredCertificate expects the reason in the logs of both nodes.
+// TestExpiredCertificate checks that both nodes log the reason when a joining node's certificate has expired.
 func TestExpiredCertificate(t *testing.T) {
 	authority := accesstest.NewCA(t)
 	c := tlsConfig(t, authority, authority.ServerCertificate())
@@ -217,22 +217,21 @@ func TestExpiredCertificate(t *testing.T) {
 	})
 }
 
-// TestLogUnreachableNodes starts a node while all others are away. It must not fill the
-// log.
+// TestLogUnreachableNodes starts a node while all other nodes are down. The node must not flood its log.
 func TestLogUnreachableNodes(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		c := hostConfig(t, w, "a", "x", "y", "z")
 		log := captureLog(&c)
 		mustOpen(t, c)
-		time.Sleep(50 * time.Second) // the bubble's
+		time.Sleep(50 * time.Second) // on synctest's fake clock
 		if n := strings.Count(log.String(), "not joined a store yet"); n != 1 {
 			t.Errorf("%d log lines in 50 seconds:\n%.2000s", n, log)
 		}
 	})
 }
 
-// TestLogBrokenConnections is TestLogUnreachableNodes for errors that differ in their
-// port.
+// TestLogBrokenConnections is like TestLogUnreachableNodes, but with errors that differ only in their port
+// numbers.
 func TestLogBrokenConnections(t *testing.T) {
 	l := process.Listen(t)
 	c := peerConfig(t)
@@ -244,7 +243,7 @@ func TestLogBrokenConnections(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, _ = conn.Read(make([]byte, 1)) // unread bytes make the end a reset
+		_, _ = conn.Read(make([]byte, 1)) // closing with unread data resets the connection
 		conn.Close()
 	}
 	if n := strings.Count(log.String(), "not joined a store yet"); n == 0 || n > 5 {
@@ -252,7 +251,7 @@ func TestLogBrokenConnections(t *testing.T) {
 	}
 }
 
-// tlsConfig is a node that shows a certificate to other nodes.
+// tlsConfig returns the config of a node that presents the certificate pair to other nodes.
 func tlsConfig(t *testing.T, authority *accesstest.CA, pair tls.Certificate, join ...*Store) Config {
 	t.Helper()
 	c := peerConfig(t, join...)
@@ -262,8 +261,8 @@ func tlsConfig(t *testing.T, authority *accesstest.CA, pair tls.Certificate, joi
 	return c
 }
 
-// TestMemberCertificates connects nodes by mutual TLS. Only a server's certificate
-// of their authority is accepted.
+// TestMemberCertificates connects nodes over mutual TLS. Only a server certificate from the nodes' own CA is
+// accepted.
 func TestMemberCertificates(t *testing.T) {
 	authority, stranger := accesstest.NewCA(t), accesstest.NewCA(t)
 

@@ -17,18 +17,18 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/seeds"
 )
 
-// childEnv names the data directory to the process that is to be killed.
+// childEnv is the environment variable that passes the data directory to the child process.
 const childEnv = "RAFTSTORE_TEST_CHILD"
 
-// killConfig makes snapshots, too, fall between the kills.
+// killConfig returns a config that takes snapshots so often that some happen between kills.
 func killConfig(dir string) Config {
 	c := testConfig(dir)
 	c.SnapshotThreshold, c.SnapshotInterval = 20, 5*time.Millisecond
 	return c
 }
 
-// child writes clusters from several goroutines until it is killed, and prints "name
-// revision" for each acknowledged one.
+// child writes cluster records from several goroutines until the process is killed. It prints "name revision"
+// for each acknowledged write.
 func child(dir string) {
 	die := func(err error) {
 		fmt.Println("error", err)
@@ -42,7 +42,7 @@ func child(dir string) {
 	if err := s.WaitReady(context.Background()); err != nil {
 		die(err)
 	}
-	var mu sync.Mutex // whole lines
+	var mu sync.Mutex // keeps output lines from interleaving
 	for w := range 8 {
 		go func() {
 			for i := 0; ; i++ {
@@ -60,14 +60,14 @@ func child(dir string) {
 	die(<-s.Failed())
 }
 
-// TestKill kills the process again and again. After each restart, every acknowledged
-// write must be there at its revision.
+// TestKill repeatedly kills a process that writes to the store. After each restart, every acknowledged write
+// must be present at its original revision.
 func TestKill(t *testing.T) {
 	random := seeds.Rand(t)
 	dir := t.TempDir()
 	acknowledged := map[string]string{} // name → revision
 	for round := range 24 {
-		// From "killed at once" to "after a few snapshots".
+		// The kill time ranges from immediately to after a few snapshots.
 		lines := []int{0, 1, 2 + random.IntN(20), random.IntN(200)}[round%4]
 		killChild(t, dir, lines, acknowledged)
 		c := killConfig(dir)
@@ -93,8 +93,8 @@ func TestKill(t *testing.T) {
 	t.Logf("%d acknowledged writes survived", len(acknowledged))
 }
 
-// killChild starts a child process, kills it after some lines of output, and notes
-// everything that it acknowledged.
+// killChild starts a child process and kills it after the given number of output lines. It adds every write
+// that the child reported to acknowledged.
 func killChild(t *testing.T, dir string, lines int, acknowledged map[string]string) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), os.Args[0])

@@ -7,11 +7,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// IsLeader reports whether this node is the leader, as far as it knows.
+// IsLeader reports whether this node believes that it is the leader.
 func (s *Store) IsLeader() bool { return s.raft.State() == raft.Leader }
 
-// startElection makes raft start an election at once. The only member of a store has
-// no leader to wait for.
+// startElection makes Raft start an election immediately. A store's only member has no leader to wait for.
 func (s *Store) startElection() error {
 	now := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
 	if err := s.raftTransport.TimeoutNow(s.transport.NodeID, s.transport.Address, now, new(raft.TimeoutNowResponse)); err != nil {
@@ -33,17 +32,17 @@ func (s *Store) setCampaigning(allowed bool) {
 	config := r.ReloadableConfig()
 	config.HeartbeatTimeout, config.ElectionTimeout = timeout, timeout
 	if err := r.ReloadConfig(config); err != nil {
-		s.log.Error("raft's election timeout could not be set", "timeout", timeout, "error", err)
+		s.log.Error("failed to set the Raft election timeout", "timeout", timeout, "error", err)
 	}
 }
 
-// transferLeadership lets another member lead if this one does. Without it, the others
-// would notice only after a while that the leader is gone.
+// transferLeadership transfers leadership to another member if this node is the leader. Otherwise the other
+// members would take a while to notice that the leader is gone.
 func (s *Store) transferLeadership() {
 	if s.Ready() != nil || !s.IsLeader() || s.isOnlyMember() {
 		return
 	}
 	if err := s.raft.LeadershipTransfer().Error(); err != nil {
-		s.log.Warn("no other member takes over leadership", "error", err)
+		s.log.Warn("failed to transfer leadership to another member", "error", err)
 	}
 }

@@ -24,24 +24,23 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/seeds"
 )
 
-// call is an operation on one object: a read, a write, or a write on condition that the
-// object still has the value that the client saw.
+// call is an operation on one object: a read, a write, or a conditional write that requires the object to still
+// have the value that the client last saw.
 type call struct {
 	key       string
-	write     string // "": a read
+	write     string // "" for a read
 	condition *string
 }
 
-// outcome is the result of a call. A call that certainly did nothing is left out of a
-// history.
+// outcome is the result of a call. Calls that definitely had no effect are omitted from the history.
 type outcome struct {
-	value   string // read
+	value   string // the value that was read
 	missed  bool   // the condition did not hold
-	unknown bool   // perhaps it was done, perhaps it will be
+	unknown bool   // the write may have taken effect, or may do so later
 }
 
-// register is the model of one object: a value that changes at one moment between the
-// call of a write and its result.
+// register models one object as a value that changes atomically at some point between a write's invocation and
+// its response.
 var register = porcupine.Model{
 	Partition: func(history []porcupine.Operation) [][]porcupine.Operation {
 		byKey := map[string][]porcupine.Operation{}
@@ -76,7 +75,7 @@ var register = porcupine.Model{
 
 // history collects the calls of clients and their outcomes.
 type history struct {
-	clock atomic.Int64 // counts: in a bubble much happens at the same time
+	clock atomic.Int64 // a logical clock, because many events share a timestamp under synctest
 
 	mu  sync.Mutex // guards ops
 	ops []porcupine.Operation
@@ -92,7 +91,7 @@ func (h *history) add(client int, in call, called int64, out outcome) {
 	h.ops = append(h.ops, op)
 }
 
-// fault breaks the store on purpose, to see that histories show it.
+// fault is a deliberate defect in the store, used to verify that the history check detects it.
 type fault string
 
 const (
@@ -108,7 +107,7 @@ type client struct {
 	*history
 	id     int
 	random *rand.Rand
-	nodes  func() []*Store // that are up
+	nodes  func() []*Store // returns the running nodes
 	broken fault
 	seen   map[string]*intent.Object
 	writes int
@@ -116,7 +115,7 @@ type client struct {
 
 const keys = 2
 
-// run makes calls until ctx ends.
+// run makes calls until ctx is done.
 func (c *client) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		key := fmt.Sprint("k", c.random.IntN(keys))
@@ -128,7 +127,7 @@ func (c *client) run(ctx context.Context) {
 		default:
 			c.write(ctx, key, true)
 		}
-		time.Sleep(time.Duration(c.random.Int64N(int64(100 * time.Millisecond)))) // the bubble's time
+		time.Sleep(time.Duration(c.random.Int64N(int64(100 * time.Millisecond)))) // on synctest's fake clock
 	}
 }
 
@@ -167,8 +166,8 @@ func valueOf(o *intent.Object) string {
 	return o.Metadata.Description
 }
 
-// write writes a unique value. When the outcome is unknown it sends the same command
-// again, to any node. It must be applied once.
+// write writes a unique value. If the outcome is unknown, it resends the same command to a random node. The
+// command must be applied only once.
 func (c *client) write(ctx context.Context, key string, conditional bool) {
 	c.writes++
 	in := call{key: key, write: fmt.Sprintf("%d.%d", c.id, c.writes)}
@@ -213,7 +212,7 @@ func (c *client) write(ctx context.Context, key string, conditional bool) {
 	}
 }
 
-// propose sends a command once. done is false when the command may be sent again.
+// propose sends a command once. done is false if the command may be retried.
 func (c *client) propose(ctx context.Context, node *Store, command rules.Command) (out outcome, done bool) {
 	command.At = time.Now()
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
@@ -238,8 +237,7 @@ func (c *client) propose(ctx context.Context, node *Store, command rules.Command
 	return outcome{unknown: true}, false
 }
 
-// check reports whether a history is linearizable, and logs the operations that have no
-// order.
+// check reports whether the history is linearizable, and logs the operations that can't be linearized.
 func (h *history) check(t testing.TB) bool {
 	t.Helper()
 	legal := true
@@ -255,7 +253,7 @@ func (h *history) check(t testing.TB) bool {
 	return legal
 }
 
-// stuck returns the operations around the first one that fits into no order.
+// stuck describes the operations around the first operation that can't be linearized.
 func stuck(part []porcupine.Operation, info porcupine.LinearizationInfo) string {
 	slices.SortFunc(part, func(a, b porcupine.Operation) int { return cmp.Compare(a.Call, b.Call) })
 	furthest := 0
@@ -275,11 +273,11 @@ var (
 	historySeed = flag.Uint64("history-seed", 0, "make this history alone, with the nodes' logs")
 )
 
-// historyLasts is how long clients work.
+// historyLasts is how long the clients run.
 const historyLasts = 6 * time.Second
 
-// runHistory lets clients work with a store of three or five nodes while faults happen,
-// and returns their operations.
+// runHistory runs clients against a store of three or five nodes while injecting faults, and returns the
+// clients' operations.
 func runHistory(t *testing.T, seed uint64, broken fault) *history {
 	t.Helper()
 	h := &history{}
@@ -299,7 +297,7 @@ func runHistory(t *testing.T, seed uint64, broken fault) *history {
 			clients.Go(func() { c.run(ctx) })
 		}
 		for ctx.Err() == nil {
-			time.Sleep(time.Duration(f.random.Int64N(int64(2 * time.Second)))) // the bubble's time
+			time.Sleep(time.Duration(f.random.Int64N(int64(2 * time.Second)))) // on synctest's fake clock
 			must(f.trouble())
 		}
 		clients.Wait()
@@ -309,9 +307,9 @@ func runHistory(t *testing.T, seed uint64, broken fault) *history {
 	return h
 }
 
-// TestHistories lets clients read and write while random faults happen to nodes and
-// network. All operations must have an order that agrees with every client's results. A
-// failure names its seed: repeat it with -history-seed.
+// TestHistories runs clients that read and write while random node and network faults are injected. The
+// resulting history must be linearizable. A failure logs its seed, which you can pass to -history-seed to
+// reproduce it.
 func TestHistories(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-long runs this test")
@@ -322,7 +320,7 @@ func TestHistories(t *testing.T) {
 	}
 	cores, firstSeed := runtime.GOMAXPROCS(0), seeds.New(1)[0]
 	var made, operations atomic.Int64
-	t.Run("all", func(t *testing.T) { // returns when the parallel ones are done
+	t.Run("all", func(t *testing.T) { // returns when the parallel subtests have finished
 		for core := range cores {
 			t.Run(fmt.Sprint(core), func(t *testing.T) {
 				t.Parallel()
@@ -335,8 +333,8 @@ func TestHistories(t *testing.T) {
 	t.Logf("%d legal histories, %d operations", made.Load(), operations.Load())
 }
 
-// checkHistory makes a history, fails the test if it is not linearizable, and returns
-// its number of operations.
+// checkHistory generates a history, fails the test if it is not linearizable, and returns its number of
+// operations.
 func checkHistory(t *testing.T, seed uint64) int {
 	t.Helper()
 	defer func() {
@@ -351,8 +349,7 @@ func checkHistory(t *testing.T, seed uint64) int {
 	return len(h.ops)
 }
 
-// TestHistoriesFindFaults breaks the store on purpose, to see that TestHistories would
-// notice.
+// TestHistoriesFindFaults deliberately breaks the store to verify that TestHistories would detect the defect.
 func TestHistoriesFindFaults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-long runs this test")

@@ -7,20 +7,20 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// proposal is an encoded outcome, with the id by which its caller gets the result.
+// proposal is an encoded outcome, with the ID that routes the result back to its caller.
 type proposal struct {
 	id      proposalID
 	outcome []byte
 }
 
-// maxProposalsPerEntry limits the proposals that share a log entry. They share one because an
-// entry costs more than the outcome in it, most of all on its way to the other members. The
-// limit is small, because raft bounds the log between two snapshots by the number of entries.
+// maxProposalsPerEntry limits the number of proposals that share a log entry. Proposals share entries because
+// the per-entry overhead, especially for replication, exceeds the cost of a typical outcome. The limit is small
+// because Raft limits the log between snapshots by the number of entries, not by size.
 const maxProposalsPerEntry = 16
 
-// newLogEntry returns the log entry for some proposals. The outcomes follow each other
-// in its data. Its extensions are the id of the proposal. If there are several, they
-// have for each its id and the length of its outcome, which takes 4 bytes.
+// newLogEntry returns the log entry for proposals. Its Data is the concatenated outcomes. For a single
+// proposal, Extensions is the proposal's ID. For several, Extensions holds each proposal's ID followed by the
+// 4-byte length of its outcome.
 func newLogEntry(proposals []proposal) raft.Log {
 	if len(proposals) == 1 {
 		return raft.Log{Data: proposals[0].outcome, Extensions: proposals[0].id.encode()}
@@ -49,12 +49,12 @@ func readLogEntry(l *raft.Log) ([]proposal, error) {
 		data, rest = data[length:], rest[proposalIDSize+4:]
 	}
 	if len(proposals) == 0 || len(data) > 0 || len(rest) > 0 {
-		return nil, errors.New("its extensions don't describe its data")
+		return nil, errors.New("the entry's extensions don't match its data")
 	}
 	return proposals, nil
 }
 
-// splitProposals splits proposals into those that can share a log entry.
+// splitProposals splits proposals into batches that each fit in one log entry.
 func splitProposals(proposals []*queuedProposal) [][]*queuedProposal {
 	var entries [][]*queuedProposal
 	begin, size := 0, 0
@@ -68,13 +68,12 @@ func splitProposals(proposals []*queuedProposal) [][]*queuedProposal {
 	return append(entries, proposals[begin:])
 }
 
-// proposalID travels with an outcome in the log. By it, the node that proposed the
-// outcome finds the caller who waits for the result. An outcome is applied only when it
-// was appended in the term of its id. So once a node has applied an entry of a later
-// term, no outcome that was proposed in an earlier one can still appear, however late
-// its request arrives at a leader.
+// proposalID is stored in the log with an outcome. The proposing node uses it to find the caller that is
+// waiting for the result. An outcome is applied only if it was appended in the term recorded in its ID. So once
+// a node has applied an entry from a later term, no outcome proposed in an earlier term can still take effect,
+// no matter how late its request reaches a leader.
 type proposalID struct {
-	id   [16]byte // 8 random bytes of each start of a node, then a number
+	id   [16]byte // 8 random bytes chosen when the node starts, then a counter
 	term uint64
 }
 
@@ -89,6 +88,6 @@ func decodeProposalID(b []byte) (p proposalID) {
 	return p
 }
 
-// MaxEntryBytes bounds the bytes of one encoded outcome. A log entry is copied, sent and
-// synced as a whole, and delays all others meanwhile.
+// MaxEntryBytes limits the size of one encoded outcome. A log entry is copied, sent and synced as a whole, and
+// blocks all other entries in the meantime.
 const MaxEntryBytes = 1 << 20

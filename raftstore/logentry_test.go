@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// TestLogEntry writes one, two and three proposals into an entry and reads them again.
+// TestLogEntry round-trips log entries that contain one, two and three proposals.
 func TestLogEntry(t *testing.T) {
 	all := []proposal{
 		{proposalID{id: [16]byte{1}, term: 7}, []byte("one")},
@@ -27,8 +27,8 @@ func TestLogEntry(t *testing.T) {
 	}
 }
 
-// FuzzReadLogEntry reads entries that may be malformed. Each is refused, or has the
-// proposals that make the same entry.
+// FuzzReadLogEntry decodes entries that may be malformed. Each entry must either be rejected or yield proposals
+// that encode to the same entry.
 func FuzzReadLogEntry(f *testing.F) {
 	for _, commands := range []string{"a", "ab"} {
 		var proposals []proposal
@@ -43,7 +43,7 @@ func FuzzReadLogEntry(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data, extensions []byte) {
 		proposals, err := readLogEntry(&raft.Log{Data: data, Extensions: extensions})
 		if err != nil || len(extensions) == proposalIDSize+4 {
-			return // refused, or one proposal in the form for several
+			return // rejected, or a single proposal in the multi-proposal encoding
 		}
 		if again := newLogEntry(proposals); !bytes.Equal(again.Data, data) || !bytes.Equal(again.Extensions, extensions) {
 			t.Errorf("data %x and extensions %x became %+v", data, extensions, proposals)

@@ -27,7 +27,7 @@ import (
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
-// TestMain lets the test binary be the process that TestKill kills.
+// TestMain lets the test binary also act as the child process that TestKill kills.
 func TestMain(m *testing.M) {
 	if dir := os.Getenv(childEnv); dir != "" {
 		child(dir)
@@ -58,7 +58,7 @@ func mustOpen(t testing.TB, c Config) *Store {
 	return s
 }
 
-// mustBeReady opens a store and waits until it may serve.
+// mustBeReady opens a store and waits until it is ready to serve.
 func mustBeReady(t testing.TB, c Config) *Store {
 	t.Helper()
 	s := mustOpen(t, c)
@@ -82,7 +82,7 @@ func mustClose(t testing.TB, s *Store) {
 	}
 }
 
-// waitFailed waits until the store fails, and returns why.
+// waitFailed waits until the store fails, and returns the error.
 func waitFailed(t testing.TB, s *Store) error {
 	t.Helper()
 	select {
@@ -94,7 +94,7 @@ func waitFailed(t testing.TB, s *Store) error {
 	}
 }
 
-// clusterPath returns the path of an object that cluster creates.
+// clusterPath returns the path of the record that [cluster] creates for name.
 func clusterPath(name string) intent.Path { return intent.ClusterPath("acme", name) }
 
 // cluster returns a command that creates clusters.
@@ -121,7 +121,7 @@ func mustPropose(t testing.TB, s *Store, c rules.Command) rules.Result {
 	return r
 }
 
-// mustCatchUp waits until a node has applied everything that is committed.
+// mustCatchUp waits until a node has applied all committed entries.
 func mustCatchUp(t testing.TB, s *Store) {
 	t.Helper()
 	if err := s.Barrier(t.Context()); err != nil {
@@ -143,14 +143,14 @@ func snapshotNow(t testing.TB, s *Store) {
 	}
 }
 
-// captureLog returns the log of the node that is opened with a config.
+// captureLog sets the logger in c, and returns the buffer that collects the node's log output.
 func captureLog(c *Config) *process.Log {
 	log := &process.Log{}
 	c.Logger = slog.New(slog.NewTextHandler(log, nil))
 	return log
 }
 
-// checkRestart restarts a node, which must have the same records afterwards, and returns it.
+// checkRestart restarts a node, checks that its records are unchanged, and returns the restarted node.
 func checkRestart(t testing.TB, s *Store, c Config) *Store {
 	t.Helper()
 	before := records(t, s.State())
@@ -170,7 +170,7 @@ func checkClusters(t testing.TB, s *Store, want ...string) {
 	}
 }
 
-// records returns the records of a State as texts that can be compared.
+// records returns the records of st as strings for comparison.
 func records(t testing.TB, st *state.State) []string {
 	t.Helper()
 	var out []string
@@ -193,7 +193,7 @@ func names(st *state.State) []string {
 	return out
 }
 
-// rounds counts up to short, or runs for as long as TEST_DURATION says.
+// rounds yields round numbers up to short. If TEST_DURATION is set, it yields them for that duration instead.
 func rounds(t *testing.T, short int) iter.Seq[int] {
 	t.Helper()
 	long := os.Getenv("TEST_DURATION")
@@ -218,8 +218,7 @@ var nameCount atomic.Int64
 
 func uniqueName() string { return fmt.Sprintf("n%d", nameCount.Add(1)) }
 
-// hostConfig returns the config of a node on a host of the network, which joins other
-// hosts.
+// hostConfig returns the config of a node that runs on host in the network w and joins the hosts in join.
 func hostConfig(t testing.TB, w *memorynetwork.Network, host string, join ...string) Config {
 	t.Helper()
 	c := testConfig(t.TempDir())
@@ -234,18 +233,18 @@ func hostConfig(t testing.TB, w *memorynetwork.Network, host string, join ...str
 // port is the same on all hosts.
 const port = ":9019"
 
-// isolate cuts hosts off from all others. Without any it repairs the network.
+// isolate disconnects the given hosts from all other hosts. With no hosts, it repairs the network.
 func isolate(w *memorynetwork.Network, hosts ...string) {
 	w.Cut([]string{"a" + port, "b" + port, "c" + port}, func(from, to string) bool {
 		return slices.Contains(hosts, strings.TrimSuffix(from, port)) || slices.Contains(hosts, strings.TrimSuffix(to, port))
 	})
 }
 
-// peerConfig returns the config of a node on loopback that joins others.
+// peerConfig returns the config of a node that listens on loopback and joins the given nodes.
 func peerConfig(t testing.TB, join ...*Store) Config {
 	t.Helper()
 	c := testConfig(t.TempDir())
-	c.Addr = process.FreeAddr(t) // One that changes at a restart makes raft race with itself: see DESIGN.md.
+	c.Addr = process.FreeAddr(t) // An address that changes on restart triggers a data race in Raft. See DESIGN.md.
 	c.ElectionTimeout = 500 * time.Millisecond
 	for _, s := range join {
 		c.Join = append(c.Join, s.Address())
@@ -253,7 +252,7 @@ func peerConfig(t testing.TB, join ...*Store) Config {
 	return c
 }
 
-// bubble runs a test with a network in memory and the clock of testing/synctest.
+// bubble runs test with an in-memory network and the fake clock of testing/synctest.
 func bubble(t *testing.T, test func(t *testing.T, w *memorynetwork.Network)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -268,18 +267,18 @@ func bubble(t *testing.T, test func(t *testing.T, w *memorynetwork.Network)) {
 	})
 }
 
-// threeMembers starts a store on the hosts a, b and c, which all vote.
+// threeMembers starts a store with three voting members on the hosts a, b and c.
 func threeMembers(t *testing.T, w *memorynetwork.Network) []*Store {
 	t.Helper()
 	all := []*Store{mustBeReady(t, hostConfig(t, w, "a")), mustBeReady(t, hostConfig(t, w, "b", "a")), mustBeReady(t, hostConfig(t, w, "c", "a"))}
-	// A member that has not heard of the last promotion refuses its vote to the others.
+	// A member that has not yet learned of the last promotion refuses to vote for the others.
 	for _, s := range all {
 		wait.True(t, "all vote, as "+s.Address()+" knows", func() bool { return voters(t, s) == "a b c" })
 	}
 	return all
 }
 
-// voters returns the hosts of the members that vote.
+// voters returns the hosts of the voting members.
 func voters(t testing.TB, s *Store) string {
 	t.Helper()
 	var out []string
@@ -291,7 +290,7 @@ func voters(t testing.TB, s *Store) string {
 	return strings.Join(out, " ")
 }
 
-// cutLog deletes the entries up to an index from the log of a closed store.
+// cutLog deletes the entries up to and including index end from a closed store's log.
 func cutLog(t testing.TB, dir string, end uint64) {
 	t.Helper()
 	log, err := logstore.Open(dir)

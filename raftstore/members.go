@@ -13,11 +13,11 @@ import (
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
-// membershipTimeout bounds one change of the members.
+// membershipTimeout limits a single membership change.
 const membershipTimeout = 10 * time.Second
 
-// callLeader lets the leader, this node or another one, change a member. It waits a
-// while for a leader.
+// callLeader asks the leader, which may be this node, to perform the membership change c. If there is no
+// leader, it waits up to leaderTimeout.
 func (s *Store) callLeader(ctx context.Context, c memberChange) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*membershipTimeout)
 	defer cancel()
@@ -69,18 +69,18 @@ func addressOf(m raft.Server) string {
 	return address
 }
 
-// findMember returns the member that has an id.
+// findMember returns the member with the given id.
 func (s *Store) findMember(ctx context.Context, id string) (intent.Member, error) {
 	for _, m := range s.Members(ctx) {
 		if m.ID == id {
 			return m, nil
 		}
 	}
-	return intent.Member{}, intent.Errorf(intent.NotFound, "no member has the id %q", id)
+	return intent.Member{}, intent.Errorf(intent.NotFound, "member %q not found", id)
 }
 
-// RemoveMember removes a member from the store for good: its data directory is of no
-// use any more. A leader hands leadership over first.
+// RemoveMember permanently removes a member from the store, after which the member's data directory is
+// unusable. If the member is the leader, it transfers leadership first.
 func (s *Store) RemoveMember(ctx context.Context, id string) error {
 	return s.callLeader(ctx, memberChange{ID: raft.ServerID(id), Remove: true})
 }
@@ -88,7 +88,7 @@ func (s *Store) RemoveMember(ctx context.Context, id string) error {
 func (s *Store) removeMember(ctx context.Context, id raft.ServerID) error {
 	members := s.Members(ctx)
 	var target *intent.Member
-	voters, reachable := 0, 0 // among those that remain
+	voters, reachable := 0, 0 // among the remaining members
 	for i, m := range members {
 		switch {
 		case m.ID == string(id):
@@ -102,54 +102,54 @@ func (s *Store) removeMember(ctx context.Context, id raft.ServerID) error {
 	}
 	switch {
 	case target == nil:
-		return intent.Errorf(intent.NotFound, "no member has the id %q", id)
+		return intent.Errorf(intent.NotFound, "member %q not found", id)
 	case voters == 0 && target.Role == intent.Voter:
-		return intent.Errorf(intent.Conflict, "it is the only member that votes: add another one first")
+		return intent.Errorf(intent.Conflict, "cannot remove the only voting member: add another voting member first")
 	case reachable <= voters/2:
-		return intent.Errorf(intent.Conflict, "only %d of the %d voting members that would remain can be reached, which is no majority: bring the others back, or remove them first", reachable, voters)
+		return intent.Errorf(intent.Conflict, "only %d of the %d remaining voting members are reachable, which is not a majority: bring the unreachable members back, or remove them first", reachable, voters)
 	case id == s.transport.NodeID:
 		if err := s.raft.LeadershipTransfer().Error(); err != nil {
 			return fmt.Errorf("%w: transfer leadership: %w", intent.ErrUnavailable, err)
 		}
 		return fmt.Errorf("%w: leadership was transferred", intent.ErrUnavailable) // callLeader asks the next leader
 	}
-	s.log.Info("member is removed", "node", string(id), "addr", target.Address)
+	s.log.Info("removing member", "node", string(id), "addr", target.Address)
 	if err := waitForChange(s.raft.RemoveServer(id, 0, membershipTimeout)); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	if err := s.transport.Call(ctx, http.MethodPost, transport.FormatAddress(id, target.Address), "/removed", nil, nil, nil); err != nil {
-		s.log.Info("the removed member can't be reached, and finds out when it comes back", "node", string(id), "error", err)
+		s.log.Info("the removed member is unreachable, and will learn of its removal when it returns", "node", string(id), "error", err)
 	}
 	return nil
 }
 
 // handleRemoval stops this node after the leader removed it.
 func (s *Store) handleRemoval() error {
-	if err := s.becomeMember(s.transport.StoreID()); err != nil { // else a node that was new would join again after a restart
+	if err := s.becomeMember(s.transport.StoreID()); err != nil { // otherwise a new node would rejoin after a restart
 		return err
 	}
 	s.fail(ErrRemoved)
 	return nil
 }
 
-// InviteMember lets the node at an address join the store. The node must be new, and
-// have been started to join others without finding a store.
+// InviteMember adds the node at address to the store. The node must be new, must have been started with nodes
+// to join, and must not have found a store yet.
 func (s *Store) InviteMember(ctx context.Context, address string) (intent.Member, error) {
 	ctx, cancel := context.WithTimeout(ctx, membershipTimeout)
 	defer cancel()
 	to := raft.ServerAddress(address)
 	invited, err := s.queryStatus(ctx, to)
 	if err != nil {
-		return intent.Member{}, intent.Errorf(intent.Conflict, "no node that this one can talk to answers at %s", address)
+		return intent.Member{}, intent.Errorf(intent.Conflict, "no compatible node responds at %s", address)
 	}
 	err = s.transport.Call(ctx, http.MethodPost, to, "/promises", nil, s.status(), nil)
 	if err == nil {
 		err = s.callLeader(ctx, memberChange{ID: invited.ID, Address: invited.Address, Format: invited.Format, Replace: invited.Replace})
 	}
 	if err == nil {
-		err = s.Barrier(ctx) // this node knows the new member then
+		err = s.Barrier(ctx) // ensures that this node sees the new member
 	}
 	if err != nil {
 		return intent.Member{}, err
@@ -157,14 +157,14 @@ func (s *Store) InviteMember(ctx context.Context, address string) (intent.Member
 	return s.findMember(ctx, string(invited.ID))
 }
 
-// PromoteMember lets a read replica vote.
+// PromoteMember promotes a read replica to a voter.
 func (s *Store) PromoteMember(ctx context.Context, id string) error {
 	m, err := s.findMember(ctx, id)
 	switch {
 	case err != nil:
 		return err
 	case !m.Reachable:
-		return intent.Errorf(intent.Conflict, "member %s can't be reached", id)
+		return intent.Errorf(intent.Conflict, "member %s is unreachable", id)
 	case m.NotReady != "":
 		return intent.Errorf(intent.Conflict, "member %s is not ready: %s", id, m.NotReady)
 	}
@@ -172,26 +172,26 @@ func (s *Store) PromoteMember(ctx context.Context, id string) error {
 	return s.callLeader(ctx, memberChange{ID: node, Address: transport.FormatAddress(node, m.Address), Voter: true, Member: true, Format: m.Format})
 }
 
-// lockMembership waits until no other change of the members is under way, and keeps
-// others from starting one until unlock is called.
+// lockMembership waits until no other membership change is in progress, and blocks new changes until unlock is
+// called.
 func (s *Store) lockMembership(ctx context.Context) (unlock func(), err error) {
 	select {
 	case s.membershipLock <- struct{}{}:
 		return func() { <-s.membershipLock }, nil
 	case <-ctx.Done():
-		return nil, fmt.Errorf("%w: another change of the members is under way: %w", intent.ErrUnavailable, ctx.Err())
+		return nil, fmt.Errorf("%w: another membership change is in progress: %w", intent.ErrUnavailable, ctx.Err())
 	}
 }
 
-// waitForChange waits until raft has changed the members.
+// waitForChange waits for Raft to complete a membership change.
 func waitForChange(f raft.IndexFuture) error {
 	if err := f.Error(); err != nil {
-		return fmt.Errorf("change the members: %w: %w", classifyRaftError(err), err)
+		return fmt.Errorf("change membership: %w: %w", classifyRaftError(err), err)
 	}
 	return nil
 }
 
-// raftMembers returns the members as raft on this node knows them.
+// raftMembers returns the members in this node's Raft configuration.
 func (s *Store) raftMembers() []raft.Server {
 	return s.raft.GetConfiguration().Configuration().Servers // the future is never pending
 }
@@ -200,17 +200,17 @@ func (s *Store) raftMembers() []raft.Server {
 // remove it.
 type memberChange struct {
 	ID      raft.ServerID      `json:"id"`
-	Remove  bool               `json:"remove"`  // the other fields don't count then
-	Address raft.ServerAddress `json:"address"` // where it answers now
-	Voter   bool               `json:"voter"`   // it has caught up and wants to vote
-	Member  bool               `json:"member"`  // it was a member before
-	Format  intent.Format      `json:"format"`  // the newest that it can read
-	Replace bool               `json:"replace"` // it replaces the member that has its address
+	Remove  bool               `json:"remove"`  // if true, the fields below are ignored
+	Address raft.ServerAddress `json:"address"` // the node's current address
+	Voter   bool               `json:"voter"`   // the node has caught up and wants to vote
+	Member  bool               `json:"member"`  // the node was a member before
+	Format  intent.Format      `json:"format"`  // the newest format that the node can read
+	Replace bool               `json:"replace"` // the node replaces the member that has its address
 }
 
 // changeMember carries out a memberChange. This node must be the leader.
 func (s *Store) changeMember(ctx context.Context, c memberChange) error {
-	unlock, err := s.lockMembership(ctx) // two removals may be harmless one by one, but not together
+	unlock, err := s.lockMembership(ctx) // two removals may each be safe on their own, but not together
 	if err != nil {
 		return err
 	}
@@ -224,7 +224,7 @@ func (s *Store) changeMember(ctx context.Context, c memberChange) error {
 // addMember adds a node to the members, or changes its address or vote.
 func (s *Store) addMember(ctx context.Context, c memberChange) error {
 	_, address := transport.ParseAddress(c.Address)
-	var current, holder raft.Server // the node's own entry, and that of another member with its address
+	var current, holder raft.Server // the node's own entry, and the entry of another member with the same address
 	for _, m := range s.raftMembers() {
 		switch {
 		case m.ID == c.ID:
@@ -233,12 +233,12 @@ func (s *Store) addMember(ctx context.Context, c memberChange) error {
 			holder = m
 		}
 	}
-	if current.ID != "" { // members may have each other's addresses for a moment, after they changed them
+	if current.ID != "" { // members may briefly have each other's addresses after an address change
 		holder = raft.Server{}
 	}
 	switch format := s.State().Format(); {
 	case c.Format < format:
-		return fmt.Errorf("%w: the store has format %d, and this node's release reads formats up to %d", transport.ErrReleaseTooOld, format, c.Format)
+		return fmt.Errorf("%w: the store uses format %d, but this node's release only supports formats up to %d", transport.ErrReleaseTooOld, format, c.Format)
 	case current.ID == "" && c.Member:
 		return transport.ErrRemoved
 	case current.Address == c.Address && (current.Suffrage == raft.Voter || !c.Voter):
@@ -246,7 +246,7 @@ func (s *Store) addMember(ctx context.Context, c memberChange) error {
 	case s.isRunningElsewhere(ctx, current, c):
 		return transport.ErrDuplicateNode
 	case holder.ID != "" && !c.Replace:
-		return intent.Errorf(intent.Conflict, "member %s has the address %s: if it is only away, start the new node at another address; "+
+		return intent.Errorf(intent.Conflict, "member %s already has the address %s: if that member is only down temporarily, start the new node at another address; "+
 			"if its disk is lost, start the new node with --replace, or remove the member first", holder.ID, addressOf(holder))
 	}
 	if c.ID != s.transport.NodeID {
@@ -254,26 +254,26 @@ func (s *Store) addMember(ctx context.Context, c memberChange) error {
 			return fmt.Errorf("%w: the leader is not ready: %w", intent.ErrUnavailable, err)
 		}
 		s.transport.RememberAddress(c.Address)
-		if _, err := s.queryStatus(ctx, c.Address); err != nil { // else an address that leads nowhere could replace a member
-			return fmt.Errorf("%w: the leader can't reach node %s at the address it gave, %s: %w", intent.ErrUnavailable, c.ID, address, err)
+		if _, err := s.queryStatus(ctx, c.Address); err != nil { // otherwise an unreachable address could replace a member
+			return fmt.Errorf("%w: the leader can't reach node %s at its advertised address %s: %w", intent.ErrUnavailable, c.ID, address, err)
 		}
 	}
 	if holder.ID != "" {
-		s.log.Warn("member is removed: a new node replaces it", "node", string(holder.ID), "replacement", string(c.ID), "addr", address)
+		s.log.Warn("removing member, because a new node replaces it", "node", string(holder.ID), "replacement", string(c.ID), "addr", address)
 		if err := waitForChange(s.raft.RemoveServer(holder.ID, 0, membershipTimeout)); err != nil {
 			return err
 		}
 	}
 	votes := c.Voter || current.Suffrage == raft.Voter && current.ID != ""
-	s.log.Info("member is added or updated", "node", string(c.ID), "addr", address, "votes", votes, "new", current.ID == "")
+	s.log.Info("adding or updating member", "node", string(c.ID), "addr", address, "votes", votes, "new", current.ID == "")
 	if votes {
 		return waitForChange(s.raft.AddVoter(c.ID, c.Address, 0, membershipTimeout))
 	}
 	return waitForChange(s.raft.AddNonvoter(c.ID, c.Address, 0, membershipTimeout))
 }
 
-// isRunningElsewhere reports whether a member still answers at its old address while
-// a node with its id reports a new one. Two such nodes would both vote.
+// isRunningElsewhere reports whether a member still responds at its old address while a node with the same ID
+// reports a new address. Two such nodes would both vote.
 func (s *Store) isRunningElsewhere(ctx context.Context, current raft.Server, c memberChange) bool {
 	if current.ID == "" || current.Address == c.Address {
 		return false

@@ -19,7 +19,7 @@ import (
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
-// memberOn returns the member on a host.
+// memberOn returns the member that runs on host.
 func memberOn(t testing.TB, s *Store, host string) intent.Member {
 	t.Helper()
 	for _, m := range s.Members(t.Context()) {
@@ -82,8 +82,8 @@ func TestReadReplica(t *testing.T) {
 	})
 }
 
-// TestRemoveMembersAtOnce removes two members at once, which together would take away
-// the majority. One removal must be refused.
+// TestRemoveMembersAtOnce removes two members concurrently. Together the removals would cost the store its
+// majority, so one of them must be rejected.
 func TestRemoveMembersAtOnce(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
@@ -110,8 +110,8 @@ func TestRemoveMembersAtOnce(t *testing.T) {
 	})
 }
 
-// TestStopOfLeader stops the leader. It must transfer leadership: the next write does not
-// wait until the others notice that they have no leader, and no outcome is unknown.
+// TestStopOfLeader stops the leader. It must transfer leadership, so that the next write does not wait for an
+// election timeout and no write has an unknown outcome.
 func TestStopOfLeader(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
@@ -128,7 +128,7 @@ func TestStopOfLeader(t *testing.T) {
 
 var cycles = flag.Int("cycles", 1, "how often TestGrowAndShrink goes from one member to five and back")
 
-// memberPool is the running members of a store, which writers pick from.
+// memberPool holds the running members of a store, which writers pick from.
 type memberPool struct {
 	t  *testing.T
 	mu sync.Mutex // guards up
@@ -141,7 +141,7 @@ func (f *memberPool) at(i int) *Store {
 	return f.up[i%len(f.up)]
 }
 
-// grow adds members until there are so many, all voting.
+// grow adds members until the store has size voting members.
 func (f *memberPool) grow(size int) {
 	f.t.Helper()
 	for len(f.up) < size {
@@ -155,7 +155,8 @@ func (f *memberPool) grow(size int) {
 	}
 }
 
-// shrink removes the oldest members, which are those that lead.
+// shrink removes members until size are left. It removes the oldest members first, because they are the
+// leaders.
 func (f *memberPool) shrink(size int) {
 	f.t.Helper()
 	for len(f.up) > size {
@@ -173,9 +174,9 @@ func (f *memberPool) shrink(size int) {
 	}
 }
 
-// write makes clusters until ctx ends, by way of any member, and returns their
-// names and how long each took. A write that a leaving member refuses, or whose
-// outcome it can't tell, is repeated elsewhere: it counts once.
+// write creates clusters through any member until ctx is done, and returns their names and each write's
+// latency. If a departing member rejects a write or reports an unknown outcome, the write is retried on another
+// member and counted once.
 func (f *memberPool) write(ctx context.Context, writer int) (made []string, took []time.Duration) {
 	for i := writer; ctx.Err() == nil; i++ {
 		name := uniqueName()
@@ -198,11 +199,11 @@ func (f *memberPool) write(ctx context.Context, writer int) (made []string, took
 	return made, took
 }
 
-// TestGrowAndShrink grows a store from one member to five and back, while clients write
-// through all members. No write may be lost, or take long.
+// TestGrowAndShrink grows a store from one member to five and back, while clients write through all members. No
+// write may be lost or slow.
 func TestGrowAndShrink(t *testing.T) {
 	first := testConfig(t.TempDir())
-	first.ElectionTimeout = DefaultConfig().ElectionTimeout // it is going to lead others, in real time
+	first.ElectionTimeout = DefaultConfig().ElectionTimeout // this node will lead other nodes on the real clock
 	f := &memberPool{t: t, up: []*Store{mustBeReady(t, first)}}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()

@@ -26,7 +26,8 @@ type metrics struct {
 	backupFailures  prometheus.Counter
 }
 
-// newFactory makes metrics with the store's prefix, and registers them; reg may be nil.
+// newFactory returns a factory that adds the store's prefix to metric names and registers the metrics with reg,
+// which may be nil.
 func newFactory(reg prometheus.Registerer) promauto.Factory {
 	return promauto.With(prometheus.WrapRegistererWithPrefix("meshwright_raftstore_", reg))
 }
@@ -47,12 +48,12 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 			Name: "forwarded_proposals_total", Help: "Proposals that this node forwarded to the leader, by outcome: applied, unavailable, unknown.",
 		}, []string{"outcome"}),
 		propose:         histogram("propose_seconds", "Time from a proposal to its result.", prometheus.ExponentialBuckets(0.0001, 2, 18)), // 0.1 ms to 13 s
-		revision:        gauge("revision", "Revision of the set that this node has applied."),
+		revision:        gauge("revision", "Revision of the store that this node has applied."),
 		ready:           gauge("ready", "1 once this node has applied everything committed before it started, else 0."),
 		clockOffset:     gauge("clock_offset_seconds", "How far this node's clock is ahead of the median of all members' clocks; negative when it is behind. Beyond 1 s the store uses the median."),
-		unreachable:     gauge("unreachable_members", "Members that did not answer when this node last asked all of them, which it does every 10 s."),
-		otherStores:     gauge("other_stores", "Other stores whose nodes answered at the addresses of --join or of the members when this node last asked, which it does every 10 s."),
-		diverged:        gauge("diverged_members", "Members whose state differed from that of this node at the same log entry. Members compare digests every 10 minutes."),
+		unreachable:     gauge("unreachable_members", "Members that did not respond to this node's last poll. The node polls every 10 s."),
+		otherStores:     gauge("other_stores", "Other stores found at the --join addresses or the members' addresses in this node's last poll. The node polls every 10 s."),
+		diverged:        gauge("diverged_members", "Members whose state differed from this node's state at the same log entry. Members compare digests every 10 minutes."),
 		snapshotBytes:   gauge("snapshot_bytes", "Size of the last snapshot that this node wrote."),
 		snapshotSeconds: histogram("snapshot_seconds", "Time to write a snapshot.", prometheus.ExponentialBuckets(0.001, 2, 16)),
 		backupTime:      gauge("backup_timestamp_seconds", "Time of the newest scheduled backup that this node made or found, in Unix time."),
@@ -85,7 +86,7 @@ func (s *Store) registerGauges() {
 	gauge("unapplied_entries", "Log entries that are committed but not yet applied by this node.", func() float64 {
 		return float64(s.raft.CommitIndex() - min(s.raft.AppliedIndex(), s.raft.CommitIndex()))
 	})
-	gauge("voters", "Number of members that vote, as this node knows them.", func() float64 {
+	gauge("voters", "Number of voting members in this node's Raft configuration.", func() float64 {
 		n := 0.0
 		for _, m := range s.raftMembers() {
 			if roleOf(m) == intent.Voter {

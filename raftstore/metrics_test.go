@@ -65,7 +65,7 @@ func TestUnreachableMembers(t *testing.T) {
 		wait.True(t, "all vote", func() bool { return voters(t, a) == "a b c" })
 		expect := func(want float64) {
 			t.Helper()
-			time.Sleep(2 * clockInterval) // the bubble's time
+			time.Sleep(2 * clockInterval) // on synctest's fake clock
 			if got := metricstest.Values(t, metrics)["meshwright_raftstore_unreachable_members"]; got != want {
 				t.Errorf("%v members are unreachable, want %v", got, want)
 			}

@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// TestOtherStores lets a node with a store of its own appear at the address of a member,
-// and at one of Join. The metric must count it for as long as it answers.
+// TestOtherStores starts a node that belongs to a different store, at a member's address and at an address in
+// Join. The metric must count that node for as long as it responds.
 func TestOtherStores(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		metrics := prometheus.NewRegistry()
@@ -26,7 +26,7 @@ func TestOtherStores(t *testing.T) {
 		wait.True(t, "all vote", func() bool { return voters(t, b) == "a b c" })
 		expect := func(when string, want float64) {
 			t.Helper()
-			time.Sleep(2 * otherStoresInterval) // the bubble's time
+			time.Sleep(2 * otherStoresInterval) // on synctest's fake clock
 			if got, ok := metricstest.Values(t, metrics)["meshwright_raftstore_other_stores"]; !ok || got != want {
 				t.Errorf("%s: %v other stores, want %v", when, got, want)
 			}
@@ -61,8 +61,8 @@ func TestRefuseOtherStore(t *testing.T) {
 	}
 }
 
-// TestStartWithoutJoin starts a member that lost its disk without --join. It has a
-// store of its own then, and its log names the fix.
+// TestStartWithoutJoin starts a member that lost its disk, without --join. The node then bootstraps its own
+// store, and its log must explain how to fix that.
 func TestStartWithoutJoin(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
@@ -75,7 +75,7 @@ func TestStartWithoutJoin(t *testing.T) {
 	})
 }
 
-// TestInviteMemberOfOtherStore invites a node that has a store.
+// TestInviteMemberOfOtherStore invites a node that already belongs to another store.
 func TestInviteMemberOfOtherStore(t *testing.T) {
 	a, b := mustBeReady(t, peerConfig(t)), mustBeReady(t, peerConfig(t))
 	_, err := a.InviteMember(t.Context(), b.Address())
@@ -87,7 +87,7 @@ func TestInviteMemberOfOtherStore(t *testing.T) {
 	c.Dir = b.config.Dir
 	log := captureLog(&c)
 	b = mustBeReady(t, c)
-	wait.True(t, "it says why it does not join", func() bool { return log.Contains("another store answers") })
+	wait.True(t, "it says why it does not join", func() bool { return log.Contains("found another store") })
 	if b.State().StoreID() == a.State().StoreID() {
 		t.Error("a node that had a store has joined another one")
 	}

@@ -20,12 +20,12 @@ func (s *Store) Update(ctx context.Context, priority state.Priority, decide stat
 	return s.writer.Update(ctx, priority, decide)
 }
 
-// Propose puts an outcome into the log and returns its result once this node has
-// applied it. State shows the result from then on.
+// Propose appends o to the log and returns its result once this node has applied it. From then on, State
+// reflects the result.
 //
-// The error is that of [state.State.Apply], [intent.ErrUnavailable] (the outcome was not
-// applied and may be repeated) or [intent.ErrUnknownOutcome] (it may have been
-// applied: read first).
+// The error is one of the following: an error from [state.State.Apply]; [intent.ErrUnavailable], if the outcome
+// was not applied and may be retried; or [intent.ErrUnknownOutcome], if the outcome may have been applied, so
+// the caller should read before retrying.
 func (s *Store) Propose(ctx context.Context, o *state.Outcome) (state.Result, error) {
 	ctx, span := startSpan(ctx, "propose")
 	defer span.End()
@@ -65,7 +65,8 @@ func (s *Store) propose(ctx context.Context, o *state.Outcome) (state.Result, er
 	return s.submit(ctx, entry, proposeTimeout)
 }
 
-// chunkBytes is small, so that other writes pass between the chunks of a large outcome.
+// chunkBytes is the size of each chunk of a large outcome. It is small so that other writes can be interleaved
+// with the chunks.
 const chunkBytes = MaxEntryBytes / 4
 
 // submitInChunks is like submit for an entry of any size. Nothing changes before the last chunk.
@@ -100,9 +101,9 @@ const timeoutPerChunk = 250 * time.Millisecond
 // leaderTimeout is how long a proposal waits for a leader. An election takes less.
 const leaderTimeout = 5 * time.Second
 
-// submit puts an entry into the log, whichever node leads, and waits until this node
-// has applied it. It tries again, for a while, when the entry certainly did not enter
-// the log, so that callers don't notice a change of leaders.
+// submit appends an entry to the log through the current leader, and waits until this node has applied it. If
+// the entry definitely did not enter the log, submit retries for up to leaderTimeout, so that callers don't
+// notice a change of leader.
 func (s *Store) submit(ctx context.Context, entry []byte, timeout time.Duration) (state.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout) // unless ctx ends earlier
 	defer cancel()
@@ -133,10 +134,9 @@ func (s *Store) waitToRetry(ctx context.Context, deadline time.Time) bool {
 	return time.Now().Before(deadline) && s.sleep(ctx, retryPause)
 }
 
-// submitOnce sends an entry to the leader once. The error is [intent.ErrUnavailable]
-// when the entry did not enter the log and never will, else
-// [intent.ErrUnknownOutcome]. When the leader does not report the outcome,
-// and resolve is true, resolveOutcome finds out.
+// submitOnce makes a single attempt to send an entry to the leader. The error is [intent.ErrUnavailable] if the
+// entry did not enter the log and never will, and [intent.ErrUnknownOutcome] otherwise. If the leader does not
+// report the outcome and resolve is true, submitOnce calls resolveOutcome to determine it.
 func (s *Store) submitOnce(ctx context.Context, entry []byte, resolve bool) (applyResult, error) {
 	if !s.beginProposal() {
 		return applyResult{}, fmt.Errorf("%w: %w", intent.ErrUnavailable, ErrClosed)
@@ -160,8 +160,8 @@ func (s *Store) submitOnce(ctx context.Context, entry []byte, resolve bool) (app
 			if _, leader := s.raft.LeaderWithID(); leader == "" || s.raft.CurrentTerm() == id.term {
 				continue
 			}
-			// The old leader has the entry, and may not answer for a long time.
-			err := fmt.Errorf("%w: another node leads now", intent.ErrUnknownOutcome)
+			// The old leader has the entry, and may not respond for a long time.
+			err := fmt.Errorf("%w: the leader has changed", intent.ErrUnknownOutcome)
 			if resolve {
 				return s.resolveOutcome(ctx, id.term, results, err)
 			}
@@ -174,9 +174,9 @@ func (s *Store) submitOnce(ctx context.Context, entry []byte, resolve bool) (app
 	}
 }
 
-// resolveOutcome finds out whether an entry was applied whose leader did not say so:
-// that happens before an entry of a later term is applied, or never. cause is why the
-// outcome is unknown so far.
+// resolveOutcome determines whether an entry was applied when its leader did not report the result. The entry
+// is either applied before any entry from a later term, or never. cause is the reason why the outcome is
+// unknown so far.
 func (s *Store) resolveOutcome(ctx context.Context, term uint64, results <-chan applyResult, cause error) (applyResult, error) {
 	for s.raft.CurrentTerm() == term { // the same leader may still append the entry
 		select {
@@ -201,9 +201,8 @@ func (s *Store) resolveOutcome(ctx context.Context, term uint64, results <-chan 
 	return applyResult{}, fmt.Errorf("%w: %w", intent.ErrUnavailable, errTermEnded)
 }
 
-// sendToLeader gives an entry to the leader, this node or another one. The channel gets nil
-// once the leader has applied the entry. The call ends the proposal that beginProposal
-// counted.
+// sendToLeader passes an entry to the leader, which may be this node. The returned channel receives nil once
+// the leader has applied the entry. sendToLeader releases the in-flight count that beginProposal acquired.
 func (s *Store) sendToLeader(ctx context.Context, id proposalID, entry []byte) <-chan error {
 	defer s.inflight.Done()
 	sent := make(chan error, 1)
@@ -218,7 +217,7 @@ func (s *Store) sendToLeader(ctx context.Context, id proposalID, entry []byte) <
 	return sent
 }
 
-// notifyCommitted tells the other members that an entry of this node is committed.
+// notifyCommitted tells the other members that an entry appended by this node is committed.
 func (s *Store) notifyCommitted(entry raft.ApplyFuture) {
 	s.commitNotifier.Notify(transport.LogPosition{Index: entry.Index(), Term: entry.Response().(applyResult).term}, s.raftMembers())
 }

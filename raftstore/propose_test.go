@@ -53,12 +53,12 @@ func TestClassifyErrors(t *testing.T) {
 	}
 }
 
-// TestDeadlineAfterQueue lets a deadline pass while raft has the entry. The outcome
-// must be unknown.
+// TestDeadlineAfterQueue lets a deadline expire after the entry was handed to Raft. The outcome must be
+// reported as unknown.
 func TestDeadlineAfterQueue(t *testing.T) {
 	s := mustBeReady(t, testConfig(t.TempDir()))
 	reached, release := make(chan struct{}), make(chan struct{})
-	s.fsm.fail = func(error) { // holds the FSM's goroutine up
+	s.fsm.fail = func(error) { // blocks the FSM's goroutine
 		close(reached)
 		<-release
 	}
@@ -112,7 +112,7 @@ func TestRejectionLeavesSet(t *testing.T) {
 	s := mustBeReady(t, testConfig(t.TempDir()))
 	mustPropose(t, s, cluster("a"))
 	before, changed := s.State(), s.Changed()
-	twice := cluster("b", "a") // the second one exists: neither is made
+	twice := cluster("b", "a") // "a" already exists, so neither cluster is created
 	_, err := rules.Commit(t.Context(), s, twice)
 	if rejection, ok := errors.AsType[*intent.Error](err); !ok || rejection.Kind != intent.Conflict || rejection.Op != 1 {
 		t.Errorf("error %v, want a conflict at operation 1", err)
@@ -133,7 +133,7 @@ func TestConcurrentProposals(t *testing.T) {
 	const writers, each = 32, 20
 	s := mustBeReady(t, testConfig(t.TempDir()))
 	var mu sync.Mutex
-	acknowledged := make([]string, writers*each) // by revision - 1
+	acknowledged := make([]string, writers*each) // indexed by revision - 1
 	var wg sync.WaitGroup
 	for w := range writers {
 		wg.Go(func() {
@@ -183,8 +183,8 @@ func TestProposeWithCanceledContext(t *testing.T) {
 	}
 }
 
-// TestEveryNodeTakesWrites writes through each member. All must return the same
-// results, and show the acknowledged writes.
+// TestEveryNodeTakesWrites writes through each member. All members must return the same results, and their
+// states must contain the acknowledged writes.
 func TestEveryNodeTakesWrites(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
@@ -233,8 +233,8 @@ func TestNoMajority(t *testing.T) {
 	})
 }
 
-// TestIsolateLeader proposes to a leader that has just been isolated. The proposal must
-// be repeated with the next leader.
+// TestIsolateLeader proposes to a leader that has just been isolated. The proposal must be retried on the next
+// leader.
 func TestIsolateLeader(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)

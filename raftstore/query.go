@@ -8,17 +8,16 @@ import (
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
-// HandleQuery sets the function that answers the queries about a topic which other
-// members send with [QueryMembers]. It must be called once for each topic. Queries and
-// answers travel as JSON.
+// HandleQuery registers answer as the handler for queries on topic, which other members send with
+// [QueryMembers]. It must be called once per topic. Queries and answers are encoded as JSON.
 func HandleQuery[Query, Answer any](s *Store, topic string, answer func(Query) Answer) {
 	s.transport.HandleMembers("POST /queries/"+topic, transport.HandleJSON(func(_ context.Context, query Query) (any, error) {
 		return answer(query), nil
 	}))
 }
 
-// QueryMembers sends a query about a topic to all other members and returns their
-// answers. silent has the addresses of those that did not answer.
+// QueryMembers sends query on topic to all other members and returns their answers. silent lists the addresses
+// of the members that did not respond.
 func QueryMembers[Answer any](ctx context.Context, s *Store, topic string, query any) (answers []Answer, silent []string) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
@@ -38,7 +37,7 @@ func QueryMembers[Answer any](ctx context.Context, s *Store, topic string, query
 				return
 			}
 			if s.limiter.Allow("query " + string(m.ID)) {
-				s.log.Warn("member did not answer a query", "node", string(m.ID), "error", err)
+				s.log.Warn("member did not respond to a query", "node", string(m.ID), "error", err)
 			}
 			silent = append(silent, addressOf(m))
 		})

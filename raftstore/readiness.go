@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Why a store is not ready, in the order of a start.
+// These are the reasons why a store is not ready, in startup order.
 var (
 	errNotJoined        = errors.New("this node has not joined a store yet")
 	errNoLeader         = errors.New("no leader is known")
@@ -18,7 +18,7 @@ var (
 	errChangingSettings = errors.New("the store's settings are being changed")
 )
 
-// retryPause is the time between two attempts at the same thing.
+// retryPause is the delay between retries.
 const retryPause = 20 * time.Millisecond
 
 // becomeReady makes the store ready once it has applied everything that was committed
@@ -46,9 +46,8 @@ func (s *Store) becomeReady(ctx context.Context) {
 	}
 }
 
-// catchUp applies the log up to an entry that this node proposes itself, so that all
-// earlier ones are applied, too. Then it writes the store's id and the configured
-// settings, if they are missing.
+// catchUp proposes a barrier and waits until it is applied, which ensures that all earlier entries are applied
+// too. It then writes the store's ID and the configured settings, if they are missing.
 func (s *Store) catchUp(ctx context.Context) error {
 	if _, leader := s.raft.LeaderWithID(); leader == "" {
 		return errNoLeader
@@ -57,7 +56,7 @@ func (s *Store) catchUp(ctx context.Context) error {
 	if err := s.commitBarrier(ctx); err != nil {
 		return err
 	}
-	s.compareClocks(ctx) // it may get a vote once it is ready, and lead
+	s.compareClocks(ctx) // once ready, this node may become a voter and then the leader
 	if s.isOnlyMember() {
 		if err := s.upgradeFormat(ctx); err != nil {
 			return err
@@ -84,8 +83,7 @@ func (s *Store) catchUp(ctx context.Context) error {
 // setNotReady sets the error that [Store.Ready] returns until the store is ready.
 func (s *Store) setNotReady(reason error) { s.notReady.Store(&reason) }
 
-// stopServing makes the store not ready for good. It returns false when that was done
-// before.
+// stopServing makes the store permanently not ready. It returns false if the store was already stopped.
 func (s *Store) stopServing(reason error) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -112,8 +110,8 @@ func (s *Store) Ready() error {
 	}
 }
 
-// WaitReady waits until Ready returns nil. The error is that of ctx, or why the store
-// will never be ready.
+// WaitReady waits until Ready returns nil. It returns an error if ctx is done or the store will never become
+// ready.
 func (s *Store) WaitReady(ctx context.Context) error {
 	select {
 	case <-s.ready:

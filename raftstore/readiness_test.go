@@ -11,13 +11,13 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// TestNotReadyWithoutLeader starts a store without a leader. It must say why it is not
-// ready, and refuse proposals.
+// TestNotReadyWithoutLeader starts a store without a leader. It must report why it is not ready, and reject
+// proposals.
 func TestNotReadyWithoutLeader(t *testing.T) {
 	c := testConfig(t.TempDir())
 	c.Join = []string{"127.0.0.1:1"}
 	s := mustOpen(t, c)
-	want := "this node has not joined a store yet: none of the nodes that --join names has a store"
+	want := "this node has not joined a store yet: none of the nodes listed in --join has a store"
 	wait.True(t, "Ready says that "+want, func() bool { return s.Ready().Error() == want })
 	if _, err := rules.Commit(t.Context(), s, cluster("a")); !errors.Is(err, intent.ErrUnavailable) {
 		t.Errorf("Propose says %v, want intent.ErrUnavailable", err)
@@ -27,8 +27,8 @@ func TestNotReadyWithoutLeader(t *testing.T) {
 	}
 }
 
-// TestReadyMeansApplied restarts a store. Once it is ready it must have everything that
-// was acknowledged before.
+// TestReadyMeansApplied restarts a store. Once the store is ready, it must contain every write that was
+// acknowledged before the restart.
 func TestReadyMeansApplied(t *testing.T) {
 	c := testConfig(t.TempDir())
 	s := mustBeReady(t, c)

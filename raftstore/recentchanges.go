@@ -7,22 +7,20 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// recentChanges holds the newest transactions, one for each revision. It is an
-// immutable value. A value and those appended to it share one array, so an append
-// costs as much as for a slice; a reader never looks beyond its own length. Only
-// one goroutine at a time may append, and only to the newest value.
+// recentChanges holds the newest transactions, one per revision. It is an immutable value. A value and the
+// values derived from it by append share one backing array, so appending is as cheap as for a slice; a reader
+// never looks beyond its own length. Only one goroutine at a time may append, and only to the newest value.
 type recentChanges struct {
 	before       intent.Revision // the revision before the first transaction
 	transactions []state.Transaction
 	changeCount  int // in all transactions
 	bytes        int // see [state.Transaction.Size]
-	droppedBytes int // of the transactions that the array may still have before the first one
+	droppedBytes int // the size of the dropped transactions that the backing array may still hold
 }
 
-// append returns the value with one more transaction. It drops the oldest ones
-// beyond maxTransactions, maxChanges and maxRecentBytes, but keeps the newest one, however large.
-// Where revisions leap it starts anew: clients at an earlier revision must compare
-// everything.
+// append returns r with tx added. It drops the oldest transactions beyond maxTransactions, maxChanges and
+// maxRecentBytes, but always keeps the newest, however large. If there is a gap in the revisions, it starts
+// over, so clients at an earlier revision must do a full comparison.
 func (r recentChanges) append(tx state.Transaction, maxTransactions, maxChanges int) recentChanges {
 	if tx.Revision != r.before+intent.Revision(len(r.transactions))+1 {
 		return recentChanges{before: tx.Revision}

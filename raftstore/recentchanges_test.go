@@ -20,7 +20,7 @@ func TestRecentChangesSince(t *testing.T) {
 	}
 	for _, tc := range []struct {
 		rev   intent.Revision
-		first intent.Revision // 0: none
+		first intent.Revision // 0 if no transaction is expected
 		n     int
 		ok    bool
 	}{
@@ -56,8 +56,8 @@ func TestRecentChangesBounds(t *testing.T) {
 	}
 }
 
-// TestRecentChangesLeap appends a transaction after a leap of revisions. Nobody from
-// before may get it as the next one.
+// TestRecentChangesLeap appends a transaction after a gap in the revisions. A reader at a revision before the
+// gap must not receive that transaction as its next one.
 func TestRecentChangesLeap(t *testing.T) {
 	var f recentChanges
 	for _, rev := range []intent.Revision{1, 2, 1000, 1001} {
@@ -84,7 +84,7 @@ func TestRecentChangesAreImmutable(t *testing.T) {
 		f = f.append(state.Transaction{Revision: rev + 1}, 5, 100)
 	}
 	held, _ := f.since(4)
-	_ = append(held, state.Transaction{Revision: 666}) // a careless reader
+	_ = append(held, state.Transaction{Revision: 666}) // a careless reader appends to the returned slice
 	for rev := range intent.Revision(100) {
 		f = f.append(state.Transaction{Revision: rev + 8}, 5, 100)
 	}

@@ -18,19 +18,19 @@ import (
 // Recovery describes a node's copy of a store that lost its majority.
 type Recovery struct {
 	StoreID     string
-	Revision    intent.Revision // the last one on this node's disk
-	LastChange  time.Time       // of any object, as far as this node knows
+	Revision    intent.Revision // the latest revision on this node's disk
+	LastChange  time.Time       // the time of the last change to any object that this node knows of
 	LostMembers []string        // each as ID at HOST:PORT
-	NewStoreID  string          // of the store that this node is now the only member of; "" after a dry run
+	NewStoreID  string          // the ID of the new store, whose only member is this node; "" after a dry run
 }
 
-// Recover makes a stopped node the only member of a store that continues with
-// everything on the node's disk. A dry run changes nothing, unless there is a new
-// encryption key: like any start, it then encrypts the data directory again.
+// Recover makes a stopped node the only member of a new store that contains everything on the node's disk. A
+// dry run changes nothing, unless there is a new encryption key, in which case it re-encrypts the data
+// directory as any start would.
 //
-// Writes that the other members acknowledged without this node are lost. The newest entries on
-// the disk count, though nobody can tell whether they were ever committed. The store
-// gets a new id, so that members of the old one never mix with it.
+// Writes that the other members committed without this node are lost. The newest entries on the disk are
+// applied, even though they may never have been committed. The store receives a new ID, so that members of the
+// old store can never join it.
 func Recover(c Config, dryRun bool) (Recovery, error) {
 	r, err := recoverDir(c, dryRun)
 	if err != nil {
@@ -89,21 +89,21 @@ func recoverDir(c Config, dryRun bool) (recovery Recovery, err error) {
 	return recovery, nil
 }
 
-// newOfflineFSM returns the state machine of a node that does not run. A failure shows
-// in the error of its Snapshot.
+// newOfflineFSM returns a state machine for a node that is not running. Failures are reported by its Snapshot
+// method.
 func newOfflineFSM(c Config) *fsm {
 	return newFSM(context.Background(), c, newMetrics(nil), func(error) {})
 }
 
-// recoveryFSM is an fsm whose snapshots have another store id.
+// recoveryFSM is an fsm that gives its snapshots a new store ID.
 type recoveryFSM struct {
 	*fsm
 	newStoreID string // "" in a dry run
-	isRestored bool   // it has everything on the disk
+	isRestored bool   // the FSM has applied everything on the disk
 }
 
-// Snapshot returns the first state of the new store. In a dry run it returns an error:
-// raft has everything by then, and has written nothing.
+// Snapshot returns the initial state of the new store. In a dry run it returns an error, which stops Raft after
+// it has read everything but before it has written anything.
 func (f *recoveryFSM) Snapshot() (raft.FSMSnapshot, error) {
 	snapshot, err := f.fsm.Snapshot()
 	if err != nil {

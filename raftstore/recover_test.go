@@ -15,8 +15,8 @@ import (
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
-// TestRecover loses two of three nodes. The third one must go on alone, and new nodes
-// must be able to join it.
+// TestRecover loses two of three nodes. After recovery, the third node must work alone, and new nodes must be
+// able to join it.
 func TestRecover(t *testing.T) {
 	configs := []Config{peerConfig(t)}
 	a := mustBeReady(t, configs[0])
@@ -52,7 +52,7 @@ func TestRecover(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	configs[2].Join, configs[2].Addr = nil, "127.0.0.1:0" // The node moves, too.
+	configs[2].Join, configs[2].Addr = nil, "127.0.0.1:0" // The node's address also changes.
 	c = mustBeReady(t, configs[2])
 	if id := c.State().StoreID(); id != done.NewStoreID || id == want.StoreID {
 		t.Errorf("store %s, want %s", id, done.NewStoreID)
@@ -61,7 +61,7 @@ func TestRecover(t *testing.T) {
 		t.Errorf("the next write is revision %d, want %d", got, want)
 	}
 
-	// The old members are let in with an empty directory alone.
+	// A former member may join only with an empty data directory.
 	back := configs[0]
 	back.Join = []string{c.Address()}
 	old := mustOpen(t, back)

@@ -15,8 +15,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// TestRestoreInChunks cancels a restore of many chunks, with snapshots in between, and
-// then completes one. Nothing may be restored in part.
+// TestRestoreInChunks cancels a multi-chunk restore while snapshots are being taken, and then runs a restore to
+// completion. A restore must never be partially applied.
 func TestRestoreInChunks(t *testing.T) {
 	c := testConfig(t.TempDir())
 	c.SnapshotThreshold, c.SnapshotInterval = 2, 20*time.Millisecond
@@ -34,7 +34,7 @@ func TestRestoreInChunks(t *testing.T) {
 		}
 		backup = next
 	}
-	before := records(t, s.State().ForBackup())[1:] // the header tells the time
+	before := records(t, s.State().ForBackup())[1:] // skip the header, which contains the time
 
 	ctx, cancel := context.WithCancel(t.Context())
 	broken, changed := make(chan error, 1), s.Changed()
@@ -42,7 +42,7 @@ func TestRestoreInChunks(t *testing.T) {
 		_, err := rules.Commit(ctx, s, restoreOf(backup))
 		broken <- err
 	}()
-	<-changed // by the first chunk
+	<-changed // the first chunk has been applied
 	cancel()
 	if err := <-broken; !errors.Is(err, intent.ErrUnavailable) {
 		t.Errorf("a restore that was given up: error %v, want one that says that nothing changed", err)
@@ -66,7 +66,7 @@ func TestRestoreInChunks(t *testing.T) {
 	checkRestart(t, s, c)
 }
 
-// TestRestoreByFollower restores an object that exceeds a log entry, by way of a follower.
+// TestRestoreByFollower restores, through a follower, an object that is larger than a log entry.
 func TestRestoreByFollower(t *testing.T) {
 	a := mustBeReady(t, peerConfig(t))
 	b := mustBeReady(t, peerConfig(t, a))

@@ -21,18 +21,18 @@ import (
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
-// rig is a store of several nodes on a network in memory. Some of them may be down.
+// rig is a multi-node store on an in-memory network. Some of its nodes may be down.
 type rig struct {
 	dir     string
 	network *memorynetwork.Network
 	random  *rand.Rand
 	log     *slog.Logger
-	expect  int // new nodes that found a store together
+	expect  int // the number of new nodes that bootstrap a store together
 
-	mu    sync.Mutex // guards the rest: clients read it
+	mu    sync.Mutex // guards the fields below, which clients read
 	up    map[string]*Store
 	down  []string
-	disks map[string]string   // of hosts; a disk may move to another one
+	disks map[string]string   // data directories by host; a disk may move to another host
 	joins map[string][]string // the last Config.Join of each host
 }
 
@@ -54,7 +54,7 @@ func (f *rig) nodes() []*Store {
 	return all
 }
 
-// start starts a host, with the disk that it had before.
+// start starts a node on host, reusing the host's previous disk.
 func (f *rig) start(host string, join ...string) error {
 	if f.disks[host] == "" {
 		f.disks[host] = filepath.Join(f.dir, fmt.Sprint("disk", len(f.disks)))
@@ -79,7 +79,7 @@ func (f *rig) start(host string, join ...string) error {
 	return nil
 }
 
-// sparseReserve makes a disk reserve that takes no time to write.
+// sparseReserve creates the disk reserve as a sparse file, which takes no time to write.
 func sparseReserve(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
@@ -94,7 +94,7 @@ func sparseReserve(dir string) error {
 	return file.Close()
 }
 
-// crash disconnects a host and then stops it, so that nothing it sends last arrives.
+// crash disconnects a host and then stops it, so that its final messages are lost.
 func (f *rig) crash(host string) error {
 	f.mu.Lock()
 	s := f.up[host]
@@ -102,34 +102,34 @@ func (f *rig) crash(host string) error {
 	f.down = append(f.down, host)
 	f.mu.Unlock()
 	f.network.HangUp(host)
-	defer f.network.HangUp(host) // the connections that it dialed since
+	defer f.network.HangUp(host) // close the connections that it has dialed in the meantime
 	return s.Close()
 }
 
-// trouble lets one random fault happen.
+// trouble injects one random fault.
 func (f *rig) trouble() error {
 	hosts, up := f.hosts(), f.nodes()
 	switch n := f.random.IntN(12); {
 	case n < 2 && f.complete():
-		// An address that changes makes raft race with itself: see DESIGN.md.
+		// An address change triggers a data race in Raft. See DESIGN.md.
 		return f.change(up[f.random.IntN(len(up))].Address(), n == 0 || raceDetector)
-	case n < 3: // two sides that don't hear each other
+	case n < 3: // partition the network into two sides
 		side := map[string]bool{}
 		for _, host := range hosts {
 			side[host] = f.random.IntN(2) == 0
 		}
 		f.network.Cut(hosts, func(from, to string) bool { return side[from] != side[to] })
-	case n < 4: // one speaks and hears nothing, or hears and can't speak
+	case n < 4: // one node can send but not receive, or receive but not send
 		who, hears := hosts[f.random.IntN(len(hosts))], f.random.IntN(2) == 0
 		f.network.Cut(hosts, func(from, to string) bool { return hears && from == who || !hears && to == who })
 	case n < 6:
 		f.network.Cut(hosts, func(string, string) bool { return false })
 	case n < 9 && len(up) > 0:
 		return f.crash(up[f.random.IntN(len(up))].Address())
-	case n < 10 && len(up) > 0: // leadership moves on purpose
+	case n < 10 && len(up) > 0: // deliberate leadership transfer
 		for _, s := range up {
 			if s.raft.State() == raft.Leader {
-				_ = s.raft.LeadershipTransfer().Error() // perhaps nobody can take it
+				_ = s.raft.LeadershipTransfer().Error() // may fail if no other node can take over
 			}
 		}
 	case len(f.down) > 0:
@@ -138,8 +138,8 @@ func (f *rig) trouble() error {
 	return nil
 }
 
-// complete reports whether all nodes are up and vote, and all know that. Only then may
-// one lose its disk: see "Only members can get votes" in DESIGN.md.
+// complete reports whether all nodes are up and every node sees all members as voters. Only then is it safe to
+// wipe a node's disk. See "Only members can get votes" in DESIGN.md.
 func (f *rig) complete() bool {
 	nodes := f.nodes()
 	for _, s := range nodes {
@@ -152,7 +152,7 @@ func (f *rig) complete() bool {
 	return len(f.down) == 0
 }
 
-// change gives a host an empty disk, or moves its disk to a new host.
+// change wipes the disk of host if wipe is true, and otherwise moves the disk to a new host.
 func (f *rig) change(host string, wipe bool) error {
 	others := slices.DeleteFunc(f.hosts(), func(h string) bool { return h == host })
 	if err := f.crash(host); err != nil {
@@ -182,8 +182,8 @@ func (f *rig) mend() error {
 	return nil
 }
 
-// withRig runs a test in a bubble of testing/synctest, with nodes whose messages take
-// up to delay, and closes them afterwards. must ends the test on an error.
+// withRig calls run in a testing/synctest bubble, with a rig whose messages take up to delay, and closes the
+// nodes afterward. The must function that run receives fails the test on an error.
 func withRig(t *testing.T, seed uint64, delay time.Duration, run func(t *testing.T, f *rig, must func(error))) {
 	t.Helper()
 	dir, err := os.MkdirTemp(memoryDir(), "meshwright-rig-")
@@ -215,11 +215,11 @@ func withRig(t *testing.T, seed uint64, delay time.Duration, run func(t *testing
 	})
 }
 
-// agree waits until every node has caught up, adds a last read of each one to the
-// history, and compares their States.
+// agree waits until every node has caught up, adds a final read from each node to the history, and compares the
+// nodes' States.
 func (f *rig) agree(t *testing.T, h *history) {
 	t.Helper()
-	time.Sleep(5 * time.Second) // the bubble's: all messages in flight have arrived
+	time.Sleep(5 * time.Second) // on synctest's fake clock; lets all in-flight messages arrive
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	var want []string
@@ -245,7 +245,7 @@ func (f *rig) agree(t *testing.T, h *history) {
 	}
 }
 
-// memoryDir returns a directory in memory, or "" for the default one.
+// memoryDir returns a memory-backed directory, or "" for the default temporary directory.
 func memoryDir() string {
 	const shm = "/dev/shm"
 	if info, err := os.Stat(shm); err == nil && info.IsDir() {

@@ -17,27 +17,26 @@ import (
 	"github.com/meshwright/meshwright/raftstore/archive"
 )
 
-// BackupSchedule says where, how often and how many backups a store makes by itself.
+// BackupSchedule configures a store's automatic backups: where to write them, how often, and how many to keep.
 type BackupSchedule struct {
-	Dir      string // is created if necessary
+	Dir      string // created if necessary
 	Interval time.Duration
-	Keep     int // how many backups of this store stay in Dir
+	Keep     int // how many of this store's backups to keep in Dir
 }
 
-// backupRetryPause is the time after which a failed backup is tried again, and after
-// which a follower checks whether it leads now.
+// backupRetryPause is the delay before a failed backup is retried. It is also how often a follower checks
+// whether it has become the leader.
 const backupRetryPause = time.Minute
 
-// A backup's file name has the store's id and the time: meshwright-ID-TIME.backup.
-// The order of the names is that of the times.
+// A backup's file name contains the store's ID and the time: meshwright-ID-TIME.backup. Names sort
+// chronologically.
 const (
 	backupTimeFormat  = "20060102T150405.000Z"
 	backupTimePattern = "????????T??????.???Z"
 	backupSuffix      = ".backup"
 )
 
-// RunBackups makes backups while this node leads, until ctx is done. It logs an error
-// and tries again.
+// RunBackups makes backups while this node is the leader, until ctx is done. It logs errors and retries.
 func (s *Store) RunBackups(ctx context.Context, schedule BackupSchedule) error {
 	if err := s.WaitReady(ctx); err != nil {
 		return nil //nolint:nilerr // Failed reports it
@@ -62,16 +61,16 @@ func (s *Store) backupIfDue(ctx context.Context, schedule BackupSchedule) (time.
 	}
 	if names := s.listBackups(schedule.Dir); len(names) > 0 {
 		newest := strings.TrimPrefix(names[len(names)-1], s.backupPrefix())
-		last, _ := time.Parse(backupTimeFormat+backupSuffix, newest) // else it is long ago
+		last, _ := time.Parse(backupTimeFormat+backupSuffix, newest) // on error, the zero time makes a backup due
 		s.metrics.backupTime.Set(float64(last.Unix()))
-		if wait := time.Until(last.Add(schedule.Interval)); wait > 0 && wait <= schedule.Interval { // else the clock was set back
+		if wait := time.Until(last.Add(schedule.Interval)); wait > 0 && wait <= schedule.Interval { // a longer wait means that the clock was set back
 			return wait, nil
 		}
 	}
 	return schedule.Interval, s.createBackup(ctx, schedule)
 }
 
-// backupPrefix is how the names of this store's backups begin.
+// backupPrefix returns the file name prefix of this store's backups.
 func (s *Store) backupPrefix() string {
 	return fmt.Sprintf("meshwright-%.8s-", s.State().StoreID())
 }
@@ -106,7 +105,7 @@ func (s *Store) createBackup(ctx context.Context, schedule BackupSchedule) error
 	}
 	s.metrics.backupTime.Set(float64(at.Unix()))
 	s.metrics.backupBytes.Set(float64(size))
-	s.log.Info("backup made", "file", path, "revision", uint64(st.Revision()), "bytes", size)
+	s.log.Info("backup created", "file", path, "revision", uint64(st.Revision()), "bytes", size)
 	names := s.listBackups(schedule.Dir)
 	for _, old := range names[:max(0, len(names)-schedule.Keep)] {
 		err = errors.Join(err, os.Remove(filepath.Join(schedule.Dir, old)))

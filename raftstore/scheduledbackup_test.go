@@ -19,7 +19,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// runBackups runs a schedule until the test ends or stop is called.
+// runBackups runs a backup schedule until the test ends or stop is called.
 func runBackups(t *testing.T, s *Store, plan BackupSchedule) (stop func()) {
 	return background.Run(t, func(ctx context.Context) error { return s.RunBackups(ctx, plan) })
 }
@@ -39,12 +39,12 @@ func TestScheduledBackups(t *testing.T) {
 
 	mustPropose(t, s, cluster("b"))
 	wait.True(t, "a backup of the write", func() bool {
-		names := files() // The next listing may have one more or one less.
+		names := files() // List only once, because a second listing may have one file more or fewer.
 		data, err := os.ReadFile(filepath.Join(dir, names[len(names)-1]))
 		return err == nil && mustRead(t, s, data).Get(clusterPath("b")) != nil
 	})
 
-	// One that fails costs no earlier one.
+	// A failed backup does not delete an earlier backup.
 	stop()
 	before := files()
 	partial := filepath.Join(dir, s.backupPrefix()+string(s.transport.NodeID[:8])+".partial")
@@ -62,7 +62,7 @@ func TestScheduledBackups(t *testing.T) {
 	}
 	testfile.Remove(t, partial)
 
-	// After a restart the next one is due when it would have been.
+	// A restart does not change when the next backup is due.
 	plan.Interval = time.Hour
 	wait, err := s.backupIfDue(t.Context(), plan)
 	if err != nil || wait < 50*time.Minute || wait > time.Hour {
@@ -73,8 +73,7 @@ func TestScheduledBackups(t *testing.T) {
 	}
 }
 
-// TestBackupsOfLeader runs a schedule on several members. Only the leader must make
-// backups.
+// TestBackupsOfLeader runs a backup schedule on several members. Only the leader may take backups.
 func TestBackupsOfLeader(t *testing.T) {
 	a := mustBeReady(t, peerConfig(t))
 	b := mustBeReady(t, peerConfig(t, a))
@@ -93,8 +92,8 @@ func TestBackupsOfLeader(t *testing.T) {
 	}
 }
 
-// TestBackupsWithFutureTime has backups from a clock that was ahead. They must count as
-// the oldest ones.
+// TestBackupsWithFutureTime starts with backups whose timestamps are in the future, because a clock was ahead.
+// They must be treated as the oldest backups.
 func TestBackupsWithFutureTime(t *testing.T) {
 	s := mustBeReady(t, testConfig(t.TempDir()))
 	plan := BackupSchedule{Dir: t.TempDir(), Interval: time.Hour, Keep: 2}
@@ -115,8 +114,8 @@ func TestBackupsWithFutureTime(t *testing.T) {
 	}
 }
 
-// TestBackupOfThisMillisecond makes backups while the clock stands still. The new one must
-// not count as one from the future, which would be the first to be removed.
+// TestBackupOfThisMillisecond takes backups while the clock is frozen. The new backup must not be treated as
+// having a future timestamp, which would make it the first to be removed.
 func TestBackupOfThisMillisecond(t *testing.T) {
 	s := mustBeReady(t, testConfig(t.TempDir()))
 	plan := BackupSchedule{Dir: t.TempDir(), Interval: time.Hour, Keep: 1}

@@ -32,9 +32,9 @@ func (s *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
 // Release has nothing to free.
 func (s *fsmSnapshot) Release() {}
 
-// snapshotAfterReplay takes a snapshot when the start had to apply a long log. raft
-// checks whether one is due only after SnapshotInterval. A node that is killed more
-// often would take longer at each start.
+// snapshotAfterReplay takes a snapshot if startup had to replay a long log. Raft first checks whether a
+// snapshot is due after SnapshotInterval, so a node that is killed more often than that would take longer to
+// start each time.
 func (s *Store) snapshotAfterReplay(ctx context.Context) {
 	index := uint64(0)
 	if list, err := s.snapshots.List(); err == nil && len(list) > 0 {
@@ -43,7 +43,7 @@ func (s *Store) snapshotAfterReplay(ctx context.Context) {
 	if s.raft.AppliedIndex()-index < s.config.SnapshotThreshold {
 		return
 	}
-	for range 3 { // raft takes none while the members change
+	for range 3 { // Raft can't take a snapshot during a membership change
 		if s.raft.Snapshot().Error() == nil || !s.sleep(ctx, 500*time.Millisecond) {
 			return
 		}

@@ -43,7 +43,7 @@ func TestSnapshotTakenByThreshold(t *testing.T) {
 	for i := 0; ; i++ {
 		mustPropose(t, s, cluster(fmt.Sprintf("c%d", i)))
 		if found, _ := filepath.Glob(filepath.Join(c.Dir, "snapshots", "*", "state.bin")); len(found) > 0 {
-			return // the test's own deadline ends a run without one
+			return // if no snapshot appears, the test times out
 		}
 	}
 }
@@ -65,11 +65,10 @@ func TestSnapshotAfterLongReplay(t *testing.T) {
 	})
 }
 
-// damageNewestSnapshot flips a bit in the newest snapshot, and returns the last entry
-// in it.
+// damageNewestSnapshot flips a bit in the newest snapshot, and returns the index of the snapshot's last entry.
 func damageNewestSnapshot(t *testing.T, dir string) uint64 {
 	t.Helper()
-	const kept = 2 // snapshots
+	const kept = 2 // the number of retained snapshots
 	files, err := raft.NewFileSnapshotStoreWithLogger(dir, kept, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -101,7 +100,7 @@ func TestDamagedSnapshot(t *testing.T) {
 	mustClose(t, s)
 	end := damageNewestSnapshot(t, c.Dir)
 
-	// The log reaches back to the older snapshot: nothing is lost.
+	// The log extends back to the older snapshot, so nothing is lost.
 	s = mustBeReady(t, c)
 	if diff := cmp.Diff(want, records(t, s.State())); diff != "" {
 		t.Errorf("set from the older snapshot (-want +got):\n%s", diff)
@@ -111,7 +110,7 @@ func TestDamagedSnapshot(t *testing.T) {
 	}
 	mustClose(t, s)
 
-	// It does not any more: the older snapshot must not be taken.
+	// Once the log no longer extends that far back, the older snapshot must not be used.
 	cutLog(t, c.Dir, end)
 	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), "CRC mismatch") {
 		t.Errorf("Open says %v, want that the snapshot does not match its checksum", err)

@@ -15,20 +15,20 @@ import (
 type nodeStatus struct {
 	ID                raft.ServerID      `json:"id"`
 	Address           raft.ServerAddress `json:"address"`
-	Store             string             `json:"store"`     // that it belongs to, or has promised to join
-	Joined            bool               `json:"joined"`    // it has a part of that store's log
-	Leader            raft.ServerAddress `json:"leader"`    // "" when it knows none
-	NotReady          string             `json:"notReady"`  // why it is not ready; "" when it is
-	Revision          intent.Revision    `json:"revision"`  // that it has applied
-	LastIndex         uint64             `json:"lastIndex"` // of its log
-	Format            intent.Format      `json:"format"`    // the newest that it can read
-	Time              time.Time          `json:"time"`      // its clock's
-	DiskFull          bool               `json:"diskFull"`  // so it takes no writes
+	Store             string             `json:"store"`     // the store that the node belongs to, or has promised to join
+	Joined            bool               `json:"joined"`    // the node has part of that store's log
+	Leader            raft.ServerAddress `json:"leader"`    // "" if no leader is known
+	NotReady          string             `json:"notReady"`  // why the node is not ready; "" if it is ready
+	Revision          intent.Revision    `json:"revision"`  // the last applied revision
+	LastIndex         uint64             `json:"lastIndex"` // the index of the last log entry
+	Format            intent.Format      `json:"format"`    // the newest format that the node can read
+	Time              time.Time          `json:"time"`      // the time on the node's clock
+	DiskFull          bool               `json:"diskFull"`  // if true, the node does not accept writes
 	Digest            *stateDigest       `json:"digest,omitempty"`
-	WaitsForBootstrap bool               `json:"waitsForBootstrap"` // it does not bootstrap a store itself
-	Replace           bool               `json:"replace"`           // it may replace the member that has its address
+	WaitsForBootstrap bool               `json:"waitsForBootstrap"` // the node does not bootstrap a store itself
+	Replace           bool               `json:"replace"`           // the node may replace the member that has its address
 
-	at time.Time // when it was asked, by this node's monotonic clock
+	at time.Time // when the node was queried, by this node's monotonic clock
 }
 
 func (s *Store) status() nodeStatus {
@@ -52,7 +52,7 @@ func (s *Store) queryStatus(ctx context.Context, address raft.ServerAddress) (st
 	return status, err
 }
 
-// queryStatuses returns all members, and the status of those that answer, this one included.
+// queryStatuses returns all members, and the statuses of the members that respond, including this node.
 func (s *Store) queryStatuses(ctx context.Context) ([]raft.Server, map[raft.ServerID]nodeStatus) {
 	members := s.raftMembers()
 	var addresses []raft.ServerAddress
@@ -64,8 +64,8 @@ func (s *Store) queryStatuses(ctx context.Context) ([]raft.Server, map[raft.Serv
 	return members, statuses
 }
 
-// queryNodes asks the nodes at some addresses for their status, in parallel, but not this
-// node itself. unreachable has an error for each address where none answers.
+// queryNodes queries the status of the nodes at addresses in parallel, skipping this node. unreachable has an
+// error for each address that did not respond.
 func (s *Store) queryNodes(ctx context.Context, addresses []raft.ServerAddress) (statuses map[raft.ServerID]nodeStatus, unreachable []error) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()

@@ -23,54 +23,54 @@ import (
 //	Propose ─▶ raft ─▶ logstore                (the log, synced)
 //	            │ ╲──▶ transport               (the other nodes)
 //	            ▼
-//	           fsm: Set.Apply, publish ─▶ Set, Changed, Since
+//	           fsm: State.Apply, publish ─▶ State, Changed, Since
 //	            └──▶ archive                   (snapshots)
 type Store struct {
 	config  Config
 	log     *slog.Logger
-	limiter *logging.Limiter // of log lines that repeat
+	limiter *logging.Limiter // rate-limits repeated log lines
 	metrics *metrics
 
 	dataDir
-	logs        *logstore.DiskWatchdog // on bolt
-	clock       *storeClock            // on logs, for raft
+	logs        *logstore.DiskWatchdog // wraps bolt
+	clock       *storeClock            // wraps logs; used by Raft
 	fsm         *fsm
 	writer      *state.Writer
-	digest      atomic.Pointer[stateDigest] // the latest one of this node
+	digest      atomic.Pointer[stateDigest] // this node's latest digest
 	raft        *raft.Raft
-	groupCommit *groupCommit // on raft
+	groupCommit *groupCommit // wraps raft
 
 	transport      *transport.Transport
-	raftTransport  *raft.NetworkTransport // on transport
+	raftTransport  *raft.NetworkTransport // wraps transport
 	commitNotifier *transport.CommitNotifier
 	barriers       barrierQueue
 
-	running    context.Context // done when the store fails or Close begins; its cause is why
+	running    context.Context // done when the store fails or Close begins, with the reason as its cause
 	stop       context.CancelCauseFunc
 	closeOnce  sync.Once
 	closeErr   error
 	background sync.WaitGroup // this package's goroutines
 	inflight   sync.WaitGroup // proposals that raft has not answered
 
-	notReady    atomic.Pointer[error]     // why, until ready is closed
+	notReady    atomic.Pointer[error]     // why the store is not ready, until ready is closed
 	ready       chan struct{}             // closed when the store becomes ready
-	failed      chan struct{}             // closed when the store fails, but not by Close: it waits for results
-	failure     chan error                // gets the reason, once
-	runningRaft atomic.Pointer[raft.Raft] // raft once it runs: other goroutines may need it before Open returns
+	failed      chan struct{}             // closed when the store fails, but not by Close, which waits for pending results
+	failure     chan error                // receives the reason for the failure, once
+	runningRaft atomic.Pointer[raft.Raft] // set once Raft is running; other goroutines may need it before Open returns
 
 	leaderContact atomic.Pointer[time.Time] // when this node last reached the leader; set before ready is closed
 
-	membershipLock chan struct{} // holds one while somebody changes the members
-	isMember       atomic.Bool   // this node was a member before, or is one
+	membershipLock chan struct{} // a semaphore that is held during a membership change
+	isMember       atomic.Bool   // this node is, or once was, a member
 
 	// The store that a new node has promised to join: see bootstrap.go.
 	promiseMutex sync.Mutex                         // guards changes of the promise
-	inviter      atomic.Pointer[raft.ServerAddress] // address of the node that got the last promise
+	inviter      atomic.Pointer[raft.ServerAddress] // the address of the node that received the last promise
 
 	mu sync.Mutex // guards the end of running, and additions to inflight
 }
 
-// closeTimeout bounds Close when the disk does not answer any more.
+// closeTimeout limits how long Close waits if the disk stops responding.
 const closeTimeout = 10 * time.Second
 
 // Open opens a data directory, or makes a new one, and starts the node. It returns
@@ -130,7 +130,7 @@ func (s *Store) start() (err error) {
 		return err
 	}
 	undo = append(undo, s.raftTransport.Close)
-	// Followers apply, and the leader sends, the entries that were appended last.
+	// Cache the most recently appended entries, which followers apply and the leader sends.
 	recent, err := raft.NewLogCache(4*maxAppendEntries, s.clock)
 	if err != nil {
 		return err
@@ -157,7 +157,7 @@ func (s *Store) start() (err error) {
 	s.handleRequests()
 	s.transport.Serve()
 	s.runningRaft.Store(s.raft)
-	if s.running.Err() != nil { // it failed before runningRaft was set
+	if s.running.Err() != nil { // the store failed before runningRaft was set
 		s.setCampaigning(false)
 	}
 	s.log.Info("store opened", "node", string(s.transport.NodeID), "addr", string(s.transport.Address), "new", !s.hasState)
@@ -188,8 +188,8 @@ func (s *Store) listen() (storeID string, err error) {
 	}
 	s.raftTransport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream: s.transport, MaxPool: 3, Timeout: 10 * time.Second, Logger: logging.NewRaftLogger(s.log),
-		// With more, raft sends entries by a pipeline. A leader that loses its leadership
-		// may wait for that forever, and Close with it.
+		// A higher value enables pipelining. A leader that loses its leadership may then wait for the pipeline
+		// forever, which would also block Close.
 		MaxRPCsInFlight: 1,
 	})
 	s.commitNotifier = transport.NewCommitNotifier(s.raftTransport, s.transport.NodeID, s.transport.Address)
@@ -207,33 +207,33 @@ func (s *Store) sleep(ctx context.Context, pause time.Duration) bool {
 	return false
 }
 
-// State returns the current State. It never blocks. Don't show it to anybody before the
-// store is ready: until then it is older than the State from before the restart.
+// State returns the current State. It never blocks. Don't serve the State to clients before the store is ready,
+// because until then it may be older than the State from before the restart.
 func (s *Store) State() *state.State { return s.fsm.view.Load().state }
 
-// Changed returns a channel that is closed when another State replaces the current one.
-// Take the channel first, then read the State, then wait.
+// Changed returns a channel that is closed when the current State is replaced. To avoid missing a change, get
+// the channel first, then read the State, then wait.
 func (s *Store) Changed() <-chan struct{} { return s.fsm.view.Load().changed }
 
-// Since returns all transactions after a revision, oldest first, up to at least the State
-// that was read before the call. ok is false when the store no longer has them all:
-// compare whole States then. The slice is shared: do not change it.
+// Since returns all transactions after rev, oldest first, up to at least the State that was read before the
+// call. ok is false if some of them are no longer available, in which case the caller must compare whole
+// States. The slice is shared and must not be modified.
 func (s *Store) Since(rev intent.Revision) (transactions []state.Transaction, ok bool) {
 	return s.fsm.view.Load().recent.since(rev)
 }
 
-// Failed returns a channel that gets one error when the store can't go on, for example
-// after a failed write. The process must exit then.
+// Failed returns a channel that receives one error when the store fails permanently, for example after a failed
+// disk write. The process must then exit.
 func (s *Store) Failed() <-chan error { return s.failure }
 
-// Address returns the host:port under which the other members reach this node.
+// Address returns the host:port at which the other members reach this node.
 func (s *Store) Address() string {
 	_, host := transport.ParseAddress(s.transport.Address)
 	return host
 }
 
-// fail stops the store's service, once. raft would start another election, and panic
-// when its first write is refused, so fail keeps it from that.
+// fail stops the store with err. Only the first call has an effect. It also disables elections, because Raft
+// would otherwise start one and panic when its first write is refused.
 func (s *Store) fail(err error) {
 	if !s.stopServing(err) {
 		return
@@ -244,20 +244,19 @@ func (s *Store) fail(err error) {
 	s.setCampaigning(false)
 }
 
-// Close refuses new proposals, waits for the results of those in flight, and closes the
-// files. It returns an error after a while when the disk does not answer. The process
-// should exit then.
+// Close rejects new proposals, waits for the results of in-flight proposals, and closes the files. It returns
+// an error after closeTimeout if the disk is not responding, and the process should then exit.
 func (s *Store) Close() error {
 	s.closeOnce.Do(func() {
 		s.transferLeadership()
 		s.stopServing(ErrClosed)
 		done := make(chan error, 1)
 		go func() {
-			// raft answers queued proposals only while it runs.
+			// Raft answers queued proposals only while it is running.
 			s.background.Wait()
 			s.inflight.Wait()
 			err := s.groupCommit.close()
-			err = errors.Join(err, s.transport.Close()) // else raft waits for nodes that are gone
+			err = errors.Join(err, s.transport.Close()) // otherwise Raft waits for unreachable nodes
 			err = errors.Join(err, s.raft.Shutdown().Error())
 			s.commitNotifier.Wait()
 			done <- errors.Join(err, s.bolt.Close())
@@ -265,7 +264,7 @@ func (s *Store) Close() error {
 		select {
 		case s.closeErr = <-done:
 		case <-time.After(closeTimeout):
-			s.closeErr = errors.New("the disk does not answer: the files were left open")
+			s.closeErr = errors.New("the disk is not responding: the files were left open")
 		}
 		if s.closeErr != nil {
 			s.closeErr = fmt.Errorf("close store: %w", s.closeErr)

@@ -61,8 +61,8 @@ func TestClosedStore(t *testing.T) {
 	checkClusters(t, s, "a")
 }
 
-// TestCloseUnderLoad closes a store while many write. Each write must be acknowledged
-// and kept, or be refused as unavailable and not applied.
+// TestCloseUnderLoad closes a store during many concurrent writes. Each write must either be acknowledged and
+// persisted, or fail as unavailable and not be applied.
 func TestCloseUnderLoad(t *testing.T) {
 	c := testConfig(t.TempDir())
 	s := mustBeReady(t, c)
@@ -134,7 +134,7 @@ func TestSettings(t *testing.T) {
 	}
 }
 
-// useSuffix makes a service whose global name relies on the host suffix.
+// useSuffix creates a service whose global name depends on the host suffix.
 func useSuffix(t *testing.T, s *Store) {
 	t.Helper()
 	group := intent.Path("/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g")
@@ -158,11 +158,11 @@ func TestAddressInUse(t *testing.T) {
 		t.Errorf("error %v, want one that names the address", err)
 	}
 	c.Addr = "127.0.0.1:0"
-	mustBeReady(t, c) // the failed Open let go of the directory
+	mustBeReady(t, c) // the failed Open released the directory
 }
 
-// TestAdvertiseHostName listens on a host name. Other nodes must get that name: the
-// certificate may be for it alone, and its address may change.
+// TestAdvertiseHostName listens on a host name. The node must advertise that name to other nodes, because its
+// certificate may be valid only for the name, and its IP address may change.
 func TestAdvertiseHostName(t *testing.T) {
 	c := peerConfig(t)
 	c.Addr = "localhost:0"
@@ -171,8 +171,7 @@ func TestAdvertiseHostName(t *testing.T) {
 	}
 }
 
-// TestCloseWaitsForGoroutines closes a store. No goroutine of the store or of raft may
-// be left.
+// TestCloseWaitsForGoroutines checks that closing a store leaks no store or Raft goroutines.
 func TestCloseWaitsForGoroutines(t *testing.T) {
 	s := mustBeReady(t, testConfig(t.TempDir()))
 	var wg sync.WaitGroup
@@ -193,7 +192,7 @@ func TestCloseWaitsForGoroutines(t *testing.T) {
 	})
 }
 
-// TestStoreID restarts a store, which must keep the id of its first start.
+// TestStoreID restarts a store, which must keep the ID from its first start.
 func TestStoreID(t *testing.T) {
 	c := testConfig(t.TempDir())
 	s := mustBeReady(t, c)
@@ -207,13 +206,13 @@ func TestStoreID(t *testing.T) {
 	}
 }
 
-// TestFailedWriteFailsNode lets a write to the log fail. The node must fail and repeat
-// nothing, and have all acknowledged writes after a restart.
+// TestFailedWriteFailsNode makes a log write fail. The node must fail without retrying, and must contain all
+// acknowledged writes after a restart.
 func TestFailedWriteFailsNode(t *testing.T) {
 	c := testConfig(t.TempDir())
 	s := mustBeReady(t, c)
 	mustPropose(t, s, cluster("a"))
-	if err := s.bolt.Close(); err != nil { // the disk goes away
+	if err := s.bolt.Close(); err != nil { // simulate a disk failure
 		t.Fatal(err)
 	}
 	if _, err := rules.Commit(t.Context(), s, cluster("b")); !errors.Is(err, intent.ErrUnknownOutcome) {
@@ -238,11 +237,11 @@ func TestFailedWriteFailsNode(t *testing.T) {
 	}
 }
 
-// TestStalledWriteFailsNode blocks a write to the log. The node must fail and give up
-// leadership, although raft still waits for the write.
+// TestStalledWriteFailsNode blocks a write to the log. The node must fail and give up leadership, even though
+// Raft is still waiting for the write.
 func TestStalledWriteFailsNode(t *testing.T) {
 	c := testConfig(t.TempDir())
-	c.DiskTimeout = 2 * time.Second // a busy disk takes its time, too
+	c.DiskTimeout = 2 * time.Second // leave enough time for normal writes on a busy disk
 	var stalls atomic.Bool
 	answers := make(chan struct{})
 	c.disk.wrapLog = breaks(func() error {
@@ -257,8 +256,8 @@ func TestStalledWriteFailsNode(t *testing.T) {
 	if _, err := rules.Commit(t.Context(), s, cluster("b")); !errors.Is(err, intent.ErrUnknownOutcome) {
 		t.Errorf("error %v, want intent.ErrUnknownOutcome", err)
 	}
-	if err := waitFailed(t, s); !strings.Contains(err.Error(), "the disk does not answer") {
-		t.Errorf("failed with %v, want that the disk does not answer", err)
+	if err := waitFailed(t, s); !strings.Contains(err.Error(), "the disk has not responded") {
+		t.Errorf("failed with %v, want that the disk has not responded", err)
 	}
 	wait.True(t, "a node whose disk does not answer gives up the lead", func() bool { return s.raft.State() != raft.Leader })
 	close(answers)

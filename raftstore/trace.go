@@ -13,12 +13,12 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// tracerName names this package's spans. Each use asks for the tracer anew, because
-// a tracer belongs to the provider that was set when it was made.
+// tracerName is the name of this package's tracer. The tracer is looked up on each use, because a tracer stays
+// bound to the provider that was set when it was created.
 const tracerName = "github.com/meshwright/meshwright/raftstore"
 
-// startSpan starts a span below that of ctx. Without one, or if its trace is not
-// sampled, there is no span, and the call costs next to nothing.
+// startSpan starts a child of the span in ctx. If ctx has no span or its trace is not sampled, it cheaply
+// returns a no-op span.
 func startSpan(ctx context.Context, name string) (context.Context, trace.Span) {
 	if !trace.SpanContextFromContext(ctx).IsSampled() {
 		return ctx, noop.Span{}
@@ -26,10 +26,10 @@ func startSpan(ctx context.Context, name string) (context.Context, trace.Span) {
 	return otel.Tracer(tracerName).Start(ctx, name)
 }
 
-// traceParentKey is the name of W3C's header.
+// traceParentKey is the name of the W3C Trace Context header.
 const traceParentKey = "traceparent"
 
-// traceParent returns the context of a span as W3C's header has it, "" for no span.
+// traceParent returns span's context as a W3C traceparent header value, or "" if the span is not sampled.
 func traceParent(span trace.Span) string {
 	if !span.SpanContext().IsSampled() {
 		return ""
@@ -39,10 +39,9 @@ func traceParent(span trace.Span) string {
 	return header[traceParentKey]
 }
 
-// startApplySpan starts the span of an outcome that is applied, if its trace is sampled.
-// It returns the context of the span, as the parent of later spans, and a function
-// that ends the span. The entries that a starting node applies again have no spans: their
-// traces are over.
+// startApplySpan starts a span for applying o, if o's trace is sampled. It returns the span's context, for use
+// as the parent of later spans, and a function that ends the span. Entries that are replayed at startup have no
+// spans, because their traces have ended.
 func (f *fsm) startApplySpan(o *state.Outcome) (parent string, end func(intent.Revision)) {
 	if o.TraceParent == "" {
 		return "", func(intent.Revision) {}

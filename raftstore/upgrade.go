@@ -7,8 +7,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// upgradeFormats upgrades the store's format when all members can read a newer one,
-// while this node leads. After a rolling upgrade that takes seconds.
+// upgradeFormats upgrades the store's format once all members can read a newer format. It acts only while this
+// node is the leader. The upgrade happens within seconds after a rolling upgrade completes.
 func (s *Store) upgradeFormats(ctx context.Context) {
 	for {
 		if s.Ready() == nil && s.IsLeader() {
@@ -22,8 +22,8 @@ func (s *Store) upgradeFormats(ctx context.Context) {
 	}
 }
 
-// upgradeFormat upgrades the store to the newest format that every member can read. It
-// fails when a member can't be asked.
+// upgradeFormat upgrades the store to the newest format that every member can read. It fails if any member is
+// unreachable.
 func (s *Store) upgradeFormat(ctx context.Context) error {
 	if s.State().Format() >= s.config.newestFormat {
 		return nil
@@ -40,7 +40,7 @@ func (s *Store) upgradeFormat(ctx context.Context) error {
 	for _, m := range members {
 		status, ok := statuses[m.ID]
 		if !ok {
-			return fmt.Errorf("node %s does not answer which formats it can read", m.ID)
+			return fmt.Errorf("node %s did not report which formats it can read", m.ID)
 		}
 		format = min(format, status.Format)
 	}

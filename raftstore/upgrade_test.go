@@ -26,7 +26,7 @@ import (
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
-// nextFormat is that of a release to come.
+// nextFormat is the format version of a future release.
 const nextFormat = state.NewestFormat + 1
 
 // formats returns the formats of the entries in a node's log.
@@ -86,9 +86,9 @@ func TestRollingUpgrade(t *testing.T) {
 	}
 }
 
-// TestReleases opens a data directory of each format, and compares the records of its State: as
-// its snapshot has them, and as its whole log gives them.
-// testdata/releases/FORMAT has both; neither changes once the format is released.
+// TestReleases opens a data directory of each format and checks the records of its State, both when loaded from
+// the snapshot and when replayed from the whole log. testdata/releases/FORMAT contains the data directory and
+// the expected records. Neither may change once the format is released.
 func TestReleases(t *testing.T) {
 	if dir := filepath.Join("testdata/releases", fmt.Sprint(state.NewestFormat)); *golden.Update {
 		if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
@@ -125,8 +125,7 @@ func openRelease(t *testing.T, dir string, hasSnapshot bool) {
 	checkRestart(t, s, c)
 }
 
-// writeRelease makes a data directory that has something of every kind, both in its snapshot
-// and in its log.
+// writeRelease creates a data directory that contains data of every kind, both in its snapshot and in its log.
 func writeRelease(t *testing.T, dir string) {
 	t.Helper()
 	c := testConfig(t.TempDir())
@@ -154,8 +153,8 @@ func writeRelease(t *testing.T, dir string) {
 	}
 }
 
-// fleet returns testdata/fleet.yaml as commands, a second apart, and one command of each
-// other kind. Add new kinds here if they leave something in the State.
+// fleet returns testdata/fleet.yaml as commands that are one second apart, plus one command of each other kind.
+// Add new command kinds here if they store anything in the State.
 func fleet(t *testing.T) []rules.Command {
 	t.Helper()
 	text := []byte(testfile.Read(t, "testdata/fleet.yaml"))

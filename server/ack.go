@@ -18,7 +18,7 @@ func (s *stream) handleRequest(r request) error {
 		s.identifyNode(r)
 	}
 	if len(r.typeURL) > maxTypeURLLength {
-		return status.Errorf(codes.InvalidArgument, "a type URL has at most %d bytes", maxTypeURLLength)
+		return status.Errorf(codes.InvalidArgument, "a type URL must be at most %d bytes", maxTypeURLLength)
 	}
 	i := slices.IndexFunc(s.subscriptions, func(sub *subscription) bool { return sub.typeURL == r.typeURL })
 	if i < 0 {
@@ -27,15 +27,15 @@ func (s *stream) handleRequest(r request) error {
 	sub := s.subscriptions[i]
 	switch {
 	case sub.nonce == "":
-		// The client asks again before it got its first response.
+		// The client repeated its request before it received the first response.
 	case r.nonce == "":
-		// The client asks for the type again. In the delta protocol it subscribes
-		// to names, or unsubscribes; that changes nothing, since it gets all anyway.
+		// The client requested the type again. In the delta protocol, this subscribes to or unsubscribes from
+		// names, which has no effect because the client always receives all resources.
 		if !s.protocol.waitsForACK {
 			sub.sent = nil
 		}
 	case r.nonce != sub.nonce:
-		s.countACK(sub, "stale") // it answers an older response
+		s.countACK(sub, "stale") // the request answers an older response
 	case r.errorDetail != nil:
 		s.handleNACK(sub, r)
 	default:
@@ -56,8 +56,8 @@ func (s *stream) handleACK(sub *subscription) {
 	}
 }
 
-// handleNACK records that the client refused the last response. sub.sent still holds
-// the refused resources, so pushType sends nothing until the resources change.
+// handleNACK records that the client rejected the last response. sub.sent still holds the rejected resources,
+// so pushType sends nothing until the resources change.
 func (s *stream) handleNACK(sub *subscription, r request) {
 	sub.awaitingACK, sub.rejected = false, true
 	s.countACK(sub, "nack")
@@ -66,24 +66,26 @@ func (s *stream) handleNACK(sub *subscription, r request) {
 	}
 	sub.rejectedNonce = sub.nonce
 	message := r.errorDetail.GetMessage()
-	sub.recordAnswer(cmp.Or(truncate(message), "the client refused the response"))
+	sub.recordAnswer(cmp.Or(truncate(message), "the client rejected the response"))
 	s.connection.Rejected(sub.typeName(), sub.nonce, message)
-	s.logger.Warn("the edge refused a configuration", "type", sub.typeURL, "version", sub.nonce, "message", truncate(message))
+	s.logger.Warn("the cluster rejected a configuration", "type", sub.typeURL, "version", sub.nonce, "message", truncate(message))
 }
 
-// confirmSnapshot records the moment at which the client has exactly a snapshot: it has acknowledged
-// all of its objects, and keeps none that were removed.
+// confirmSnapshot records that the client has exactly snap, once the client has acknowledged all of the
+// snapshot's objects and retains no removed objects.
 func (s *stream) confirmSnapshot(snap *snapshot.Snapshot) {
-	if snap.Revision == s.confirmedRevision || !s.nodeKnown || s.awaitsSubscriptions(orderEnd) {
+	if snap.Revision == s.acknowledgedRevision || !s.nodeKnown || s.awaitsSubscriptions(orderEnd) {
 		return
 	}
 	for _, t := range resource.XDSTypes {
 		wanted, sub := snap.XDSResources(t.ID), s.subscriptionTo(t.ID)
-		if sub == nil && wanted.Len() > 0 || sub != nil && (!sub.isAcked() || sub.sent != wanted) {
+		lacksSubscription := sub == nil && wanted.Len() > 0
+		isBehind := sub != nil && (!sub.isAcked() || sub.sent != wanted)
+		if lacksSubscription || isBehind {
 			return
 		}
 	}
-	s.confirmedRevision = snap.Revision
+	s.acknowledgedRevision = snap.Revision
 	s.connection.Confirmed(snap.Summary().XDSHash(), snap.Revision)
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// TestACKAndNACK checks how ACKs, NACKs, and stale or made-up answers appear in the cluster's
+// TestACKAndNACK checks how ACKs, NACKs, and requests with stale or invented nonces appear in the cluster's
 // status.
 func TestACKAndNACK(t *testing.T) {
 	m := newStore(t)
@@ -27,7 +27,7 @@ func TestACKAndNACK(t *testing.T) {
 	})
 	m.apply(t, route(t, "r", "two", "a"))
 	second := c.Next()
-	c.Ack(first) // overtaken
+	c.Ack(first) // stale: the second response has already been sent
 	c.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices, VersionInfo: second.VersionInfo, ResponseNonce: "never sent"})
 	c.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices, ResponseNonce: "never sent", ErrorDetail: &rpcstatus.Status{Code: 3, Message: "made up"}})
 	c.Send(&discovery.DiscoveryRequest{
@@ -57,7 +57,7 @@ func TestACKAndNACK(t *testing.T) {
 		Acknowledged: &response.VersionAt{Version: first.VersionInfo, Revision: revision - 1},
 		Rejected:     &response.Rejection{Version: second.VersionInfo, Message: "no such host"},
 	}, at)
-	// The refused version is not sent again, but the next one is.
+	// The rejected version is not sent again, but the next version is.
 	m.apply(t, route(t, "r", "three", "a"))
 	c.Ack(c.Next())
 	wait.True(t, "the third version is acknowledged", func() bool {

@@ -12,36 +12,35 @@ import (
 	"github.com/meshwright/meshwright/internal/backoff"
 )
 
-// These are the reasons why a stream is refused or ended. The client gets them
-// as the status of its stream.
+// These are the reasons why a stream is refused or ended. The client receives them as the stream's gRPC status.
 var (
 	errStopping          = status.Error(codes.Unavailable, "this node is stopping: dial again")
 	errNodeBehind        = status.Error(codes.Unavailable, "this node may be behind the others: dial again")
-	errNoSnapshot        = status.Error(codes.Unavailable, "this hub has no configuration for the cluster yet: try another one")
-	errNodeFull          = status.Error(codes.ResourceExhausted, "this node has reached its limit of streams: try another one")
-	errUnknownCluster    = status.Error(codes.NotFound, "no cluster is registered for this client: list the name that it dials in the cluster's authorities, or register the cluster that its credential names")
-	errClusterFull       = status.Error(codes.ResourceExhausted, "the cluster has reached its limit of streams")
-	errClusterDeleted    = status.Error(codes.NotFound, "the cluster is not registered any more")
+	errNoSnapshot        = status.Error(codes.Unavailable, "this hub has no configuration for the cluster yet: try another hub")
+	errNodeFull          = status.Error(codes.ResourceExhausted, "this node has reached its stream limit: try another node")
+	errUnknownCluster    = status.Error(codes.NotFound, "no cluster is registered for this client: add the host name that the client dials to the cluster's authorities, or register the cluster named in its credential")
+	errClusterFull       = status.Error(codes.ResourceExhausted, "the cluster has reached its stream limit")
+	errClusterDeleted    = status.Error(codes.NotFound, "the cluster is no longer registered")
 	errShutOut           = status.Error(codes.Unauthenticated, "the cluster is quarantined or retired, and its credentials are revoked")
-	errOtherCluster      = status.Error(codes.NotFound, "the dialed name belongs to another cluster now: dial again")
+	errOtherCluster      = status.Error(codes.NotFound, "the dialed host name now belongs to another cluster: dial again")
 	errCredentialExpired = status.Error(codes.Unauthenticated, "the credential has expired: dial again with a new one")
 	errAgentUnidentified = status.Error(codes.Unauthenticated, "an agent needs a client certificate: start it with a join token")
 	errRevoked           = status.Error(codes.Unauthenticated, access.ErrRevoked.Error())
-	errNotAnEdge         = status.Error(codes.PermissionDenied, "the credential has the role edge for no cluster, or for several clusters but not for the dialed one")
+	errNotACluster       = status.Error(codes.PermissionDenied, "the credential does not have the cluster role for any cluster, or has it for several clusters but not for the dialed cluster")
 )
 
-// A waiting stream is checked again when the store changes, though not more often
-// than every minAdmissionInterval, and in any case every maxAdmissionInterval.
+// A waiting stream is rechecked when the store changes, but at most once per minAdmissionInterval and at least
+// once per maxAdmissionInterval.
 const (
 	minAdmissionInterval = 50 * time.Millisecond
 	maxAdmissionInterval = time.Second
 )
 
-// admitStream finds the cluster of a new stream and counts the stream toward the
-// limits. The caller must call releaseStream when the stream ends.
+// admitStream finds the cluster of a new stream and counts the stream toward the limits. The caller must call
+// releaseStream when the stream ends.
 //
-// The stream waits while its cluster is unknown, needs a credential, or has as many streams as it may:
-// a stock istiod that is refused retries about twice a second, forever.
+// If the cluster is unknown, requires a credential, or has reached its stream limit, the stream waits instead
+// of being refused, because an unmodified istiod that is refused retries about twice a second, forever.
 func (s *Server) admitStream(ctx context.Context, c client) (intent.Path, error) {
 	if err := s.waitUntilCurrent(ctx); err != nil {
 		// istiod would retry on the same connection, and so never reach another node behind
@@ -102,15 +101,15 @@ func (s *Server) waitForAdmission(ctx context.Context, c client, reason error) (
 	}
 }
 
-// isFinal reports whether a stream is refused without waiting. Only clients with
-// credentials get these errors, and they do not retry as fast as a stock istiod.
+// isFinal reports whether err refuses a stream immediately, without waiting. Only clients with credentials
+// receive these errors, and they do not retry as fast as an unmodified istiod.
 func isFinal(err error) bool {
-	return err == errNotAnEdge || err == errCredentialExpired || err == errAgentUnidentified || err == errRevoked
+	return err == errNotACluster || err == errCredentialExpired || err == errAgentUnidentified || err == errRevoked
 }
 
-// waitUntilCurrent waits until the snapshots contain everything that was committed
-// before the call. Earlier, a cluster may seem unknown, and a client that comes
-// from another node could get an older configuration than it has.
+// waitUntilCurrent waits until the snapshots contain everything that was committed before the call. Before
+// that, a cluster may appear to be unknown, and a client that reconnects from another node could receive an
+// older configuration than it already has.
 //
 // It gives up after Config.CatchUpTimeout, because another node may be up to date.
 func (s *Server) waitUntilCurrent(ctx context.Context) error {
@@ -150,8 +149,8 @@ func (s *Server) waitForRevision(ctx context.Context, revision intent.Revision) 
 	}
 }
 
-// streamGroup names the streams that share Config.MaxStreamsPerCluster. Clients without a
-// credential have a limit of their own, so that they can't lock out the others.
+// streamGroup identifies the streams that share one Config.MaxStreamsPerCluster limit. Unauthenticated clients
+// have a separate limit, so that they can't lock out authenticated clients.
 type streamGroup struct {
 	cluster       intent.Path
 	hasCredential bool
@@ -203,8 +202,8 @@ func (s *Server) releaseStream(c client, cluster intent.Path) {
 	}
 }
 
-// startWaiting counts a waiting stream. It returns false when Config.MaxWaitingStreams
-// streams of such clients wait already.
+// startWaiting counts a waiting stream. It returns false if Config.MaxWaitingStreams streams are already
+// waiting. Authenticated and unauthenticated clients are counted separately.
 func (s *Server) startWaiting(c client) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -50,8 +50,8 @@ func TestUnknownClusterIsRefused(t *testing.T) {
 	}
 }
 
-// TestWaitingStreamsAreLimited checks that a stream above the limit of waiting streams
-// is refused at once, and that a client that gives up makes room for another one.
+// TestWaitingStreamsAreLimited checks that a stream over the limit on waiting streams is refused immediately,
+// and that a client that disconnects frees its slot.
 func TestWaitingStreamsAreLimited(t *testing.T) {
 	h := startServer(t, newStore(t), func(c *Config) { c.AdmissionTimeout, c.MaxWaitingStreams = time.Hour, 1 })
 	ctx, giveUp := context.WithCancel(t.Context())
@@ -69,8 +69,7 @@ func TestWaitingStreamsAreLimited(t *testing.T) {
 	wait.True(t, "the third waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
 }
 
-// TestDefaultCluster checks that a name that no cluster lists leads to the default
-// cluster.
+// TestDefaultCluster checks that a host name that no cluster record lists resolves to the default cluster.
 func TestDefaultCluster(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r", "one", "b"))
@@ -102,8 +101,8 @@ func TestStreamEndsWhenNameMoves(t *testing.T) {
 	diff(t, "routes of the stream that stayed", []string{"shop/rb", "shop/rb2"}, xdstest.Names(t, stays.Next()))
 }
 
-// TestStreamsPerClusterAreLimited checks that a stream above its cluster's limit waits
-// until another one ends.
+// TestStreamsPerClusterAreLimited checks that a stream over its cluster's limit waits until another stream
+// ends.
 func TestStreamsPerClusterAreLimited(t *testing.T) {
 	m := newStore(t)
 	h := startServer(t, m, func(c *Config) { c.MaxStreamsPerCluster = 1; c.AdmissionTimeout = time.Hour })
@@ -133,9 +132,9 @@ func TestStreamsAreLimited(t *testing.T) {
 	}
 }
 
-// TestIstiodLeavesNodeThatIsBehind puts a node that is not up to date and a good one behind
-// one address. A client that retries on its channel, as istiod does, must get nothing from
-// the first, and reach the second.
+// TestIstiodLeavesNodeThatIsBehind puts a lagging node and an up-to-date node behind one address. A client that
+// retries on the same channel, as istiod does, must receive nothing from the lagging node and must reach the
+// other node.
 func TestIstiodLeavesNodeThatIsBehind(t *testing.T) {
 	loading, cutOff := newMemoryStore(), newStore(t)
 	loading.Ready, cutOff.current = make(chan struct{}), make(chan struct{})
@@ -168,8 +167,8 @@ func TestIstiodLeavesNodeThatIsBehind(t *testing.T) {
 	}
 }
 
-// TestNoResponseBeforeStoreIsLoaded checks that a client gets nothing before the store
-// is loaded, and then everything.
+// TestNoResponseBeforeStoreIsLoaded checks that a client receives nothing until the store is loaded, and its
+// whole configuration afterward.
 func TestNoResponseBeforeStoreIsLoaded(t *testing.T) {
 	m := newMemoryStore()
 	m.Ready = make(chan struct{})
@@ -191,8 +190,8 @@ func TestNoResponseBeforeStoreIsLoaded(t *testing.T) {
 	}
 }
 
-// TestNoResponseWhileNodeIsBehind checks that a client that comes from another
-// node gets nothing older than it has.
+// TestNoResponseWhileNodeIsBehind checks that a client that reconnects from another node is never sent an older
+// configuration than it already has.
 func TestNoResponseWhileNodeIsBehind(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "old", "one", "a"))

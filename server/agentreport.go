@@ -13,34 +13,35 @@ import (
 	"github.com/meshwright/meshwright/internal/timeline"
 )
 
-// maxHashLength limits the version and the digests in a report. The store would refuse a very long one, and with
-// it the acknowledgments of all other clusters in the same command.
+// maxHashLength limits the length of the version and the digests in a report. The store would reject a very
+// long value, and with it all other clusters' acknowledgments in the same command.
 const maxHashLength = 64
 
-// Report implements agentpb.ReportsServer, which the owner of the Server registers. It records
-// which of their objects the istiods of a cluster use. The caller needs a credential with
-// the role edge for the cluster, as it does to get its configuration.
+// Report implements agentpb.ReportsServer, which the Server's owner registers. It records which of a cluster's
+// objects its istiods use. The caller needs a credential with the cluster role for the cluster, the same as for
+// receiving the cluster's configuration.
 func (s *Server) Report(ctx context.Context, in *agentpb.ReportRequest) (*agentpb.ReportResponse, error) {
 	cluster, err := s.authenticateAgent(ctx) // again, because the agent may have been revoked while it sent the report
 	if err != nil {
 		return nil, err
 	}
 	if in.Cluster == "" {
-		return nil, status.Error(codes.InvalidArgument, "the report names no cluster")
+		return nil, status.Error(codes.InvalidArgument, "the report does not specify a cluster")
 	}
 	if in.Cluster != cluster.ClusterName() {
-		return nil, status.Errorf(codes.PermissionDenied, "the report is about cluster %.100q, but the credential is for %s", in.Cluster, cluster.ClusterName())
+		return nil, status.Errorf(codes.PermissionDenied, "the report is about cluster %.100q, but the credential is for %s", intent.FormatClusters(in.Cluster), cluster.ShortClusterName())
 	}
 	if in.Accepted > in.Resources {
-		return nil, status.Errorf(codes.InvalidArgument, "the istiods can't use %d of %d resources", in.Accepted, in.Resources)
+		return nil, status.Errorf(codes.InvalidArgument, "the report claims that the istiods use %d of only %d resources", in.Accepted, in.Resources)
 	}
 	if length := max(len(in.Version), len(in.Digest), len(in.FactsDigest), len(in.InstallationDigest), len(in.Installation.GetVersion())); length > maxHashLength {
-		return nil, status.Errorf(codes.InvalidArgument, "the version or a digest has %d bytes, and a hash has at most %d", length, maxHashLength)
+		return nil, status.Errorf(codes.InvalidArgument, "the version or a digest is %d bytes long, but must be at most %d bytes", length, maxHashLength)
 	}
 	return s.recordReport(cluster, in)
 }
 
-// recordReport records a report and its facts, or asks for them if it has only an unknown digest.
+// recordReport records a report and its facts. If the request contains only a digest that this node does not
+// recognize, it asks the agent for the full content instead.
 func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (out *agentpb.ReportResponse, err error) {
 	tracker := s.config.Tracker
 	hash, report := in.Version, newAgentReport(in)
@@ -60,15 +61,15 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 		return askAgain, nil
 	default:
 		if facts, err = intent.DecodeClusterFacts(in.Facts); err != nil { // the report still counts
-			facts = &intent.ClusterFacts{Errors: []string{"the hub refuses the agent's facts: " + field.SanitizeText(field.Clip(err.Error()))}}
+			facts = &intent.ClusterFacts{Errors: []string{"the hub rejected the agent's facts: " + field.SanitizeText(field.Clip(err.Error()))}}
 		}
 	}
 	revision := intent.Revision(in.Revision)
 	if in.Timeline != "" && !s.config.Store.State().Timeline().Includes(timeline.Point{Timeline: in.Timeline, Revision: revision}) {
-		revision = 0 // the number means something else in this store
+		revision = 0 // the revision belongs to a different timeline
 	}
-	// The tracker may be flushed between these steps. The facts go first, so that the store never
-	// confirms a configuration while it has facts from before that configuration.
+	// The tracker may be flushed between these steps. Record the facts first, so that the store never shows a
+	// configuration as acknowledged together with facts from before that configuration.
 	tracker.RecordFacts(cluster, in.FactsDigest, facts)
 	if !s.recordInstallation(cluster, in, revision) {
 		return askAgain, nil
@@ -90,7 +91,7 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 // newAgentReport returns the report as the store keeps it. The Tracker sanitizes it.
 func newAgentReport(in *agentpb.ReportRequest) *intent.AgentReport {
 	out := &intent.AgentReport{
-		Version: in.AgentVersion, Objects: int(in.Resources), Used: int(in.Accepted), HeldBack: in.HeldBack, Hold: NewHold(in.Hold),
+		Version: in.AgentVersion, Objects: int(in.Resources), Used: int(in.Accepted), PauseReason: in.PauseReason, PausedUpdate: NewPausedUpdate(in.PausedUpdate),
 		AckError: in.AckError, ReadError: in.ReadError, Refusal: in.Refusal, ClockSkewSeconds: in.ClockSkewSeconds, OnlyRelays: in.OnlyRelays,
 	}
 	for _, i := range in.Istiods {
@@ -105,9 +106,9 @@ func newAgentReport(in *agentpb.ReportRequest) *intent.AgentReport {
 	case hasZtunnel:
 		out.DataPlane = intent.Ambient
 	}
-	out.Surplus = max(int(in.Surplus), len(in.SurplusResources))
-	for _, s := range in.SurplusResources {
-		out.SurplusObjects = append(out.SurplusObjects, intent.FailedObject{Kind: s.Kind, Namespace: s.Namespace, Name: s.Name, Message: s.Reason})
+	out.Extraneous = max(int(in.Extraneous), len(in.ExtraneousResources))
+	for _, s := range in.ExtraneousResources {
+		out.ExtraneousObjects = append(out.ExtraneousObjects, intent.FailedObject{Kind: s.Kind, Namespace: s.Namespace, Name: s.Name, Message: s.Reason})
 	}
 	for _, u := range in.Unused {
 		state := intent.Dropped

@@ -29,22 +29,22 @@ import (
 // agentProtocol is the delta protocol with checkpoints, as agent.proto describes it.
 var agentProtocol = &protocol{name: clusters.AgentProtocol, receive: delta.receive}
 
-// agentStream serves one agent. The agent gets exactly the current snapshot, and applies it
-// in one step. It takes care itself of the order in which its istiods get the resources.
+// agentStream serves one agent. The agent receives exactly the current snapshot and applies it atomically. The
+// agent itself controls the order in which its istiods receive the resources.
 type agentStream struct {
 	*session
 	server *Server
 	send   sendFunc
 
 	types      []*agentType
-	subscribed bool // the agent has named its types
-	isCompared bool // their versions were compared with a snapshot
+	subscribed bool // the agent has subscribed to its types
+	isCompared bool // the agent's initial versions have been compared with a snapshot
 	sequence   int  // counts the checkpoints of the stream
 
-	sent    *sentCheckpoint // the last one, as long as the agent has not answered it
-	acked   *sentCheckpoint // the last one that the agent has applied, or nil
-	refused *sentCheckpoint // the last one, if the agent refused it
-	ready   <-chan struct{} // is closed when snapshots may be ready; nil when they are
+	sent    *sentCheckpoint // the last checkpoint, until the agent answers it
+	acked   *sentCheckpoint // the last checkpoint that the agent applied, or nil
+	refused *sentCheckpoint // the last checkpoint, if the agent rejected it
+	ready   <-chan struct{} // closed when snapshots may be ready; nil once they are
 }
 
 type sentCheckpoint struct {
@@ -54,15 +54,15 @@ type sentCheckpoint struct {
 	snap     *snapshot.Snapshot
 }
 
-// isAgent reports whether the client of a stream is an agent, and refuses one that does not
-// speak a version of the link that the server knows.
+// isAgent reports whether a stream's client is an agent. It returns an error for an agent that does not support
+// this hub's version of the agent protocol.
 func isAgent(ctx context.Context) (bool, error) {
 	values := metadata.ValueFromIncomingContext(ctx, checkpoint.VersionKey)
 	if len(values) == 0 {
 		return false, nil
 	}
 	if !slices.Contains(strings.Split(values[0], ","), checkpoint.Version) {
-		return false, status.Errorf(codes.FailedPrecondition, "this hub speaks version %s of the link to agents, and the agent %s: upgrade the older one", checkpoint.Version, truncate(values[0]))
+		return false, status.Errorf(codes.FailedPrecondition, "this hub uses version %s of the agent protocol, but the agent uses %s: upgrade whichever is older", checkpoint.Version, truncate(values[0]))
 	}
 	return true, grpc.SetHeader(ctx, metadata.Pairs(checkpoint.VersionKey, checkpoint.Version))
 }
@@ -90,7 +90,7 @@ func (s *Server) serveAgent(session *session, send sendFunc, requests <-chan req
 		case <-st.recheck:
 		case <-st.ready:
 		case <-workloadsCheck:
-			latest := s.config.Store.State() // neither of these changes needs to change a resource
+			latest := s.config.Store.State() // the workloads and the mesh CA can change without any resource changing
 			needsReport = st.refused == nil && s.workloads.areOutdated(latest, st.cluster)
 			needsCA := st.acked != nil && st.acked.terms.MeshCAVersion != meshca.Version(latest, st.cluster)
 			if !needsReport && !needsCA {
@@ -146,19 +146,20 @@ func (s *agentStream) handleRequest(r request) error {
 	return nil
 }
 
-// handleRejection records that the agent keeps its configuration. It gets the same update again only
-// after an operator has changed the terms.
+// handleRejection records that the agent rejected an update and kept its configuration. The same update is sent
+// again only after an operator changes the checkpoint terms.
 func (s *agentStream) handleRejection(message string) {
 	s.server.metrics.acks.WithLabelValues("checkpoint", "nack").Inc()
 	for name, version := range s.changedXDSTypes(s.acked, s.sent) {
 		s.connection.Rejected(name, version, message)
 	}
-	s.logger.Warn("the agent refused an update", "message", truncate(message))
+	s.logger.Warn("the agent rejected an update", "message", truncate(message))
 	s.sent, s.refused = nil, s.sent
 }
 
-// push sends the agent an update, if it has answered the last checkpoint. With needsReport it sends a
-// checkpoint even if no resource has changed: the agent reports each new revision, and receives its workloads in return.
+// push sends the agent an update, if the agent has answered the last checkpoint. If needsReport is true, push
+// sends a checkpoint even if no resource has changed, because the agent reports on each new revision and
+// receives its workloads in the response.
 func (s *agentStream) push(needsReport bool) error {
 	if !s.subscribed || s.sent != nil || s.isWaitingForLists() {
 		return nil
@@ -171,18 +172,18 @@ func (s *agentStream) push(needsReport bool) error {
 		return err
 	}
 	terms := s.server.config.Checkpoints.Terms(snap)
-	if revision < terms.TimelineStart { // the snapshot may be from before a restore, and must not pass for its result
+	if revision < terms.TimelineStart { // the snapshot may predate a restore, and must not be presented as the restored state
 		s.ready = advanced
 		return nil
 	}
 	last := s.acked
 	if s.refused != nil {
-		last = s.refused // the agent must hear when the snapshot equals its configuration again
+		last = s.refused // the agent must be told when the snapshot matches its configuration again
 	}
 	next := &sentCheckpoint{revision: max(revision, snap.Revision), terms: terms, snap: snap}
 	isAnswered := last != nil && last.terms == terms && hasSameResources(last.snap, snap)
 	if s.server.config.Degraded != nil && s.server.config.Degraded() != nil && (isAnswered || s.connectedWith(snap)) {
-		return errNodeBehind // another node may have more for the agent
+		return errNodeBehind // another node may have newer configuration for the agent
 	}
 	if isAnswered && !needsReport {
 		return nil
@@ -205,7 +206,7 @@ func (s *agentStream) sendUpdate(update *sentCheckpoint) error {
 	}
 	signed, err := s.server.config.Checkpoints.Checkpoint(snap, known, revision, update.terms)
 	if errors.Is(err, checkpoint.ErrReplaced) {
-		return nil // the watch tells of the newer one
+		return nil // the watch will deliver the newer snapshot
 	}
 	if err != nil {
 		return status.Error(codes.Unavailable, err.Error())
@@ -250,7 +251,8 @@ func (s *agentStream) sendUpdate(update *sentCheckpoint) error {
 	return s.sendResponse(response, proto.Size(response), "checkpoint", &span)
 }
 
-// auditKeys logs the private keys that the agent gets with the resources of a type.
+// auditKeys writes an audit log entry for the private keys that the agent is about to receive in resources of
+// type t.
 func (s *agentStream) auditKeys(t *agentType, snap *snapshot.Snapshot) error {
 	if t.id != resource.Secret {
 		return nil

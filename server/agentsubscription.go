@@ -20,12 +20,13 @@ type agentType struct {
 	typeURL        string
 	id             resource.TypeID
 	initialVersion string                // the short version that the agent had when it connected
-	isListDue      bool                  // the agent was asked for initial, and has not answered
+	isListDue      bool                  // the agent was asked to list its resources for initial, and has not answered
 	initial        map[string]string     // the fingerprints of its resources, if the version was not enough
 	acked          *snapshot.ResourceSet // the agent's resources; nil while only initial describes them
 }
 
-// subscribe records the types that the agent wants and may have, from their short versions by type URL.
+// subscribe records the types that the agent requests and is allowed to receive. versions maps each type URL to
+// the agent's short version of that type.
 func (s *agentStream) subscribe(versions map[string]string) {
 	s.subscribed = true
 	mayHaveSecrets := s.client.identity != nil && s.client.identity.IsAgentOf(s.cluster)
@@ -53,15 +54,16 @@ func (t *agentType) connectedWith(snap *snapshot.Snapshot) bool {
 	return t.initialVersion == checkpoint.ShortVersion(snap.TypeVersion(t.id))
 }
 
-// connectedWith reports whether the agent still has the resources with which it connected, and they are
-// those of a snapshot. It is false if there are none: the agent may have no configuration at all.
+// connectedWith reports whether the agent still has the resources that it had when it connected, and they match
+// snap. It returns false if the agent connected without resources, because the agent may then have no
+// configuration at all.
 func (s *agentStream) connectedWith(snap *snapshot.Snapshot) bool {
 	return s.acked == nil && slices.ContainsFunc(s.types, func(t *agentType) bool { return t.initialVersion != "" }) &&
 		!slices.ContainsFunc(s.types, func(t *agentType) bool { return !t.connectedWith(snap) })
 }
 
-// compareVersions finds the types that the agent has as they are in a snapshot, and asks it to list its
-// resources of the others. So an agent without news lists nothing.
+// compareVersions finds the types for which the agent already matches snap, and asks the agent to list its
+// resources of the other types. An agent that is up to date therefore lists nothing.
 func (s *agentStream) compareVersions(snap *snapshot.Snapshot) error {
 	s.isCompared = true
 	response := &discovery.DeltaDiscoveryResponse{TypeUrl: checkpoint.ListTypeURL}
@@ -87,14 +89,15 @@ func (s *agentStream) isWaitingForLists() bool {
 func (s *agentStream) handleList(r request) error {
 	i := slices.IndexFunc(s.types, func(t *agentType) bool { return t.isListDue && t.typeURL == r.typeURL })
 	if i < 0 {
-		return status.Errorf(codes.InvalidArgument, "the hub has not asked for the type %.100q: an agent subscribes to checkpoints alone", r.typeURL)
+		return status.Errorf(codes.InvalidArgument, "the hub did not request a list of type %.100q: an agent may subscribe only to checkpoints", r.typeURL)
 	}
 	s.types[i].isListDue, s.types[i].initial = false, r.initialVersions
 	return nil
 }
 
-// changedXDSTypes yields the name and the new version of the types in which two updates differ for
-// istiod. old may be nil. The Tracker gets no other types: only a report says that those are applied.
+// changedXDSTypes yields the name and new version of each xDS type that differs between the updates old and
+// next. old may be nil. Other types are not passed to the Tracker, because only a report can show that they
+// were applied.
 func (s *agentStream) changedXDSTypes(old, next *sentCheckpoint) iter.Seq2[string, string] {
 	return func(yield func(name, version string) bool) {
 		for _, t := range s.types {
@@ -106,7 +109,7 @@ func (s *agentStream) changedXDSTypes(old, next *sentCheckpoint) iter.Seq2[strin
 	}
 }
 
-// hasSameResources reports whether an agent would get the same from two snapshots.
+// hasSameResources reports whether an agent would receive the same content from the snapshots a and b.
 func hasSameResources(a, b *snapshot.Snapshot) bool {
 	return a.Description() == b.Description() &&
 		!slices.ContainsFunc(resource.Types[:], func(t *resource.Type) bool { return a.Resources(t.ID) != b.Resources(t.ID) })

@@ -10,11 +10,11 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// The stream of an agent checks the agent's workloads once in this many of [Config.RecheckInterval].
-// A write can change them without changing any of the cluster's objects.
+// An agent's stream checks the agent's workloads every workloadsRecheckFactor times [Config.RecheckInterval]. A
+// write can change the workloads without changing any of the cluster's objects.
 const workloadsRecheckFactor = 3
 
-// agentWorkloads remembers which workloads each agent was given in the answer to its last report.
+// agentWorkloads tracks which workloads each agent was sent in the response to its last report.
 type agentWorkloads struct {
 	cache health.Cache
 	given sync.Map // from a cluster's path to its givenWorkloads
@@ -22,10 +22,10 @@ type agentWorkloads struct {
 
 type givenWorkloads struct {
 	digest   string
-	revision intent.Revision // at which they were last known to be current
+	revision intent.Revision // the last revision at which the workloads were known to be current
 }
 
-// encode returns the workloads for the answer to a report.
+// encode returns the cluster's encoded workloads, for the response to a report.
 func (w *agentWorkloads) encode(st *state.State, cluster intent.Path) ([]byte, error) {
 	text, err := json.Marshal(w.cache.Workloads(st, cluster))
 	w.given.Store(cluster, givenWorkloads{agentpb.Digest(text), st.Revision()})

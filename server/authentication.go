@@ -10,14 +10,15 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-const errUntrustedCertificate access.CredentialError = "the client certificate has expired, or is of no authority that this server trusts"
+const errUntrustedCertificate access.CredentialError = "the client certificate has expired, or is not signed by a CA that this server trusts"
 
-// tlsConfigForClient returns the configuration for a handshake. TLS asks for a client
-// certificate, and checks that the client has its key. Whether the certificate is good is
-// decided for each stream: the authorities may have changed since the handshake, the client
-// hears the reason, and an agent can join again although its old certificate has expired.
+// tlsConfigForClient returns the TLS configuration for a handshake. The handshake requests a client
+// certificate, and verifies only that the client has the matching key. The certificate itself is validated for
+// each stream, for three reasons: the trusted CAs may have changed since the handshake, the client can be told
+// why it was refused, and an agent can rejoin even though its old certificate has expired.
 //
-// An agent that names an agent authority gets the certificate of that, instead of the listener's.
+// An agent that names an agent CA in its ALPN protocols is served that CA's hub certificate instead of the
+// listener's certificate.
 func (s *Server) tlsConfigForClient(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 	c := s.certificateFiles.CurrentConfig().Clone()
 	c.ClientAuth, c.ClientCAs = tls.RequestClientCert, nil
@@ -30,7 +31,7 @@ func (s *Server) tlsConfigForClient(hello *tls.ClientHelloInfo) (*tls.Config, er
 // authenticate identifies a client by its token or its certificate.
 func (s *Server) authenticate(ctx context.Context, connection *tls.ConnectionState, authorization []string) (*access.Identity, error) {
 	if !s.config.RequireCredentials && !s.config.Authenticator.AcceptsTokens() {
-		authorization = nil // nobody could check a token
+		authorization = nil // tokens can't be verified, so ignore them
 	}
 	if connection != nil && len(connection.PeerCertificates) > 0 && len(authorization) == 0 {
 		agent, chains, err := s.verifyCertificate(connection.PeerCertificates)
@@ -44,9 +45,9 @@ func (s *Server) authenticate(ctx context.Context, connection *tls.ConnectionSta
 	return s.config.Authenticator.Authenticate(ctx, connection, authorization)
 }
 
-// verifyCertificate returns the identity of an agent, or the verified chains of another
-// client's certificate. It returns neither if the server trusts no authority at all: the
-// client is then like one without a certificate.
+// verifyCertificate returns the identity of an agent, or the verified chains of another client's certificate.
+// It returns neither if the server trusts no CA at all, in which case the client is treated as having no
+// certificate.
 func (s *Server) verifyCertificate(certificates []*x509.Certificate) (*access.Identity, [][]*x509.Certificate, error) {
 	authority, others := s.agentCA(), s.certificateFiles.CurrentConfig().ClientCAs
 	if authority == nil && others == nil {
@@ -76,16 +77,15 @@ func (s *Server) agentCA() *access.CA {
 	return s.config.AgentCA()
 }
 
-// agentRecheckDelay is the time after which streams are checked again when agents have
-// changed. It is short, because a revoked agent must go, and long enough for many agents to
-// join at the same time.
+// agentRecheckDelay is how long after a change to the agents the streams are rechecked. It is short enough to
+// disconnect a revoked agent promptly, and long enough to batch many agents joining at once.
 const agentRecheckDelay = 200 * time.Millisecond
 
-// agentWatch notices when something has changed that decides about agents.
+// agentWatch detects changes in the store that affect which agents are authorized.
 type agentWatch struct {
 	store   Store
 	changed <-chan struct{} // closed when the store changes
-	state   *state.State    // that was looked at last
+	state   *state.State    // the State that was last examined
 }
 
 func newAgentWatch(store Store) *agentWatch {
@@ -94,8 +94,7 @@ func newAgentWatch(store Store) *agentWatch {
 	return w
 }
 
-// next looks at the store again. It reports whether agents are concerned by the changes
-// since the last time.
+// next reads the store again, and reports whether any change since the last call affects agents.
 func (w *agentWatch) next() bool {
 	last := w.state
 	w.changed = w.store.Changed() // before State, so that no change is missed

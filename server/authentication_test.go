@@ -26,7 +26,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
-// agentCA is the authority for agents of a test's store.
+// agentCA is the CA that issues agent certificates in a test's store.
 type agentCA struct {
 	*access.CA
 	t *testing.T
@@ -40,30 +40,30 @@ func newAgentCA(t *testing.T) agentCA {
 func (a agentCA) certificate(cluster string, issuedAt time.Time) tls.Certificate {
 	a.t.Helper()
 	key := accesstest.NewKey(a.t)
-	certificate, err := a.IssueEdgeCertificate(cluster, key.Public(), issuedAt)
+	certificate, err := a.IssueClusterCertificate(cluster, key.Public(), issuedAt)
 	if err != nil {
 		a.t.Fatal(err)
 	}
 	return tls.Certificate{Certificate: [][]byte{certificate.Raw}, PrivateKey: key}
 }
 
-// op stores the authority.
+// op returns the operation that stores the CA.
 func (a agentCA) op() intent.Op {
 	a.t.Helper()
 	return fleettest.PutOp(a.t, intent.AgentCAPath, accesstest.SpecOf(a.t, a.CA))
 }
 
-// trustAgents makes a server use the agent authority of its store.
+// trustAgents configures a server to use the agent CA in its store.
 func trustAgents(c *Config) {
 	store, authorities := c.Store, &access.CACache{}
 	c.AgentCA = func() *access.CA {
-		authority, _ := authorities.CA(store.State()) // it is valid
+		authority, _ := authorities.CA(store.State()) // the stored CA is valid
 		return authority
 	}
 }
 
-// TestAgentCertificates shows certificates to a server that asks nobody for credentials. The
-// agent authority appears, and is replaced, while the server runs.
+// TestAgentCertificates presents certificates to a server that does not require credentials. The agent CA is
+// created, and later replaced, while the server runs.
 func TestAgentCertificates(t *testing.T) {
 	g := startSecureServer(t, trustAgents, func(c *Config) {
 		c.ClientCAFile, c.RequireCredentials = "", false
@@ -73,7 +73,7 @@ func TestAgentCertificates(t *testing.T) {
 		}
 	})
 	agents, now := newAgentCA(t), time.Now()
-	agent, foreign := agents.certificate("edge/a", now), accesstest.NewCA(t).EdgeCertificate("edge/a")
+	agent, foreign := agents.certificate("edge/a", now), accesstest.NewCA(t).ClusterCertificate("edge/a")
 	check := func(what, want string, pairs ...tls.Certificate) {
 		t.Helper()
 		diff(t, what, [2]string{want, want}, firstRoutes(t.Context(), t, g.over("b.example", pairs...)))
@@ -92,8 +92,8 @@ func TestAgentCertificates(t *testing.T) {
 	check("the certificate of the old authority", unauthenticated, agent)
 }
 
-// TestStreamEndsWithRevocation checks that the streams of revoked agents end without waiting
-// for the next regular check, and those of others go on.
+// TestStreamEndsWithRevocation checks that revoked agents' streams are closed without waiting for the next
+// periodic check, and that other agents' streams stay open.
 func TestStreamEndsWithRevocation(t *testing.T) {
 	g := startSecureServer(t, trustAgents, func(c *Config) { c.RecheckInterval = time.Hour })
 	agents, now := newAgentCA(t), time.Now().Truncate(time.Second)
@@ -106,9 +106,9 @@ func TestStreamEndsWithRevocation(t *testing.T) {
 		return c
 	}
 	agent, other := open(agents.certificate("edge/a", now), "shop/ra"), open(agents.certificate("edge/b", now), "shop/rb")
-	operators := open(g.authority.EdgeCertificate("edge/a"), "shop/ra")
+	operators := open(g.authority.ClusterCertificate("edge/a"), "shop/ra")
 	g.store.apply(t, intent.PutOp(intent.AgentPath(clusterPath("a")), &intent.AgentSpec{CertificatesValidFrom: now.Add(time.Second)}))
-	for what, c := range map[string]*xdstest.Istiod{"the agent": agent, "an edge with a certificate of another authority": operators} {
+	for what, c := range map[string]*xdstest.Istiod{"the agent": agent, "a cluster with a certificate of another authority": operators} {
 		if got := c.End(); got != codes.Unauthenticated {
 			t.Errorf("the stream of %s ended with %v, want Unauthenticated", what, got)
 		}
@@ -117,8 +117,8 @@ func TestStreamEndsWithRevocation(t *testing.T) {
 	diff(t, "the other cluster's agent", []string{"shop/rb"}, xdstest.Names(t, other.Next()))
 }
 
-// secureServer requires credentials. Cluster a has
-// the route ra, and cluster b has rb.
+// secureServer is a test server that requires credentials. Cluster a has the route ra, and cluster b has the
+// route rb.
 type secureServer struct {
 	*testServer
 	authority *accesstest.CA
@@ -143,17 +143,17 @@ func startSecureServer(t *testing.T, change ...func(*Config)) secureServer {
 	return g
 }
 
-// grantEdge gives a user the role edge for some clusters.
-func (h secureServer) grantEdge(t *testing.T, user string, clusters ...string) {
+// grantClusterRole grants user the cluster role for the given clusters.
+func (h secureServer) grantClusterRole(t *testing.T, user string, clusters ...string) {
 	t.Helper()
 	for _, cluster := range clusters {
 		h.store.apply(t, fleettest.PutOp(t, intent.Path("/v2/role-bindings/"+user+"-"+cluster), &intent.RoleBindingSpec{
-			Role: intent.Edge, Cluster: "edge/" + cluster, Subjects: []intent.Subject{{User: h.issuer.URL + "#" + user}},
+			Role: intent.ClusterRole, Cluster: "edge/" + cluster, Subjects: []intent.Subject{{User: h.issuer.URL + "#" + user}},
 		}))
 	}
 }
 
-// over returns a client that dials a name over TLS, with client certificates.
+// over returns a dialer that connects over TLS with the given :authority and client certificates.
 func (h secureServer) over(authority string, pairs ...tls.Certificate) dialer {
 	return func(t *testing.T) discovery.AggregatedDiscoveryServiceClient {
 		config := &tls.Config{RootCAs: h.authority.Pool, Certificates: pairs}
@@ -173,7 +173,7 @@ func firstRoutes(ctx context.Context, t *testing.T, dial dialer) [2]string {
 		if err != nil {
 			return "", err
 		}
-		_ = stream.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices, Node: node}) // Recv tells why not
+		_ = stream.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices, Node: node}) // Recv returns the error
 		r, err := stream.Recv()
 		if err != nil {
 			return "", err
@@ -203,18 +203,18 @@ func firstRoutes(ctx context.Context, t *testing.T, dial dialer) [2]string {
 	return out
 }
 
-// TestCredentialDecidesCluster checks that the credential decides which configuration
-// a client gets, whatever name it dials.
+// TestCredentialDecidesCluster checks that the credential determines which cluster's configuration a client
+// receives, regardless of the name that it dials.
 func TestCredentialDecidesCluster(t *testing.T) {
 	g := startSecureServer(t)
-	g.grantEdge(t, "one", "b")
-	g.grantEdge(t, "both", "a", "b")
-	g.grantEdge(t, "gone", "c")
+	g.grantClusterRole(t, "one", "b")
+	g.grantClusterRole(t, "both", "a", "b")
+	g.grantClusterRole(t, "gone", "c")
 	bearer := func(user string) context.Context {
 		return metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer "+g.issuer.Token(user))
 	}
 	alice := g.authority.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: "alice"}})
-	foreign := accesstest.NewCA(t).EdgeCertificate("edge/a")
+	foreign := accesstest.NewCA(t).ClusterCertificate("edge/a")
 	plaintext := func(t *testing.T) discovery.AggregatedDiscoveryServiceClient {
 		return g.dial(t, "a.example")
 	}
@@ -223,16 +223,16 @@ func TestCredentialDecidesCluster(t *testing.T) {
 		dial dialer
 		want string
 	}{
-		"certificate":                          {t.Context(), g.over("a.example", g.authority.EdgeCertificate("edge/a")), "shop/ra"},
-		"certificate, another's name":          {t.Context(), g.over("b.example", g.authority.EdgeCertificate("edge/a")), "shop/ra"},
-		"certificate of an unknown cluster":    {t.Context(), g.over("a.example", g.authority.EdgeCertificate("edge/new")), codes.NotFound.String()},
+		"certificate":                          {t.Context(), g.over("a.example", g.authority.ClusterCertificate("edge/a")), "shop/ra"},
+		"certificate, another's name":          {t.Context(), g.over("b.example", g.authority.ClusterCertificate("edge/a")), "shop/ra"},
+		"certificate of an unknown cluster":    {t.Context(), g.over("a.example", g.authority.ClusterCertificate("edge/new")), codes.NotFound.String()},
 		"certificate without a role":           {t.Context(), g.over("a.example", alice), codes.PermissionDenied.String()},
 		"token":                                {bearer("one"), g.over("b.example"), "shop/rb"},
 		"token, another's name":                {bearer("one"), g.over("a.example"), "shop/rb"},
 		"token of two clusters":                {bearer("both"), g.over("b.example"), "shop/rb"},
 		"token of a cluster that is not there": {bearer("gone"), g.over("a.example"), codes.NotFound.String()},
 		"token without a role":                 {bearer("stranger"), g.over("a.example"), codes.PermissionDenied.String()},
-		"token before certificate":             {bearer("one"), g.over("a.example", g.authority.EdgeCertificate("edge/a")), "shop/rb"},
+		"token before certificate":             {bearer("one"), g.over("a.example", g.authority.ClusterCertificate("edge/a")), "shop/rb"},
 		"token over plaintext":                 {bearer("one"), plaintext, "shop/rb"},
 		"nothing over plaintext":               {t.Context(), plaintext, codes.Unauthenticated.String()},
 		"nothing":                              {t.Context(), g.over("a.example"), codes.Unauthenticated.String()},
@@ -245,12 +245,11 @@ func TestCredentialDecidesCluster(t *testing.T) {
 	}
 }
 
-// TestClientCAReload checks that a changed file of client authorities counts
-// without a restart.
+// TestClientCAReload checks that a change to the client CA file takes effect without a restart.
 func TestClientCAReload(t *testing.T) {
 	g := startSecureServer(t)
 	next := accesstest.NewCA(t)
-	old, renewed := g.over("a.example", g.authority.EdgeCertificate("edge/a")), g.over("a.example", next.EdgeCertificate("edge/a"))
+	old, renewed := g.over("a.example", g.authority.ClusterCertificate("edge/a")), g.over("a.example", next.ClusterCertificate("edge/a"))
 	served, refused := [2]string{"shop/ra", "shop/ra"}, [2]string{codes.Unauthenticated.String(), codes.Unauthenticated.String()}
 	diff(t, "the old one's", served, firstRoutes(t.Context(), t, old))
 	diff(t, "the new one's", refused, firstRoutes(t.Context(), t, renewed))
@@ -259,11 +258,10 @@ func TestClientCAReload(t *testing.T) {
 	diff(t, "the old one's, afterwards", refused, firstRoutes(t.Context(), t, old))
 }
 
-// TestStreamEndsWithRole checks that a stream ends when its client loses the role
-// edge.
+// TestStreamEndsWithRole checks that a stream ends when its client loses the cluster role.
 func TestStreamEndsWithRole(t *testing.T) {
 	g := startSecureServer(t, func(c *Config) { c.RecheckInterval = 5 * time.Millisecond })
-	g.grantEdge(t, "one", "a")
+	g.grantClusterRole(t, "one", "a")
 	ctx := metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer "+g.issuer.Token("one"))
 	c := xdstest.NewIstiod(ctx, t, g.over("a.example")(t))
 	c.Ask(virtualServices)

@@ -17,11 +17,12 @@ const (
 	// maxCalls limits the concurrent reports of a cluster, and the concurrent enrollment calls of a
 	// connection. An agent makes one call of each kind at a time.
 	maxCalls = 4
-	// maxEnrollmentBytes limits the requests that anybody may send. A real request has about 1 KiB.
+	// maxEnrollmentBytes limits the size of enrollment requests, which anyone can send. A real request is about
+	// 1 KiB.
 	maxEnrollmentBytes = 16 << 10
 )
 
-var errTooManyCalls = status.Errorf(codes.ResourceExhausted, "this caller already has %d calls in progress: try again when they have ended", maxCalls)
+var errTooManyCalls = status.Errorf(codes.ResourceExhausted, "this caller already has %d calls in progress: try again when they have finished", maxCalls)
 
 // admitCall intercepts every gRPC call before its request is read.
 func (s *Server) admitCall(receiver any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler) error {
@@ -79,7 +80,7 @@ func (s enrollmentStream) RecvMsg(request any) error {
 		Read(size int) (mem.BufferSlice, error)
 	})
 	if !ok {
-		return status.Error(codes.Internal, "the hub was built with a release of gRPC whose transport it can't read")
+		return status.Error(codes.Internal, "the hub was built with an incompatible version of gRPC, and can't read from its transport")
 	}
 
 	var header [5]byte
@@ -88,7 +89,7 @@ func (s enrollmentStream) RecvMsg(request any) error {
 	}
 	isCompressed, size := header[0] != 0, binary.BigEndian.Uint32(header[1:])
 	if isCompressed || size > maxEnrollmentBytes {
-		return status.Errorf(codes.InvalidArgument, "an enrollment request must be uncompressed, and have at most %d bytes", maxEnrollmentBytes)
+		return status.Errorf(codes.InvalidArgument, "an enrollment request must be uncompressed and at most %d bytes", maxEnrollmentBytes)
 	}
 
 	data, err := transport.Read(int(size))

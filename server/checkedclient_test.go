@@ -18,8 +18,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
-// checkedClient is a client of either protocol. It keeps its configuration and checks
-// it after each response.
+// checkedClient is a delta or state-of-the-world xDS client that tracks its configuration and validates it
+// after each response.
 type checkedClient struct {
 	t           *testing.T
 	h           *testServer
@@ -27,7 +27,7 @@ type checkedClient struct {
 	node        string
 	cluster     string
 	delta       bool
-	sendsNACKs  bool // some responses, at random
+	sendsNACKs  bool // whether to NACK some responses at random
 	checkConfig func(*checkedClient, failFunc)
 
 	resources     map[string]map[string]*mcp.Resource // by type URL and name
@@ -35,7 +35,7 @@ type checkedClient struct {
 	plain         *xdstest.Istiod
 	deltaClient   *xdstest.Delta
 	cancel        context.CancelFunc
-	queuedAnswers []func() // answers that it has not sent, in order
+	queuedAnswers []func() // ACKs and NACKs that have not been sent yet, in order
 	log           []string
 }
 
@@ -90,7 +90,7 @@ func (c *checkedClient) connect() {
 	}
 }
 
-// receiveArrived takes the responses that have arrived.
+// receiveArrived processes the responses that have already arrived.
 func (c *checkedClient) receiveArrived() {
 	c.t.Helper()
 	for c.waiting() > 0 {
@@ -105,13 +105,14 @@ func (c *checkedClient) waiting() int {
 	return len(c.plain.Responses)
 }
 
-// receive waits for a response, applies and checks it, and queues the answer.
+// receive waits for a response, applies and checks it, and queues the ACK or NACK.
 func (c *checkedClient) receive() {
 	c.t.Helper()
 	if c.delta {
 		r := c.deltaClient.Next()
-		// A response is not sent again, and a new Sidecar waits for the hosts. So no change
-		// would follow the rejection to have no Sidecar, which no real client has a reason for.
+		// Never reject a response that only removes Sidecars, which no real client would do. A rejected
+		// response is not resent, and a new Sidecar waits for the hosts, so no later change would unblock the
+		// client.
 		canRefuse := r.TypeUrl != sidecars || len(r.Resources) > 0
 		if c.sendsNACKs && c.random.IntN(4) == 0 && canRefuse {
 			c.log = append(c.log, "refuse "+r.TypeUrl)
@@ -167,13 +168,13 @@ func specs[T any, P interface {
 // failFunc reports an error in a client's configuration.
 type failFunc func(format string, args ...any)
 
-// check calls judge, once the client has its first responses.
+// check records a response, and calls checkConfig once the client has received its initial responses.
 func (c *checkedClient) check(typeURL, version string) {
 	c.t.Helper()
 	c.versions[typeURL] = version
 	c.log = append(c.log, fmt.Sprint(typeURL, " ", slices.Sorted(maps.Keys(c.resources[typeURL]))))
 	if len(c.versions) < len(orderedTypes) && c.versions[virtualServices] == "" {
-		return // its first answers
+		return // still receiving the initial responses
 	}
 	c.checkConfig(c, func(format string, args ...any) {
 		c.t.Helper()
@@ -181,7 +182,7 @@ func (c *checkedClient) check(typeURL, version string) {
 	})
 }
 
-// sendAnswers sends the first n queued answers.
+// sendAnswers sends the first n queued ACKs and NACKs.
 func (c *checkedClient) sendAnswers(n int) {
 	for range min(n, len(c.queuedAnswers)) {
 		c.queuedAnswers[0]()
@@ -189,8 +190,7 @@ func (c *checkedClient) sendAnswers(n int) {
 	}
 }
 
-// outdatedTypes returns the types of which the client does not have the current
-// version.
+// outdatedTypes returns the type URLs for which the client does not have the current version.
 func (c *checkedClient) outdatedTypes() (urls []string) {
 	for url, id := range orderedTypes {
 		if c.versions[url] != c.h.desired(c.cluster, id).Version() {
@@ -200,7 +200,7 @@ func (c *checkedClient) outdatedTypes() (urls []string) {
 	return urls
 }
 
-// syncClients takes and acknowledges responses until all clients are up to date.
+// syncClients receives and acknowledges responses until all clients are up to date.
 func syncClients(clients []*checkedClient) {
 	for _, c := range clients {
 		for {

@@ -73,7 +73,8 @@ func (s *Server) authenticateAgent(ctx context.Context) (intent.Path, error) {
 	return s.resolveCluster(c)
 }
 
-// AuthenticateOwnAgent returns the cluster whose own agent makes a call. The role edge is not enough.
+// AuthenticateOwnAgent returns the caller's cluster if the caller is that cluster's own agent. The cluster role
+// alone is not sufficient.
 func (s *Server) AuthenticateOwnAgent(ctx context.Context) (intent.Path, error) {
 	c, err := s.identifyClient(ctx)
 	if err != nil {
@@ -87,9 +88,9 @@ func (s *Server) AuthenticateOwnAgent(ctx context.Context) (intent.Path, error) 
 	return cluster, err
 }
 
-// resolveCluster returns the cluster whose configuration a client gets. The
-// client's credential decides. The dialed name decides only without a credential,
-// or between several clusters that the credential is good for.
+// resolveCluster returns the cluster whose configuration c receives. The client's credential determines the
+// cluster. The dialed name is used only if there is no credential, or to choose among several clusters that the
+// credential is valid for.
 func (s *Server) resolveCluster(c client) (intent.Path, error) {
 	if c.isAgent && c.identity == nil {
 		return "", errAgentUnidentified
@@ -115,8 +116,8 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 		return "", errRevoked
 	}
 	cluster = c.clusterByCredential(st, cluster)
-	if !c.identity.IsEdge(st, cluster) {
-		return "", errNotAnEdge
+	if !c.identity.HasClusterRole(st, cluster) {
+		return "", errNotACluster
 	}
 	if st.Get(cluster) == nil {
 		return "", errUnknownCluster
@@ -126,21 +127,21 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 
 // clusterByCredential returns the cluster that the client's credential selects, or else the dialed cluster.
 func (c client) clusterByCredential(st *state.State, dialed intent.Path) intent.Path {
-	if own := c.identity.EdgeCluster(); c.isAgent && own != "" {
+	if own := c.identity.CertifiedCluster(); c.isAgent && own != "" {
 		return own
 	}
-	if edges := c.identity.EdgeClusters(st); len(edges) == 1 {
-		return intent.ParseClusterName(edges[0])
+	if bound := c.identity.BoundClusters(st); len(bound) == 1 {
+		return intent.ParseClusterName(bound[0])
 	}
 	return dialed
 }
 
 func (c client) hasCredential() bool { return c.identity != nil }
 
-// dialedName is the name by which the client found this server.
+// dialedName returns the host name that the client dialed.
 func (c client) dialedName() string { return cmp.Or(c.sni, c.authority) }
 
-// identityName is the client's name by its credential, or "".
+// identityName returns the client's name according to its credential, or "".
 func (c client) identityName() string {
 	if c.identity == nil {
 		return ""

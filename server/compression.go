@@ -11,8 +11,8 @@ import (
 	"google.golang.org/grpc/encoding"
 )
 
-// Compressor is the name of the gRPC compressor that agents use. A client that compresses its requests gets
-// compressed responses. istiod does not.
+// Compressor is the name of the gRPC compressor that agents use. A client that compresses its requests receives
+// compressed responses. istiod does not use compression.
 const Compressor = "zstd"
 
 func init() { encoding.RegisterCompressor(&zstdCompressor{}) }
@@ -41,7 +41,7 @@ func (c *zstdCompressor) Decompress(r io.Reader) (_ io.Reader, err error) {
 	if isReused {
 		err = d.Reset(r)
 	} else {
-		d, err = zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(8<<20)) // as RFC 9659 has it
+		d, err = zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(8<<20)) // as specified by RFC 9659
 	}
 	return pooledDecoder{d, &c.decoders}, err
 }
@@ -79,7 +79,8 @@ type compressedResponse struct {
 	err     error
 }
 
-// sendFunc gives a response to gRPC: a protobuf message for this stream alone, or an [encoded] one.
+// sendFunc passes a response to gRPC. The response is either a protobuf message for this stream only, or a
+// shared [encoded] response.
 type sendFunc func(response any) error
 
 // sender returns the function that sends the responses of a stream.

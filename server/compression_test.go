@@ -33,7 +33,8 @@ func (c *compressedCounter) HandleRPC(_ context.Context, event stats.RPCStats) {
 	}
 }
 
-// TestResponseIsCompressedOnce has clients come back that have missed the same, half of them with compression.
+// TestResponseIsCompressedOnce reconnects clients that have all missed the same changes. Half of them use
+// compression.
 func TestResponseIsCompressedOnce(t *testing.T) {
 	m, seen := newStore(t), &compressedCounter{messages: map[*grpc.PreparedMsg]int{}}
 	m.apply(t, route(t, "r", "one", "a", "b"), route(t, "s", "two", "a", "b"))
@@ -60,17 +61,17 @@ func TestResponseIsCompressedOnce(t *testing.T) {
 	})
 }
 
-// FuzzDecompress checks that no input spoils a decoder for the next message.
+// FuzzDecompress checks that no input corrupts a decoder's state for the next message.
 func FuzzDecompress(f *testing.F) {
 	f.Add([]byte("\x28\xb5\x2f\xfd\x04\x00\x29\x00\x00hel"))
 	c := &zstdCompressor{}
 	decompress := func(in io.Reader) []byte {
-		r, err := c.Decompress(io.MultiReader(in)) // gRPC's reader does not show its bytes either
+		r, err := c.Decompress(io.MultiReader(in)) // hide the underlying buffer, as gRPC's reader does
 		if err != nil {
 			return nil
 		}
 		defer r.(io.Closer).Close()
-		out, _ := io.ReadAll(io.LimitReader(r, 16<<20)) // the caller compares it
+		out, _ := io.ReadAll(io.LimitReader(r, 16<<20)) // the caller checks the output
 		return out
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {

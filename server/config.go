@@ -28,8 +28,7 @@ type SnapshotCache interface {
 	Snapshot(intent.Path) *snapshot.Snapshot
 	// Watch returns a watch that wakes its owner when a snapshot changes.
 	Watch(intent.Path) *snapshot.Watch
-	// IsReady reports whether everything that was committed has been taken into
-	// account.
+	// IsReady reports whether the snapshots reflect everything that was committed.
 	IsReady() bool
 	// Revision is the revision of the store that all snapshots are built from.
 	Revision() intent.Revision
@@ -43,8 +42,8 @@ type Store interface {
 	State() *state.State
 	// Changed returns a channel that is closed when the State changes.
 	Changed() <-chan struct{}
-	// WaitCurrent returns once the State has everything that was committed before the
-	// call. An edge may have got that from another node already.
+	// WaitCurrent returns once the State includes everything that was committed before the call. A cluster may
+	// already have received those changes from another node.
 	WaitCurrent(context.Context) error
 }
 
@@ -55,16 +54,17 @@ type Config struct {
 	Resolver  *clusters.Resolver
 	Tracker   *clusters.Tracker
 
-	// PreviousSnapshot returns the snapshot that the istiods of a cluster may still have instead of the
-	// current one, or nil. It is asked for clients that this process has not served. It may be nil.
+	// PreviousSnapshot returns the snapshot that a cluster's istiods may still have instead of current, or nil.
+	// It is called for clients that this process has not served before. The field is optional.
 	PreviousSnapshot func(current *snapshot.Snapshot) *snapshot.Snapshot
 
 	Checkpoints *checkpoint.Issuer // nil: agents are not served
-	// Degraded returns an error when the node has lost the others. Agents that have all that
-	// this node has then go on with another one. Nil: it never does.
+	// Degraded returns an error if the node has lost contact with the other nodes. Agents that are up to date
+	// with this node are then disconnected, so that they try another node. If Degraded is nil, the node is
+	// never degraded.
 	Degraded func() error
-	// AgentCA returns the authority that issues the client certificates of agents, or
-	// nil if there is none now. The Store says which certificates are revoked.
+	// AgentCA returns the CA that issues agents' client certificates, or nil if there currently is none. The
+	// Store records which certificates are revoked.
 	AgentCA func() *access.CA
 	// RegisterServices adds more gRPC services to the TLS listener. Only authenticated agents
 	// may call them, except for the service Enrollment.
@@ -78,43 +78,43 @@ type Config struct {
 	TLSAddr      string           // TLS address, host:port; needs CertFile and KeyFile
 	CertFile     string           // PEM; read again when it changes
 	KeyFile      string           // PEM; read again when it changes
-	ClientCAFile string           // PEM; authorities of client certificates
+	ClientCAFile string           // PEM; the CAs for client certificates
 
-	// Authenticator checks credentials. A client with a credential gets the
-	// configuration of the cluster that the credential is for, whatever name it dials.
-	// Nil: credentials are ignored.
+	// Authenticator verifies credentials. A client with a credential receives the configuration of the cluster
+	// that the credential is for, regardless of the name that it dials. If Authenticator is nil, credentials
+	// are ignored.
 	Authenticator *access.Authenticator
-	// RequireCredentials refuses clients without a credential on all addresses, unless the record
-	// of their cluster allows them. Those of a cluster that has an agent are always refused.
+	// RequireCredentials refuses unauthenticated clients on all addresses, unless their cluster record allows
+	// them. Unauthenticated clients of a cluster that has an agent are always refused.
 	RequireCredentials bool
 
 	CatchUpTimeout    time.Duration // how long a stream waits while this node is not up to date
 	AdmissionTimeout  time.Duration // how long a stream waits while its cluster is unknown or full
-	MaxWaitingStreams int           // how many streams with a credential may wait, and how many without; more are refused at once
+	MaxWaitingStreams int           // how many streams may wait, counted separately with and without a credential; more are refused immediately
 
 	MaxConnections       int // on each listener
-	MaxStreams           int // of all clusters together; a client with a credential displaces one without
-	MaxStreamsPerCluster int // with a credential, and as many without
-	MaxStartingStreams   int // that get their first responses at the same time; others wait for their turn
+	MaxStreams           int // across all clusters; an authenticated client displaces an unauthenticated client
+	MaxStreamsPerCluster int // counted separately with and without a credential
+	MaxStartingStreams   int // how many streams receive their first responses concurrently; the rest are queued
 	MaxRequestBytes      int
 
-	// RemovalDelay is how long a client keeps resources that its older routes refer to,
-	// after it has acknowledged new routes. istiod needs the time to tell its proxies.
+	// RemovalDelay is how long a client keeps the resources that its old routes refer to, after it has
+	// acknowledged new routes. istiod needs this time to update its proxies.
 	RemovalDelay time.Duration
-	// WarmUpDelay is how long routes to a new host or subset wait after the client has
-	// acknowledged it. Its proxies need the time to get the endpoints.
+	// WarmUpDelay is how long routes to a new host or subset are delayed after the client has acknowledged the
+	// host or subset. The client's proxies need this time to receive the endpoints.
 	WarmUpDelay time.Duration
 	// SubscribeTimeout is how long the first response for a type may wait for the
 	// client to subscribe to the types that come before it.
 	SubscribeTimeout time.Duration
 
-	RecheckInterval time.Duration // how often the server checks that streams may still have their cluster's configuration
+	RecheckInterval time.Duration // how often the server rechecks that each stream is still authorized for its cluster
 	ShutdownTimeout time.Duration // how long responses that are being sent may delay a shutdown, or the end of a stream
 
 	options []grpc.ServerOption // set by tests
 }
 
-// DefaultConfig returns the limits for thousands of edges. It has no addresses.
+// DefaultConfig returns a Config with limits suitable for thousands of clusters. It has no addresses.
 func DefaultConfig() Config {
 	return Config{
 		CatchUpTimeout:       10 * time.Second, // a starting istiod exits after 20 s without a response
@@ -136,16 +136,16 @@ func DefaultConfig() Config {
 // Validate returns an error that names the first field with an unusable value.
 func (c Config) Validate() error {
 	if c.Snapshots == nil || c.Store == nil || c.Resolver == nil || c.Tracker == nil || c.Logger == nil {
-		return errors.New("xds config: Snapshots, Store, Resolver, Tracker and Logger must be given")
+		return errors.New("xds config: Snapshots, Store, Resolver, Tracker and Logger are required")
 	}
 	if c.RequireCredentials && c.Authenticator == nil {
-		return errors.New("xds config: RequireCredentials needs Authenticator")
+		return errors.New("xds config: RequireCredentials requires Authenticator")
 	}
 	if (c.CertFile == "") != (c.KeyFile == "") {
-		return errors.New("xds config: CertFile and KeyFile go together")
+		return errors.New("xds config: CertFile and KeyFile must be set together")
 	}
 	if len(c.XDSAddrs) == 0 && !c.servesTLS() {
-		return errors.New("xds config: neither XDSAddrs, nor TLSAddr with a certificate, is given")
+		return errors.New("xds config: either XDSAddrs, or TLSAddr with a certificate, is required")
 	}
 	for _, addr := range c.XDSAddrs {
 		if _, _, err := net.SplitHostPort(addr); err != nil {
@@ -169,7 +169,7 @@ func (c Config) Validate() error {
 		{"MaxRequestBytes", c.MaxRequestBytes},
 	} {
 		if n.value < 1 {
-			return fmt.Errorf("xds config: %s must be at least 1, is %d", n.field, n.value)
+			return fmt.Errorf("xds config: %s must be at least 1, got %d", n.field, n.value)
 		}
 	}
 	for _, d := range []struct {
@@ -177,11 +177,11 @@ func (c Config) Validate() error {
 		value time.Duration
 	}{{"CatchUpTimeout", c.CatchUpTimeout}, {"AdmissionTimeout", c.AdmissionTimeout}, {"RemovalDelay", c.RemovalDelay}, {"WarmUpDelay", c.WarmUpDelay}, {"SubscribeTimeout", c.SubscribeTimeout}, {"ShutdownTimeout", c.ShutdownTimeout}} {
 		if d.value < 0 {
-			return fmt.Errorf("xds config: %s must not be negative, is %s", d.field, d.value)
+			return fmt.Errorf("xds config: %s must not be negative, got %s", d.field, d.value)
 		}
 	}
 	if c.RecheckInterval <= 0 {
-		return fmt.Errorf("xds config: RecheckInterval must be positive, is %s", c.RecheckInterval)
+		return fmt.Errorf("xds config: RecheckInterval must be positive, got %s", c.RecheckInterval)
 	}
 	return nil
 }

@@ -1,27 +1,27 @@
-// Package server is the xDS server. It sends each cluster's configuration to its istiods
-// by the state-of-the-world protocol, and to other clients also as deltas.
+// Package server implements the xDS server. It sends each cluster's configuration to the cluster's istiods
+// using the state-of-the-world protocol. Other clients can also use the delta protocol.
 //
-// A client opens a stream and subscribes to types. It gets a response for a type
-// at once, and again whenever resources of that type change.
+// A client opens a stream and subscribes to types. It receives a response for each type immediately, and again
+// whenever resources of that type change.
 //
-//	server.go          the Server: start, shutdown, and its streams
-//	listener.go        addresses and the limit of connections
+//	server.go          the Server: startup, shutdown, and its streams
+//	listener.go        listen addresses and the connection limit
 //	authentication.go  the identity in a client's certificate
 //	client.go          the cluster that a client belongs to
-//	unauthenticated.go the clusters that a client without a credential may get
-//	call.go            whether the request of a unary call is read
+//	unauthenticated.go which clusters an unauthenticated client may access
+//	call.go            admission of unary calls
 //	requestsize.go     limits on the content of requests
 //	admission.go       whether and when a new stream is served
-//	session.go         the state that streams of istiods and agents share
-//	stream.go          the stream of an istiod
-//	subscription.go    a client asks for a type
-//	ack.go             a client acknowledges or refuses a response (ACK, NACK)
-//	push.go            a stream sends changes
+//	session.go         the state common to istiod and agent streams
+//	stream.go          an istiod's stream
+//	subscription.go    a client's subscription to a type
+//	ack.go             ACKs and NACKs
+//	push.go            sending changes on a stream
 //	order.go           the order in which types are sent
 //	removal.go         removed resources that a client may still use
 //	sentstate.go       the resources and routes that a client was sent, in case it reconnects
-//	agentstream.go     the stream of an agent
-//	protocol.go        the two protocols on the wire
+//	agentstream.go     an agent's stream
+//	protocol.go        the two wire protocols
 //
-// DESIGN.md explains the behavior of a stock istiod and its consequences.
+// DESIGN.md explains how an unmodified istiod behaves, and how that affects the design.
 package server

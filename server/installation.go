@@ -5,8 +5,8 @@ import (
 	"github.com/meshwright/meshwright/internal/agentpb"
 )
 
-// recordInstallation records the part of a report that is about the cluster's API server. It returns
-// false if the report has only an unknown digest of that part.
+// recordInstallation records the part of a report that describes the cluster's API server. It returns false if
+// the report contains only a digest of that part, and this node does not recognize the digest.
 func (s *Server) recordInstallation(cluster intent.Path, in *agentpb.ReportRequest, revision intent.Revision) bool {
 	if in.InstallationDigest == "" {
 		return true
@@ -17,7 +17,7 @@ func (s *Server) recordInstallation(cluster intent.Path, in *agentpb.ReportReque
 		installation.Digest = in.InstallationDigest
 	}
 	if isKnown {
-		installation.Revision = min(installation.Revision, revision) // a higher one is of another timeline
+		installation.Revision = min(installation.Revision, revision) // a higher revision belongs to another timeline
 		s.config.Tracker.RecordInstallation(cluster, installation)
 	}
 	return isKnown

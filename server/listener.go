@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-// Listen binds the addresses and loads the certificate. Run calls it if nobody
-// has. A caller that does not call Run afterwards must call Close.
+// Listen binds the addresses and loads the certificate. Run calls Listen if it has not been called yet. A
+// caller that does not call Run afterward must call Close.
 func (s *Server) Listen() (err error) {
 	defer func() {
 		if err != nil {
@@ -70,7 +70,7 @@ func (s *Server) listen(addr string) (net.Listener, error) {
 	return &limitListener{Listener: lis, max: s.config.MaxConnections, onRefuse: refused.Inc}, nil
 }
 
-// Addr is the first plaintext address that is bound, or nil.
+// Addr returns the first bound plaintext address, or nil.
 func (s *Server) Addr() net.Addr {
 	if len(s.plaintextListeners) == 0 {
 		return nil
@@ -78,7 +78,7 @@ func (s *Server) Addr() net.Addr {
 	return s.plaintextListeners[0].Addr()
 }
 
-// TLSAddr is the TLS address that is bound, or nil.
+// TLSAddr returns the bound TLS address, or nil.
 func (s *Server) TLSAddr() net.Addr {
 	if s.tlsListener == nil {
 		return nil
@@ -86,10 +86,10 @@ func (s *Server) TLSAddr() net.Addr {
 	return s.tlsListener.Addr()
 }
 
-// limitListener limits the open connections. At the limit, a new one replaces the one that has been
-// without an admitted stream for the longest time, because anybody can open such connections. If
-// there is none, the new one is closed at once, so that its client tries another node.
-// (netutil.LimitListener would let it wait.)
+// limitListener limits the number of open connections. At the limit, a new connection replaces the connection
+// that has gone longest without an admitted stream, because anyone can open such idle connections. If there is
+// no idle connection, the new connection is closed immediately, so that its client tries another node.
+// (netutil.LimitListener would make the client wait.)
 type limitListener struct {
 	net.Listener
 	max      int
@@ -97,7 +97,7 @@ type limitListener struct {
 
 	mu   sync.Mutex // guards the rest, and the state of each limitConn
 	open int
-	idle list.List // of the *limitConn without an admitted stream, the oldest first
+	idle list.List // the *limitConn values that have no admitted stream, oldest first
 }
 
 // Accept returns the next connection that is within the limit.
@@ -119,7 +119,8 @@ func (l *limitListener) Accept() (net.Conn, error) {
 	}
 }
 
-// add counts a new connection. It returns the one that must be closed, or nil.
+// add counts the new connection c. It returns the connection that must be closed to stay within the limit, or
+// nil.
 func (l *limitListener) add(c *limitConn) (extraneous *limitConn) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -135,8 +136,8 @@ type limitConn struct {
 	net.Conn
 	listener *limitListener
 
-	streams  int           // that are admitted
-	idle     *list.Element // was its last place in listener.idle
+	streams  int           // the number of admitted streams
+	idle     *list.Element // the connection's most recent element in listener.idle
 	isClosed bool
 }
 
@@ -162,12 +163,12 @@ func (c *limitConn) Close() error {
 	return c.Conn.Close()
 }
 
-// abort closes the connection with all its streams. gRPC has no call for that.
+// abort closes the connection and all of its streams. gRPC has no API for this.
 func (c *limitConn) abort() {
 	_ = c.Close() // the client may have closed it already
 }
 
-// LocalAddr returns an address that leads back to the connection: see [connOf].
+// LocalAddr returns an address that also carries the connection itself: see [connOf].
 func (c *limitConn) LocalAddr() net.Addr { return connAddr{c.Conn.LocalAddr(), c} }
 
 // connAddr is the local address of a connection, together with the connection.
@@ -176,9 +177,9 @@ type connAddr struct {
 	conn *limitConn
 }
 
-// connOf returns the connection that carries the stream of a context. gRPC shows a handler only
-// the connection's addresses.
+// connOf returns the connection that carries the stream in ctx. gRPC exposes only the connection's addresses to
+// a handler.
 func connOf(ctx context.Context) *limitConn {
-	p, _ := peer.FromContext(ctx) // each stream has one
+	p, _ := peer.FromContext(ctx) // every stream has a peer
 	return p.LocalAddr.(connAddr).conn
 }

@@ -19,8 +19,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
-// writeCertificate writes a certificate, whose first name is subject, and its key. It returns a
-// pool that trusts the certificate.
+// writeCertificate writes a certificate and its key to dir. The certificate's first name is subject. It returns
+// a pool that trusts the certificate.
 func writeCertificate(t *testing.T, dir, subject string) *x509.CertPool {
 	t.Helper()
 	authority := accesstest.NewCA(t)
@@ -37,8 +37,8 @@ func overTLS(dir string) func(*Config) {
 	}
 }
 
-// TestClusterBySNI checks that the SNI decides the cluster, then the authority, then
-// the default.
+// TestClusterBySNI checks that the cluster is selected by SNI first, then by :authority, and finally falls back
+// to the default cluster.
 func TestClusterBySNI(t *testing.T) {
 	dir := t.TempDir()
 	pool := writeCertificate(t, dir, "one")
@@ -60,7 +60,7 @@ func TestClusterBySNI(t *testing.T) {
 	diff(t, "peer", response.Peer{Address: peer.Address, Protocol: "sotw", SNI: "lb.example", Authority: "b.example:15012", Node: peer.Node, Revision: "canary"}, peer)
 }
 
-// fixedSNI is TLS credentials with a fixed SNI, whatever the authority is.
+// fixedSNI wraps TLS credentials to send a fixed SNI, regardless of the :authority.
 type fixedSNI struct {
 	credentials.TransportCredentials
 	sni string
@@ -131,7 +131,7 @@ func TestCertificateMustLoad(t *testing.T) {
 	_ = h.server.plaintextListeners[0].Close()
 }
 
-// TestConnectionLimit checks that a connection above the limit is closed at once.
+// TestConnectionLimit checks that a connection over the limit is closed immediately.
 func TestConnectionLimit(t *testing.T) {
 	h := startServer(t, newStore(t), func(c *Config) { c.MaxConnections = 1 })
 	c := h.connect(t, "a.example")

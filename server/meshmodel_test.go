@@ -11,8 +11,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// configuration is the configuration that an istiod has: decoded resources by
-// namespace/name.
+// configuration is an istiod's view of its configuration: the decoded resources, keyed by namespace/name.
 type configuration struct {
 	entries  map[string]*networking.ServiceEntry
 	rules    map[string]*networking.DestinationRule
@@ -34,14 +33,14 @@ func namespaceOf(name string) string {
 	return namespace
 }
 
-// canSee reports whether a namespace sees the exports of another one. The namespace "*"
-// stands for all.
+// canSee reports whether a resource in the namespace from, with the given exportTo list, is visible in
+// namespace. The namespace "*" stands for all namespaces.
 func canSee(namespace, from string, exportTo []string) bool {
 	return len(exportTo) == 0 || slices.Contains(exportTo, "*") || slices.Contains(exportTo, namespace) ||
 		from == namespace && slices.Contains(exportTo, ".")
 }
 
-// findEntries returns the ServiceEntries for a host that a namespace sees.
+// findEntries returns the ServiceEntries for host that are visible in namespace.
 func (c *configuration) findEntries(namespace, host string) (out []*networking.ServiceEntry) {
 	for name, e := range c.entries {
 		if slices.Contains(e.Hosts, host) && canSee(namespace, namespaceOf(name), e.ExportTo) {
@@ -51,8 +50,8 @@ func (c *configuration) findEntries(namespace, host string) (out []*networking.S
 	return out
 }
 
-// findRules returns the DestinationRules for a host that the proxies of a namespace
-// use: their own ones, or else exported ones.
+// findRules returns the DestinationRules for host that the proxies in namespace use: the namespace's own rules
+// if it has any, and otherwise the exported rules.
 func (c *configuration) findRules(namespace, host string) (out []*networking.DestinationRule) {
 	var exported []*networking.DestinationRule
 	for name, r := range c.rules {
@@ -82,9 +81,9 @@ func hasPort(entries []*networking.ServiceEntry, number uint32) bool {
 	})
 }
 
-// findMissing returns which part of a destination a namespace does not know, or "". A
-// host without a ServiceEntry is a Kubernetes service: it has an exported
-// DestinationRule, unless it is outside the mesh.
+// findMissing returns the part of destination d that is not defined in namespace, or "" if nothing is missing.
+// A host without a ServiceEntry is a Kubernetes service, which must have an exported DestinationRule unless it
+// is outside the mesh.
 func (c *configuration) findMissing(namespace string, d *networking.Destination) string {
 	entries, rules := c.findEntries(namespace, d.Host), c.findRules(namespace, d.Host)
 	ofKubernetes := strings.Contains(d.Host, ".svc.") && c.hasExportedRule(d.Host) || strings.HasPrefix(d.Host, withoutMesh+".")
@@ -109,7 +108,7 @@ func (c *configuration) hasExportedRule(host string) bool {
 	return false
 }
 
-// routeTarget is a destination, and the namespaces whose calls go there.
+// routeTarget is a destination, together with the namespaces whose calls are routed to it.
 type routeTarget struct {
 	namespaces []string
 	to         *networking.Destination
@@ -180,8 +179,8 @@ func (c *configuration) forwardedNames() map[string]bool {
 	return out
 }
 
-// findNotForwarded returns the names that clients send to the gateways of other clusters that
-// these gateways do not forward. The address tells the gateway.
+// findNotForwarded returns the server names that clients send to other clusters' gateways but that those
+// gateways do not forward. The endpoint's address identifies the gateway.
 func findNotForwarded(k *configuration, chains map[string]map[string]bool) (out []string) {
 	for name, e := range k.entries {
 		for _, ep := range e.Endpoints {

@@ -8,9 +8,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// pushOrder is the place of a type in the order of a push. Types with a later
-// place refer to those with an earlier one. DESIGN.md, "Make before break",
-// explains the order.
+// pushOrder is a type's position in the order of a push. Types in later positions refer to types in earlier
+// positions. See "Make before break" in DESIGN.md.
 type pushOrder int
 
 const (
@@ -51,8 +50,7 @@ func (s *subscription) sortKey() pushOrder {
 	return s.order()
 }
 
-// ordered yields the subscriptions whose place is between first and last, both
-// included.
+// ordered yields the subscriptions whose position is between first and last, inclusive.
 func (s *stream) ordered(first, last pushOrder) iter.Seq[*subscription] {
 	return func(yield func(*subscription) bool) {
 		for _, sub := range s.subscriptions {
@@ -71,7 +69,10 @@ func (s *stream) canSend(sub *subscription, snap *snapshot.Snapshot) bool {
 	if sub.order() == unordered {
 		return true
 	}
-	if sub.nonce == "" && s.awaitsSubscriptions(sub.order()) || sub.order() == orderRoutes && s.warmUp.isActive() {
+	if sub.nonce == "" && s.awaitsSubscriptions(sub.order()) {
+		return false
+	}
+	if sub.order() == orderRoutes && s.warmUp.isActive() {
 		return false
 	}
 	for earlier := range s.ordered(orderFilters, sub.order()-1) {
@@ -82,25 +83,24 @@ func (s *stream) canSend(sub *subscription, snap *snapshot.Snapshot) bool {
 	return true
 }
 
-// mustAwaitACK reports whether a subscription's next response must wait for the
-// answer to the last one. While removed resources are kept, routes and hosts wait
-// in either protocol: otherwise frequent changes would keep more and more.
+// mustAwaitACK reports whether a subscription's next response must wait until the client has answered the
+// previous response. While removed resources are being retained, routes and hosts wait in both protocols,
+// because frequent changes would otherwise retain more and more resources.
 func (s *stream) mustAwaitACK(sub *subscription, snap *snapshot.Snapshot) bool {
 	return s.protocol.waitsForACK ||
 		sub.order() == orderRoutes && s.hasResourcesForOldRoutes() ||
 		sub.resourceType.ID == resource.ServiceEntry && s.hasResourcesForOldHosts(snap)
 }
 
-// isInPlace reports whether the client has the resources that later types refer
-// to. A delta client may refuse a response, so it must have acknowledged it. A
-// state-of-the-world client takes all responses in the order in which they are
-// sent.
+// isInPlace reports whether the client has the resources of sub, which later types refer to. A delta client may
+// reject a response, so it must have acknowledged the response. A state-of-the-world client applies all
+// responses in the order in which they are sent.
 func (s *stream) isInPlace(sub *subscription, snap *snapshot.Snapshot) bool {
 	return sub.sent == s.desired(sub, snap) && !sub.rejected && (!sub.awaitingACK || !s.protocol.waitsForACK)
 }
 
-// awaitsSubscriptions reports whether the client may still subscribe to a type with
-// an earlier place. A client subscribes to all types at once, in any order.
+// awaitsSubscriptions reports whether the client may still subscribe to a type whose position is earlier than
+// before. A client subscribes to all types at about the same time, in any order.
 func (s *stream) awaitsSubscriptions(before pushOrder) bool {
 	if s.subscribeDeadline.IsZero() || !time.Now().Before(s.subscribeDeadline) {
 		return false

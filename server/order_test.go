@@ -24,8 +24,7 @@ const (
 	envoyFilters     = "networking.istio.io/v1alpha3/EnvoyFilter"
 )
 
-// orderedTypes are the types that are sent in an order, by the type URL that istiod
-// uses.
+// orderedTypes are the types that must be sent in a specific order, keyed by the type URL that istiod uses.
 var orderedTypes = map[string]resource.TypeID{
 	envoyFilters: resource.EnvoyFilter,
 	"security.istio.io/v1/PeerAuthentication":    resource.PeerAuthentication,
@@ -83,17 +82,16 @@ func checkResources(c *checkedClient, fail failFunc) {
 	}
 }
 
-// TestMakeBeforeBreak adds, removes and renames random resources. It checks the
-// configuration of each client after each response with checkResources. The clients
-// use either protocol, answer slowly and reconnect, and one refuses responses. In the
-// end all must get up to date without a further change.
+// TestMakeBeforeBreak adds, removes and renames random resources. After each response, it validates the
+// client's configuration with checkResources. The clients use both protocols, acknowledge slowly and reconnect,
+// and one client rejects responses. In the end, all clients must converge without a further change.
 func TestMakeBeforeBreak(t *testing.T) {
 	for _, seed := range append([]uint64{1, 2, 3, 4}, seeds.New(1)...) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 99))
 			m := newStore(t)
 			h := startServer(t, m, func(c *Config) {
-				c.SubscribeTimeout = time.Hour // nobody starves who asks for all types
+				c.SubscribeTimeout = time.Hour // clients subscribe to all types, so none depends on the timeout
 				c.RemovalDelay = time.Duration(random.IntN(2)) * time.Millisecond
 				c.WarmUpDelay = c.RemovalDelay
 			})
@@ -125,7 +123,7 @@ func TestMakeBeforeBreak(t *testing.T) {
 					}
 				}
 			}
-			// Refused resources are sent again after a change.
+			// Rejected resources are sent again after a change.
 			for _, c := range clients {
 				c.sendsNACKs = false
 			}
@@ -134,7 +132,7 @@ func TestMakeBeforeBreak(t *testing.T) {
 	}
 }
 
-// changeAllAndSync changes every type, and checks that all clients get up to date.
+// changeAllAndSync changes a resource of every type, and checks that all clients converge.
 func changeAllAndSync(t *testing.T, m *memoryStore, h *testServer, w *randomResources, clients []*checkedClient) {
 	t.Helper()
 	for _, c := range clients {
@@ -153,9 +151,9 @@ func changeAllAndSync(t *testing.T, m *memoryStore, h *testServer, w *randomReso
 	syncClients(clients)
 }
 
-// checkIntents checks that each route leads to a host, port and subset that its
-// callers know, and names a gateway that exists. It also checks that each known host
-// in the mesh has a DestinationRule: without it, callers would use plain text.
+// checkIntents checks that each route points to a host, port and subset that are visible to its callers, and
+// references an existing gateway. It also checks that each visible host in the mesh has a DestinationRule,
+// without which callers would use plaintext.
 func checkIntents(c *checkedClient, fail failFunc) {
 	c.t.Helper()
 	k := c.configuration()
@@ -181,7 +179,7 @@ func checkIntents(c *checkedClient, fail failFunc) {
 		if e.ExportTo[0] != "." {
 			ns = e.ExportTo[0]
 		}
-		hasEndpoints := len(e.Endpoints) > 0 || e.WorkloadSelector != nil // an alias has none
+		hasEndpoints := len(e.Endpoints) > 0 || e.WorkloadSelector != nil // an alias has no endpoints
 		if e.Location == networking.ServiceEntry_MESH_INTERNAL && hasEndpoints && len(k.findRules(ns, e.Hosts[0])) == 0 {
 			fail("namespace %s knows %s, but has no DestinationRule for it", ns, e.Hosts[0])
 		}
@@ -208,10 +206,10 @@ func checkForwarded(t *testing.T, clients []*checkedClient) (endpoints int) {
 	return endpoints
 }
 
-// TestMakeBeforeBreakWithIntents writes random intents for three clusters. It checks
-// the configuration of each client after each response with checkIntents. The clients
-// use either protocol, answer slowly and reconnect. Whenever all are up to date, it
-// also checks that gateways forward the calls of clients in other clusters.
+// TestMakeBeforeBreakWithIntents writes random intents for three clusters. After each response, it validates
+// the client's configuration with checkIntents. The clients use both protocols, acknowledge slowly and
+// reconnect. Whenever all clients are up to date, the test also checks that gateways forward the calls from
+// other clusters.
 func TestMakeBeforeBreakWithIntents(t *testing.T) {
 	accepted := map[intent.Kind]int{}
 	endpoints := 0
@@ -270,9 +268,9 @@ func TestMakeBeforeBreakWithIntents(t *testing.T) {
 	}
 }
 
-// TestCallerWithSidecarFollowsMovedService moves a service to another cluster and back.
-// It checks that a caller whose namespace has a Sidecar knows the service all the
-// time: either the Kubernetes service, or the route to the other cluster.
+// TestCallerWithSidecarFollowsMovedService moves a service to another cluster and back. If a caller's namespace
+// has a Sidecar, the Sidecar must import the service at all times, either as the Kubernetes service or as the
+// route to the other cluster.
 func TestCallerWithSidecarFollowsMovedService(t *testing.T) {
 	const name = "srv.shop.svc.cluster.local"
 	m := newMemoryStore()
@@ -322,9 +320,9 @@ func TestCallerWithSidecarFollowsMovedService(t *testing.T) {
 	}
 }
 
-// TestFirstResponsesInOrder checks that the first responses come in order, however the
-// client subscribes, and that a client that never subscribes to some types gets the
-// others after a while.
+// TestFirstResponsesInOrder checks that the initial responses arrive in a fixed order regardless of the
+// subscription order, and that a client that never subscribes to some types receives the other types after a
+// timeout.
 func TestFirstResponsesInOrder(t *testing.T) {
 	h := startServer(t, newStore(t), func(c *Config) { c.SubscribeTimeout = time.Hour })
 	c := h.connect(t, "a.example:15010")
@@ -351,8 +349,8 @@ func TestFirstResponsesInOrder(t *testing.T) {
 	diff(t, "answer to a client that asks for one type", virtualServices, c.Next().TypeUrl)
 }
 
-// TestRoutesWaitForRefusedHost checks that routes to a new host wait while the client
-// refuses that host.
+// TestRoutesWaitForRefusedHost checks that routes to a new host are not sent while the client rejects that
+// host.
 func TestRoutesWaitForRefusedHost(t *testing.T) {
 	m := newStore(t)
 	h := startServer(t, m)

@@ -19,17 +19,17 @@ type protocol struct {
 	name    string // in metrics and in the cluster's status
 	receive func(grpc.ServerStream) (request, error)
 
-	// encodeResponse encodes the response after which the client has the resources
-	// next. It returns nil when the client has them already.
+	// encodeResponse encodes the response that brings the client to the resources in next. It returns nil if
+	// the client already has them.
 	encodeResponse func(s *subscription, next *snapshot.ResourceSet) encoded
-	// encodeEmpty encodes the response for a type of Istio's that we don't know.
+	// encodeEmpty encodes the empty response for an Istio type that this server does not support.
 	encodeEmpty func(typeURL string) encoded
-	// waitsForACK says that a type's next response must wait until the client has
-	// answered the last one, because the next one builds on it.
+	// waitsForACK is true if a type's next response must wait until the client has answered the previous
+	// response, because each response builds on the previous one.
 	waitsForACK bool
 }
 
-// request has the fields that the requests of both protocols share.
+// request contains the fields that are common to both protocols' requests.
 type request struct {
 	typeURL         string
 	nonce           string            // of the response that the request answers
@@ -93,8 +93,8 @@ func mustEncode(m proto.Message) encoded {
 	return b
 }
 
-// encoded is a response in its wire format. All streams that send a response share
-// its bytes, so nobody may change them.
+// encoded is a response in wire format. All streams that send the response share its bytes, so they must not be
+// modified.
 type encoded []byte
 
 // codec sends encoded responses without copying them, and limits the fields of requests. It leaves

@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// deltaClient speaks the delta protocol, and knows the responses that are due.
+// deltaClient is a delta xDS client that can check responses against the expected resources.
 type deltaClient struct {
 	*xdstest.Delta
 	t *testing.T
@@ -27,8 +27,8 @@ func (h *testServer) open(t *testing.T, authority string) *deltaClient {
 	return &deltaClient{xdstest.NewDelta(t.Context(), t, h.dial(t, authority)), t, h}
 }
 
-// expect takes the next response. It must have the current version of cluster a,
-// some changed resources, and the names of removed ones.
+// expect receives the next response. The response must have cluster a's current version, contain the resources
+// in changed, and list the names in removed.
 func (r *deltaClient) expect(what string, id resource.TypeID, changed, removed []string) *discovery.DeltaDiscoveryResponse {
 	r.t.Helper()
 	got := r.Next()
@@ -63,8 +63,7 @@ func wholeDelta(t *testing.T, set *snapshot.ResourceSet, typeURL string, changed
 	return r
 }
 
-// TestDelta checks that a client gets everything first, and then only the
-// differences.
+// TestDelta checks that a client first receives all resources, and afterward only the differences.
 func TestDelta(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r1", "one", "a"), route(t, "r2", "one", "a"), route(t, "r3", "one", "a"))
@@ -80,8 +79,8 @@ func TestDelta(t *testing.T) {
 	m.apply(t, route(t, "r2", "two", "a"), fleettest.RemoveOp(resourcePath("r1")), route(t, "r4", "one", "a"), route(t, "b", "one", "b"))
 	second := c.expect("second response", resource.VirtualService, []string{"shop/r2", "shop/r4"}, []string{"shop/r1"})
 
-	// Until the client answers, nothing else is sent for the type. Changes in the
-	// meantime come in one response.
+	// Nothing else is sent for the type until the client sends an ACK or NACK. Changes made in the meantime are
+	// combined into one response.
 	m.apply(t, route(t, "r5", "one", "a"))
 	h.waitUntilBuilt(t)
 	m.apply(t, fleettest.RemoveOp(resourcePath("r5")), route(t, "r6", "one", "a"))
@@ -90,8 +89,8 @@ func TestDelta(t *testing.T) {
 	c.expect("third response", resource.VirtualService, []string{"shop/r6"}, nil)
 }
 
-// TestDeltaAfterRejection checks that the response after a NACK starts from the resources that
-// the client acknowledged last.
+// TestDeltaAfterRejection checks that the response after a NACK is computed relative to the resources that the
+// client last acknowledged.
 func TestDeltaAfterRejection(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r1", "one", "a"))
@@ -104,15 +103,15 @@ func TestDeltaAfterRejection(t *testing.T) {
 	m.apply(t, route(t, "r3", "one", "a"))
 	third := c.expect("response after a refusal", resource.VirtualService, []string{"shop/r2", "shop/r3"}, nil)
 	c.Nack(third)
-	// The resources equal the client's again, so no response is due.
+	// The resources match the client's again, so no response is expected.
 	m.apply(t, fleettest.RemoveOp(resourcePath("r2")), fleettest.RemoveOp(resourcePath("r3")))
 	h.waitUntilBuilt(t)
 	m.apply(t, route(t, "r1", "two", "a"))
 	c.expect("response after the way back", resource.VirtualService, []string{"shop/r1"}, nil)
 }
 
-// TestDeltaResume checks that a client that reconnects gets only the difference to
-// its resources.
+// TestDeltaResume checks that a reconnecting client receives only the differences from the resources that it
+// already has.
 func TestDeltaResume(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r1", "one", "a"), route(t, "r2", "one", "a"), route(t, "r3", "one", "a"))
@@ -129,7 +128,7 @@ func TestDeltaResume(t *testing.T) {
 	c.Ask(virtualServices, have)
 	first := c.expect("net change", resource.VirtualService, []string{"shop/r3"}, []string{"shop/old", "shop/r1"})
 
-	// After a NACK, the client still has the versions that it named.
+	// After a NACK, the client still has the versions that it listed in its initial request.
 	c.Nack(first)
 	m.apply(t, route(t, "r4", "one", "a"))
 	second := c.expect("net change after a refusal", resource.VirtualService, []string{"shop/r3", "shop/r4"}, []string{"shop/old", "shop/r1"})
@@ -137,7 +136,7 @@ func TestDeltaResume(t *testing.T) {
 	m.apply(t, route(t, "r5", "one", "a"))
 	c.expect("next step", resource.VirtualService, []string{"shop/r5"}, nil)
 
-	// A client that has everything gets an empty response.
+	// A client that is up to date receives an empty response.
 	have = map[string]string{}
 	for o := range h.desired("a", resource.VirtualService).All() {
 		have[o.FullName()] = o.Version
@@ -147,8 +146,8 @@ func TestDeltaResume(t *testing.T) {
 	c.expect("nothing missed", resource.VirtualService, nil, nil)
 }
 
-// TestDeltaNamesAreWildcard checks that subscribing to names, or unsubscribing,
-// changes nothing: the client gets all resources of the type.
+// TestDeltaNamesAreWildcard checks that subscribing to or unsubscribing from names has no effect: the client
+// always receives all resources of the type.
 func TestDeltaNamesAreWildcard(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r1", "one", "a"), route(t, "r2", "one", "a"))
@@ -167,13 +166,13 @@ func TestDeltaNamesAreWildcard(t *testing.T) {
 	c.expect("next step", resource.VirtualService, []string{"shop/r3"}, nil)
 }
 
-// wholeResponse returns the response that has one VirtualService.
+// wholeResponse returns the expected state-of-the-world response with one VirtualService.
 func wholeResponse(t *testing.T, set *snapshot.ResourceSet, typeURL, name, to string) *discovery.DiscoveryResponse {
 	t.Helper()
 	body, err := anypb.New(&networking.VirtualService{
 		Hosts: []string{name + ".mesh.internal"},
 		Http: []*networking.HTTPRoute{{Route: []*networking.HTTPRouteDestination{{
-			Destination: &networking.Destination{Host: to + ".shop.svc.cluster.local"}, // istiod completes no names over xDS
+			Destination: &networking.Destination{Host: to + ".shop.svc.cluster.local"}, // istiod does not expand short names that it receives over xDS
 		}}}},
 	})
 	if err != nil {
@@ -195,9 +194,9 @@ func wholeResponse(t *testing.T, set *snapshot.ResourceSet, typeURL, name, to st
 	}
 }
 
-// TestResponseUsesRequestedTypeURL checks the response to istiod's first request. Its
-// type URL must be the one of the request, and its bodies must have the version that
-// istiod decodes, whatever it asks for.
+// TestResponseUsesRequestedTypeURL checks the response to istiod's first request. The response's type URL must
+// match the request's, but the resource bodies must use the API version that istiod decodes, regardless of the
+// version requested.
 func TestResponseUsesRequestedTypeURL(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r", "one", "a"), route(t, "other", "two", "b"))

@@ -8,9 +8,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// push sends a response for every subscription whose resources have changed. It
-// sends nothing until snapshots are ready, and nothing older than the client's
-// configuration. published says that a new snapshot caused the push.
+// push sends a response for every subscription whose resources have changed. It sends nothing until snapshots
+// are ready, and never sends a snapshot older than the client's configuration. published is true if a new
+// snapshot triggered the push.
 func (s *stream) push(published bool) error {
 	var snap *snapshot.Snapshot
 	var err error
@@ -52,10 +52,10 @@ func (s *stream) push(published bool) error {
 	return nil
 }
 
-// currentSnapshot returns the desired state of a cluster. It returns nil while that is not
-// known. While no snapshot is ready, it also returns a channel that is closed when that may
-// have changed. The error says that the cluster was deleted or is quarantined: its edges keep their configuration,
-// and are never sent an empty configuration.
+// currentSnapshot returns the cluster's desired state, or nil while it is unknown. If snapshots are not ready,
+// it also returns a channel that is closed when they may have become ready. It returns an error if the cluster
+// was deleted, quarantined or retired; the cluster's clients then keep their configuration, and are never sent
+// an empty one.
 func (s *Server) currentSnapshot(cluster intent.Path) (snap *snapshot.Snapshot, changed <-chan struct{}, err error) {
 	cache := s.config.Snapshots
 	if !cache.IsReady() {
@@ -69,7 +69,7 @@ func (s *Server) currentSnapshot(cluster intent.Path) (snap *snapshot.Snapshot, 
 	switch record := s.config.Store.State().Get(cluster); { // after the snapshot, which is never newer than the store
 	case record.IsShutOut():
 		return nil, nil, errShutOut
-	case snap != nil && record != nil && record.Revision() > built && snap.Summary().Len() == 0: // it may be from before a release
+	case snap != nil && record != nil && record.Revision() > built && snap.Summary().Len() == 0: // the empty snapshot may predate the cluster's release from quarantine
 		if changed = cache.Advanced(); cache.Revision() == built {
 			return nil, changed, nil
 		}
@@ -79,7 +79,7 @@ func (s *Server) currentSnapshot(cluster intent.Path) (snap *snapshot.Snapshot, 
 	}
 	if snap != nil && !snap.IsComplete() {
 		if s.logLimiter.Allow("incomplete " + string(cluster)) {
-			s.config.Logger.Error("a cluster gets no updates: a defect keeps some of its objects from being generated", "cluster", cluster.ClusterName())
+			s.config.Logger.Error("cluster receives no updates: a bug prevents some of its objects from being generated", "cluster", cluster.ClusterName())
 		}
 		return nil, nil, nil
 	}
@@ -96,11 +96,11 @@ func (s *stream) pushType(sub *subscription, snap *snapshot.Snapshot, span *push
 		return s.sendResponse(sub, s.protocol.encodeEmpty(sub.typeURL), span)
 	}
 	next := s.desired(sub, snap)
-	if sub.sent == next || !s.canSend(sub, snap) { // a response that the client has, or has refused, is not sent again
+	if sub.sent == next || !s.canSend(sub, snap) { // don't resend a response that the client already has or has rejected
 		return nil
 	}
-	// The resources that the response puts in use are recorded before it is sent: the end
-	// of a stream is often noticed late.
+	// Record the resources that the response puts in use before sending it, because the end of a stream is
+	// often detected late.
 	switch {
 	case sub.order() == orderFilters, sub.order() == orderPolicies:
 		s.setUsedByRoutes(sub, next)
@@ -110,7 +110,7 @@ func (s *stream) pushType(sub *subscription, snap *snapshot.Snapshot, span *push
 		s.recordSentHosts(snap)
 	}
 	response := s.protocol.encodeResponse(sub, next)
-	if response == nil { // the resources equal the client's again
+	if response == nil { // the resources match the client's again
 		sub.sent, sub.rejected = next, false
 		s.pushAgain = true // for types that wait for this one
 		return nil
@@ -175,10 +175,10 @@ func (s *stream) hasExactly(snap *snapshot.Snapshot) bool {
 	return true
 }
 
-// sendResponse gives a response to gRPC. It blocks while the client reads slowly.
-// Changes are not queued meanwhile: the next push sends the newest resources.
+// sendResponse passes a response to gRPC. It blocks if the client reads slowly. Changes are not queued in the
+// meantime; the next push sends the newest resources.
 func (s *stream) sendResponse(sub *subscription, response encoded, span *pushSpan) error {
-	if sub.sent != nil { // the first response brings older resources, too
+	if sub.sent != nil { // don't trace the first response, which also includes older resources
 		span.start(s.session)
 	}
 	if err := s.send(response); err != nil {

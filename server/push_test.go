@@ -15,8 +15,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestOnlyChangesAreSent checks that a change is sent only to the clusters and
-// for the types that it concerns.
+// TestOnlyChangesAreSent checks that a change is sent only to the affected clusters, and only for the affected
+// types.
 func TestOnlyChangesAreSent(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r", "one", "a"), entry(t, "e", "a", "b"))
@@ -58,8 +58,8 @@ func TestOnlyChangesAreSent(t *testing.T) {
 	pushed(13)
 }
 
-// TestDeletedClusterKeepsItsConfiguration checks that deleting a cluster ends its
-// streams, without a last response.
+// TestDeletedClusterKeepsItsConfiguration checks that deleting a cluster closes its streams without sending a
+// final response.
 func TestDeletedClusterKeepsItsConfiguration(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r", "one", "a"))
@@ -86,7 +86,7 @@ func TestDeletedClusterKeepsItsConfiguration(t *testing.T) {
 	}
 }
 
-// fixedCache is a snapshot cache that may go back to an older snapshot.
+// fixedCache is a snapshot cache that the test can revert to an older snapshot.
 type fixedCache struct {
 	SnapshotCache
 	current *snapshot.Snapshot
@@ -94,8 +94,8 @@ type fixedCache struct {
 
 func (c *fixedCache) Snapshot(intent.Path) *snapshot.Snapshot { return c.current }
 
-// TestNoOlderRevisionIsSent checks that a stream sends nothing from a snapshot that
-// is older than the last one that it sent.
+// TestNoOlderRevisionIsSent checks that a stream never sends resources from a snapshot that is older than the
+// last snapshot it sent.
 func TestNoOlderRevisionIsSent(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r", "one", "a"))
@@ -136,8 +136,9 @@ func TestNoOlderRevisionIsSent(t *testing.T) {
 	diff(t, "versions sent", want, sent)
 }
 
-// TestQuarantinedClusterKeepsItsConfiguration checks that the streams end without the empty snapshot, which would
-// take the policies from the cluster's pods, and that no new stream gets it.
+// TestQuarantinedClusterKeepsItsConfiguration checks that a quarantined cluster's streams are closed without
+// being sent the empty snapshot, and that new streams don't receive it either. The empty snapshot would leave
+// the cluster's pods without their policies.
 func TestQuarantinedClusterKeepsItsConfiguration(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r", "one", "a"))
@@ -158,8 +159,8 @@ func TestQuarantinedClusterKeepsItsConfiguration(t *testing.T) {
 	}
 }
 
-// TestSnapshotOfEndedQuarantine gives a server a store in which a cluster is released, and snapshots that are still from
-// its quarantine.
+// TestSnapshotOfEndedQuarantine runs a server whose store has already released a cluster from quarantine, but
+// whose snapshots still date from the quarantine.
 func TestSnapshotOfEndedQuarantine(t *testing.T) {
 	behind, ahead := newStore(t), newStore(t)
 	change := func(m *memoryStore, isRelease bool) {

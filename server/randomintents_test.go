@@ -14,18 +14,18 @@ import (
 // clients.
 var fleetClusters = []string{"a", "b", "c"}
 
-// withoutMesh is the name of services without a mesh. They have no DestinationRule.
+// withoutMesh is the name used for services outside the mesh. They have no DestinationRule.
 const withoutMesh = "without-mesh"
 
-// randomIntents writes random intents. The store refuses those that conflict with
-// others, as it would refuse them from the REST interface.
+// randomIntents writes random intents. The store rejects conflicting intents, just as it would if they came
+// from the REST API.
 type randomIntents struct {
 	t      *testing.T
 	random *rand.Rand
 	store  *memoryStore
 
 	accepted map[intent.Kind]int
-	writes   []string // all writes, for the message of a failure
+	writes   []string // all writes, for failure messages
 }
 
 func newRandomIntents(t *testing.T, random *rand.Rand) *randomIntents {
@@ -71,8 +71,7 @@ func (r *randomIntents) change() {
 	r.write(ops...)
 }
 
-// write applies operations in one transaction. If that is refused, it applies them
-// one by one.
+// write applies ops in one transaction. If the transaction is rejected, it applies them one by one.
 func (r *randomIntents) write(ops ...intent.Op) {
 	if r.store.Apply(ops...) == nil {
 		r.record(ops)
@@ -206,7 +205,7 @@ func (r *randomIntents) service(group, in intent.Path) *intent.ServiceSpec {
 	case 0:
 		spec.GlobalName = service + r.one(".one", ".two") + ".example"
 	case 1:
-		if spec.ServiceName != "shared" { // else the name could be another service's
+		if spec.ServiceName != "shared" { // otherwise the name could collide with another service's name
 			spec.GlobalName = spec.ServiceName + "." + r.one("ns0", "ns1") + ".svc.cluster.local"
 		}
 	}

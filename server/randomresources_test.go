@@ -19,13 +19,13 @@ type randomResources struct {
 	random *rand.Rand
 	docs   map[string]string // the stored specs by kind/name
 
-	entries    map[string][]string // hosts
+	entries    map[string][]string // hosts, by ServiceEntry name
 	rules      map[string][]string // subsets, by host
-	ruleObject map[string]string   // the object that has a host's rule
+	ruleObject map[string]string   // the name of each host's DestinationRule
 	routes     map[string][3]string
 	gateways   map[string]bool
 	policies   map[string]string // the policy of each host
-	sidecar    string            // the Sidecar that names the hosts of routes; "" for none
+	sidecar    string            // the Sidecar that lists the routes' hosts; "" for none
 }
 
 func newRandomResources(random *rand.Rand) *randomResources {
@@ -46,13 +46,12 @@ func (r *randomResources) hosts() []string {
 	return out
 }
 
-// change makes some random changes. It then changes the routes whose destinations are
-// gone.
+// change makes a few random changes, and then repairs the routes whose destinations no longer exist.
 func (r *randomResources) change() {
 	random := r.random
 	for range 1 + random.IntN(4) {
 		switch random.IntN(8) {
-		case 0, 1: // an entry comes, goes, or changes hosts
+		case 0, 1: // add or remove a ServiceEntry, or change its hosts
 			name := fmt.Sprint("e", random.IntN(3))
 			delete(r.entries, name)
 			taken := r.hosts()
@@ -62,7 +61,7 @@ func (r *randomResources) change() {
 					r.entries[name] = append(r.entries[name], host)
 				}
 			}
-		case 2, 3: // a rule changes subsets, object, or goes
+		case 2, 3: // remove or rename a DestinationRule, or change its subsets
 			host := fmt.Sprintf("h%d.x", random.IntN(6))
 			delete(r.rules, host)
 			for v := range 4 {
@@ -74,12 +73,12 @@ func (r *randomResources) change() {
 		case 4:
 			gate := fmt.Sprint("g", random.IntN(3))
 			r.gateways[gate] = !r.gateways[gate]
-		case 5: // a policy is renamed
+		case 5: // rename a policy
 			host := fmt.Sprintf("h%d.x", random.IntN(6))
 			r.policies[host] = fmt.Sprintf("p%d-%s", random.IntN(2), strings.TrimSuffix(host, ".x"))
 		case 6:
 			r.routes[fmt.Sprint("r", random.IntN(4))] = [3]string{"?"}
-		case 7: // a Sidecar comes, goes, or is renamed
+		case 7: // add, remove or rename the Sidecar
 			r.sidecar = pick(random, []string{"", "s0", "s1"})
 		}
 	}

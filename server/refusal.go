@@ -21,7 +21,7 @@ func (s *Server) recordRefusal(c client, err error) {
 	if c.hasCredential() {
 		st := s.config.Store.State()
 		cluster = c.clusterByCredential(st, dialed)
-		isVerified = c.identity.IsEdge(st, cluster)
+		isVerified = c.identity.HasClusterRole(st, cluster)
 	}
 	s.config.Tracker.RecordRefusal(cluster, response.Refusal{Reason: reason, Address: c.address, Verified: isVerified})
 }
@@ -35,13 +35,13 @@ func explainRefusal(err error) string {
 	case errNotAllowed, errBesideAgent, errAgentUnidentified, errRevoked:
 		return status.Convert(err).Message()
 	case errShutOut:
-		return "the cluster was quarantined or retired: an admin can end that with `meshwright cluster release`"
-	case errNotAnEdge:
-		return "the credential does not have the role edge for this cluster: add a role binding"
+		return "the cluster was quarantined or retired: an admin can undo this with `meshwright cluster release`"
+	case errNotACluster:
+		return "the credential does not have the cluster role for this cluster: add a role binding"
 	case errClusterFull:
-		return "the cluster had reached its limit of streams: check that no other cluster uses its name or credential"
+		return "the cluster had reached its stream limit: check that no other cluster uses its name or credential"
 	case errNodeFull:
-		return "the node had reached its limit of streams: raise --max-streams, or add nodes"
+		return "the node had reached its stream limit: raise --max-streams, or add nodes"
 	case errNodeBehind:
 		return "the node was not up to date: check its /readyz"
 	}

@@ -35,7 +35,7 @@ func TestRefusalsAreRecorded(t *testing.T) {
 		headers      []string
 	}
 	withCertificate := func(g secureServer, headers ...string) attempt {
-		return attempt{"b.example", []tls.Certificate{g.authority.EdgeCertificate("edge/a")}, headers}
+		return attempt{"b.example", []tls.Certificate{g.authority.ClusterCertificate("edge/a")}, headers}
 	}
 	for name, test := range map[string]struct {
 		prepare  func(*testing.T, secureServer) attempt
@@ -51,11 +51,11 @@ func TestRefusalsAreRecorded(t *testing.T) {
 			return attempt{"a.example", nil, []string{"authorization", "Bearer injected"}}
 		}, invalid, false},
 		"an untrusted certificate": {func(t *testing.T, _ secureServer) attempt {
-			return attempt{"b.example", []tls.Certificate{accesstest.NewCA(t).EdgeCertificate("edge/a")}, nil}
+			return attempt{"b.example", []tls.Certificate{accesstest.NewCA(t).ClusterCertificate("edge/a")}, nil}
 		}, invalid, false},
 		"no role": {func(_ *testing.T, g secureServer) attempt {
 			return attempt{"a.example", nil, []string{"authorization", "Bearer " + g.issuer.Token("mallory")}}
-		}, "the credential does not have the role edge for this cluster: add a role binding", false},
+		}, "the credential does not have the cluster role for this cluster: add a role binding", false},
 		"a revoked certificate": {func(t *testing.T, g secureServer) attempt {
 			g.store.apply(t, intent.PutOp(intent.AgentPath(clusterPath("a")), &intent.AgentSpec{CertificatesValidFrom: time.Now().Add(time.Hour)}))
 			return withCertificate(g)
@@ -64,14 +64,14 @@ func TestRefusalsAreRecorded(t *testing.T) {
 			return withCertificate(g, checkpoint.VersionKey, "injected")
 		}, "the agent and the hub have no protocol version in common: upgrade the older one", true},
 		"a full node": {func(t *testing.T, g secureServer) attempt {
-			g.served(t, "b.example", g.authority.EdgeCertificate("edge/b"))
+			g.served(t, "b.example", g.authority.ClusterCertificate("edge/b"))
 			return withCertificate(g)
-		}, "the node had reached its limit of streams: raise --max-streams, or add nodes", true},
+		}, "the node had reached its stream limit: raise --max-streams, or add nodes", true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := startSecureServer(t, func(c *Config) { c.MaxStreams = 1 })
 			refused := test.prepare(t, g)
-			unregistered := attempt{"b.example", []tls.Certificate{accesstest.NewCA(t).EdgeCertificate("edge/none")}, nil}
+			unregistered := attempt{"b.example", []tls.Certificate{accesstest.NewCA(t).ClusterCertificate("edge/none")}, nil}
 			for _, a := range []attempt{refused, refused, unregistered} {
 				stream, err := g.over(a.authority, a.certificates...)(t).DeltaAggregatedResources(metadata.AppendToOutgoingContext(t.Context(), a.headers...))
 				if err == nil {

@@ -7,16 +7,16 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// inUse holds the resources of one type that a client may still use, although they
-// may have been removed. Each field is a resource set that provides them all.
+// inUse holds the resources of one type that a client may still use, even though they may have been removed.
+// Each field is a resource set that contains all resources needed for one purpose.
 type inUse struct {
-	// The client's routes refer to usedByRoutes. It becomes usedAfterRemoval when the
-	// removal window closes. usedByLastRoutes belongs to the routes that were sent last.
+	// usedByRoutes holds the resources that the client's routes refer to. It is replaced by usedAfterRemoval
+	// when the removal window closes. usedByLastRoutes holds the resources for the most recently sent routes.
 	usedByRoutes, usedAfterRemoval, usedByLastRoutes *snapshot.ResourceSet
 
-	// The client's hosts need usedByHosts; the hosts that it was sent last, and has
-	// not acknowledged yet, need usedBySentHosts. Only Sidecars and DestinationRules
-	// have these; nil means none.
+	// usedByHosts holds the resources that the client's hosts need. usedBySentHosts holds the resources for the
+	// most recently sent hosts, which the client has not acknowledged yet. These are set only for Sidecars and
+	// DestinationRules; nil means none.
 	usedByHosts, usedBySentHosts *snapshot.ResourceSet
 }
 
@@ -31,10 +31,10 @@ func (u *inUse) all() *snapshot.ResourceSet {
 	return all
 }
 
-// removalWindow is the time during which a client keeps resources that only its older routes
-// refer to. It opens when new routes are sent. It closes Config.RemovalDelay after the
-// client has acknowledged them, because istiod takes a while to tell its proxies,
-// and they drop clusters before they change routes.
+// removalWindow is the period during which a client keeps resources that only its old routes refer to. It opens
+// when new routes are sent, and closes Config.RemovalDelay after the client has acknowledged them. The delay is
+// needed because istiod takes a while to update its proxies, and the proxies remove Envoy clusters before they
+// update routes.
 type removalWindow struct {
 	open       bool
 	routesSent bool      // more routes were sent since it opened, so another window follows
@@ -83,7 +83,7 @@ func (s *stream) releaseForRoutes(snap *snapshot.Snapshot) {
 		current = current && sub.sent == snap.XDSResources(sub.resourceType.ID)
 	}
 	if !subscribed {
-		if s.subscribeDeadline.IsZero() { // the client has no routes of ours
+		if s.subscribeDeadline.IsZero() { // the client has no routes from this server
 			for sub := range s.ordered(orderSidecars, orderHosts) {
 				sub.inUse = inUse{usedByHosts: sub.usedByHosts, usedBySentHosts: sub.usedBySentHosts}
 			}
@@ -100,7 +100,7 @@ func (s *stream) releaseForRoutes(snap *snapshot.Snapshot) {
 	if !current {
 		return
 	}
-	// The client's routes are also the ones of this snapshot.
+	// The client's routes also match this snapshot.
 	for sub := range s.ordered(orderSidecars, orderHosts) {
 		set := snap.XDSResources(sub.resourceType.ID)
 		if s.removal.open && sub.usedByLastRoutes != set {
@@ -149,12 +149,12 @@ func (s *stream) hasResourcesForOldHosts(snap *snapshot.Snapshot) bool {
 	return false
 }
 
-// releaseForHosts stops keeping the Sidecars and DestinationRules of hosts that the
-// client no longer has. It reports whether a response is due for that reason.
+// releaseForHosts stops retaining the Sidecars and DestinationRules of hosts that the client no longer has. It
+// reports whether a response is due as a result.
 //
-// Sidecars and DestinationRules come before their hosts and go after them. Without
-// its DestinationRule a host would be called in plain text, and without its line in
-// the Sidecar a proxy would not know it.
+// Sidecars and DestinationRules are added before their hosts and removed after them. Without its
+// DestinationRule, a host would be called in plaintext. Without its entry in the Sidecar, the host would be
+// unknown to the proxy.
 func (s *stream) releaseForHosts(snap *snapshot.Snapshot) (due bool) {
 	hosts := s.subscriptionTo(resource.ServiceEntry)
 	if hosts == nil || !hosts.isAcked() {
@@ -174,8 +174,8 @@ func (s *stream) releaseForHosts(snap *snapshot.Snapshot) (due bool) {
 	return due
 }
 
-// scheduleWakeUp makes the stream push again when a wait is over, in case neither
-// a change nor a request comes earlier.
+// scheduleWakeUp schedules another push for when the current wait ends, in case no change or request triggers a
+// push earlier.
 func (s *stream) scheduleWakeUp() {
 	var at time.Time
 	switch {

@@ -15,9 +15,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestRemovedHostStaysWhileDraining checks that a removed host stays for some time
-// after the client has acknowledged routes without it, because proxies learn of the
-// routes later.
+// TestRemovedHostStaysWhileDraining checks that a removed host is kept for some time after the client has
+// acknowledged routes that no longer use it, because the proxies receive those routes later.
 func TestRemovedHostStaysWhileDraining(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r", "one.entry.example", "a"), entry(t, "one", "a"))
@@ -40,8 +39,8 @@ func TestRemovedHostStaysWhileDraining(t *testing.T) {
 	}
 }
 
-// TestRemovedHostGoesAfterDraining checks that a removed host goes without a further
-// change, and that the status shows the current version only then.
+// TestRemovedHostGoesAfterDraining checks that a drained host is removed without a further change, and that the
+// status reports the current version only after that.
 func TestRemovedHostGoesAfterDraining(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r", "one.entry.example", "a"), entry(t, "one", "a"))
@@ -64,8 +63,8 @@ func TestRemovedHostGoesAfterDraining(t *testing.T) {
 	})
 }
 
-// TestHostGoesWithRefusedRoute changes a route, which the client refuses, and changes
-// it back. No response with routes is due then, but the new host must still go.
+// TestHostGoesWithRefusedRoute changes a route, which the client rejects, and then reverts the change. No route
+// response is needed at that point, but the new host must still be removed.
 func TestHostGoesWithRefusedRoute(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, entry(t, "one", "a"), route(t, "r", "one.entry.example", "a"))
@@ -82,7 +81,7 @@ func TestHostGoesWithRefusedRoute(t *testing.T) {
 	c.expect("an entry less", resource.ServiceEntry, nil, []string{"shop/two"})
 }
 
-// TestPolicyGoesWithRefusedRoute checks the same for the policy that only the refused
+// TestPolicyGoesWithRefusedRoute is like TestHostGoesWithRefusedRoute, but for a policy that only the rejected
 // route needed.
 func TestPolicyGoesWithRefusedRoute(t *testing.T) {
 	m := newStore(t)
@@ -106,7 +105,7 @@ type manualStream struct {
 	t    *testing.T
 	h    *testServer
 	subs map[string]*subscription
-	sent []string // kind and objects
+	sent []string // the type and resource names of each response
 }
 
 func newManualStream(t *testing.T, h *testServer, typeURLs ...string) *manualStream {
@@ -126,7 +125,7 @@ func newManualStream(t *testing.T, h *testServer, typeURLs ...string) *manualStr
 	return s
 }
 
-// handleAndPush handles a request, if it has a type, and pushes.
+// handleAndPush handles r, unless its type URL is empty, and then pushes pending responses.
 func (s *manualStream) handleAndPush(r request) {
 	s.t.Helper()
 	if r.typeURL != "" {
@@ -162,9 +161,8 @@ func (s *manualStream) expect(what string, want ...string) {
 	s.sent = nil
 }
 
-// TestRemovalWindow checks when removed hosts go: after the client has acknowledged the
-// routes without them and the removal window has closed. Routes that are sent in a
-// window start another one.
+// TestRemovalWindow checks that removed hosts are dropped only after the client has acknowledged routes that
+// don't use them and the removal window has closed. Sending routes during a window starts a new window.
 func TestRemovalWindow(t *testing.T) {
 	m := newStore(t)
 	to := func(target string) {
@@ -195,8 +193,8 @@ func TestRemovalWindow(t *testing.T) {
 	s.expect("after the second window", serviceEntries+"[shop/three]")
 }
 
-// TestDrainingHostsAreLimited checks that frequent changes don't make a client keep
-// more and more removed hosts.
+// TestDrainingHostsAreLimited checks that frequent changes don't make a client accumulate an unbounded number
+// of removed hosts.
 func TestDrainingHostsAreLimited(t *testing.T) {
 	m := newStore(t)
 	name := func(i int) string { return fmt.Sprintf("e%02d", i) }
@@ -215,8 +213,8 @@ func TestDrainingHostsAreLimited(t *testing.T) {
 	}
 }
 
-// TestSentStatesAreLimited checks that the state of a client is kept for a while after
-// its stream, and that there are never more states than streams are allowed.
+// TestSentStatesAreLimited checks that the server keeps a client's state for a while after its stream ends, and
+// that it never keeps more states than the maximum number of streams.
 func TestSentStatesAreLimited(t *testing.T) {
 	m := newStore(t)
 	h := startServer(t, m, func(c *Config) { c.MaxStreams = 3 })
@@ -241,9 +239,8 @@ func TestSentStatesAreLimited(t *testing.T) {
 	}
 }
 
-// TestRuleOutlivesItsHost checks that a DestinationRule comes before its host and
-// goes after the client has acknowledged that the host is gone, even without routes.
-// New hosts wait for that ACK.
+// TestRuleOutlivesItsHost checks that a DestinationRule is sent before its host, and is removed only after the
+// client has acknowledged the host's removal, even if there are no routes. New hosts wait for that ACK.
 func TestRuleOutlivesItsHost(t *testing.T) {
 	m := newStore(t)
 	rule := func(name string) intent.Op {
@@ -265,8 +262,8 @@ func TestRuleOutlivesItsHost(t *testing.T) {
 	s.expect("after the ACK", destinationRules+"[shop/two-rule]", serviceEntries+"[shop/two]")
 }
 
-// TestFilterOutlivesItsPolicy checks that a filter that policies depend on comes before them and goes
-// after them, while another filter changes between the hosts and the routes.
+// TestFilterOutlivesItsPolicy checks that an EnvoyFilter that policies depend on is sent before those policies
+// and removed after them. Other EnvoyFilters are updated after the hosts and before the routes.
 func TestFilterOutlivesItsPolicy(t *testing.T) {
 	m := newStore(t)
 	s := newManualStream(t, startServer(t, m), envoyFilters, policies, serviceEntries, virtualServices)

@@ -12,9 +12,9 @@ import (
 // A limit on a request's bytes does not bound its memory: an empty list entry takes two bytes on the
 // wire, and a hundred when it is decoded. Only the list of a client's resources grows with its cluster.
 const (
-	maxFields          = 10_000   // of a request, counting each list entry and nested field
-	maxListedResources = 200_000  // in initial_resource_versions, of a request and of a whole stream
-	maxListedBytes     = 16 << 20 // of the names and versions that a stream lists
+	maxFields          = 10_000   // per request, counting each list entry and nested field
+	maxListedResources = 200_000  // in initial_resource_versions, both per request and per stream
+	maxListedBytes     = 16 << 20 // the total size of the names and versions that a stream lists
 )
 
 // fieldCounter counts the fields of a request without decoding it.

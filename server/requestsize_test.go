@@ -16,7 +16,7 @@ import (
 func TestTooManyFields(t *testing.T) {
 	c := startServer(t, newStore(t)).connect(t, "a.example")
 	c.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices, ResourceNames: make([]string, maxFields)})
-	diff(t, "the status", codes.Internal, c.End()) // gRPC's code for all requests that are not decoded
+	diff(t, "the status", codes.Internal, c.End()) // gRPC's code for any request that fails to decode
 }
 
 // TestListedResources checks that a stream may list resources up to each limit, and no further.

@@ -9,30 +9,30 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// sentStateTTL is how long a sentState is kept after its client's last stream.
+// sentStateTTL is how long a sentState is kept after its client's last stream ends.
 const sentStateTTL = 10 * time.Minute
 
-// nodeKey identifies a client by the node id that it claims. A client that lies gets,
-// for a moment, some resources that its cluster had before.
+// nodeKey identifies a client by the xDS node ID that it claims. A client that claims a false ID only briefly
+// receives some resources that its own cluster had before.
 type nodeKey struct {
 	cluster intent.Path
 	node    string
 }
 
-// sentState remembers which resources a client may still use, so that they can be
-// kept when it reconnects, and which routes it has, so that new ones can wait. A client may reconnect before its last stream is seen to
-// end. Streams therefore write the state continuously, not at their end.
+// sentState records which resources a client may still use, so that they can be retained when it reconnects,
+// and which routes it has, so that new routes can be delayed. A client may reconnect before the server detects
+// that its previous stream has ended, so streams update the state continuously rather than when they end.
 type sentState struct {
 	resources [len(resource.Types)]atomic.Pointer[snapshot.ResourceSet]
-	snapshot  atomic.Pointer[snapshot.Snapshot] // the last one whose routes were sent
+	snapshot  atomic.Pointer[snapshot.Snapshot] // the last snapshot whose routes were sent
 
 	streams   int       // guarded by the server's mu
 	lastEnded time.Time // guarded by the server's mu
 }
 
-// acquireSentState returns a client's state for the use of a stream, which must
-// call releaseSentState when it ends. At most Config.MaxStreams states are kept; a
-// client beyond that gets a state that is forgotten with its stream.
+// acquireSentState returns a client's sentState for use by a stream, which must call releaseSentState when it
+// ends. At most Config.MaxStreams states are kept. Beyond that limit, a client's state is discarded when its
+// stream ends.
 func (s *Server) acquireSentState(key nodeKey) *sentState {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -69,11 +69,12 @@ func (s *Server) expireSentStates(now time.Time) {
 	}
 }
 
-// resume finds out, before the first response, which routes the client may have from an earlier stream. A
-// starting istiod can't be told from one that reconnects, so it is treated alike.
+// resume determines, before the first response, which routes the client may still have from an earlier stream.
+// A starting istiod is indistinguishable from a reconnecting istiod, so both are treated the same.
 //
-// For a client that this process has not served, the previous snapshot is a guess. Only the destinations of
-// its routes are kept then: a policy or a Gateway that the client has already lost must not return.
+// For a client that this process has not served before, the previous snapshot is only a guess. In that case
+// only the destinations of its routes are retained, because a policy or a Gateway that the client has already
+// removed must not reappear.
 func (s *stream) resume(snap *snapshot.Snapshot) {
 	if s.hasResumed || s.sentState == nil {
 		return

@@ -44,7 +44,7 @@ type Server struct {
 	mu              sync.Mutex // guards the rest
 	stopped         bool
 	streams         map[*session]struct{} // served streams that were not told to end
-	unauthenticated map[*session]struct{} // those of them whose client has no credential
+	unauthenticated map[*session]struct{} // the subset of streams whose client is unauthenticated
 	clusterStreams  map[streamGroup]int   // admitted streams
 	streamCount     int                   // admitted streams of all clusters
 	waitingStreams  map[bool]int          // streams that wait for admission, by whether their client has a credential
@@ -54,7 +54,7 @@ type Server struct {
 	workloads agentWorkloads
 }
 
-// New returns a Server. The error is the one of [Config.Validate].
+// New returns a Server, or the error from [Config.Validate].
 func New(config Config) (*Server, error) {
 	if err := config.Validate(); err != nil {
 		return nil, err
@@ -69,9 +69,8 @@ func New(config Config) (*Server, error) {
 	return s, nil
 }
 
-// Run serves until ctx ends. It then gives responses that are being sent time to
-// go out, and returns nil. It returns an error when it can't serve. Run may be
-// called once.
+// Run serves until ctx is done. It then waits briefly for in-flight responses, and returns nil. It returns an
+// error if it can't serve. Run must be called at most once.
 func (s *Server) Run(ctx context.Context) error {
 	if len(s.plaintextListeners) == 0 && s.tlsListener == nil {
 		if err := s.Listen(); err != nil {
@@ -93,7 +92,7 @@ func (s *Server) Run(ctx context.Context) error {
 				failed <- fmt.Errorf("serve xDS on %s: %w", lis.Addr(), err)
 			}
 		})
-		s.config.Logger.Info("xDS is served", "addr", lis.Addr().String(), "tls", len(options) > 0)
+		s.config.Logger.Info("serving xDS", "addr", lis.Addr().String(), "tls", len(options) > 0)
 	}
 	for _, lis := range s.plaintextListeners {
 		start(lis)
@@ -178,9 +177,9 @@ func (s *Server) shutdown(servers []*grpc.Server) {
 	}
 }
 
-// recheckStreams ends each stream whose client no longer belongs to the cluster
-// that it was admitted for: the dialed name may have moved to another cluster,
-// the credential may have expired, its role may have been removed, or the cluster may need one now.
+// recheckStreams ends each stream whose client no longer belongs to the cluster that it was admitted for. For
+// example, the dialed name may have moved to another cluster, the credential may have expired or lost its role,
+// or the cluster may now require a credential.
 func (s *Server) recheckStreams() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -190,7 +189,7 @@ func (s *Server) recheckStreams() {
 	s.expireSentStates(time.Now())
 }
 
-// recheckStream does so for one stream. The caller holds mu.
+// recheckStream is recheckStreams for a single stream. The caller must hold mu.
 func (s *Server) recheckStream(st *session) {
 	switch cluster, err := s.resolveCluster(st.client); {
 	case err != nil && err != errUnknownCluster:
@@ -200,17 +199,17 @@ func (s *Server) recheckStream(st *session) {
 	default:
 		select {
 		case st.recheck <- struct{}{}:
-		default: // it is about to look anyway
+		default: // a recheck is already pending
 		}
 	}
 }
 
-// StreamAggregatedResources serves one client by the state-of-the-world protocol.
+// StreamAggregatedResources serves one client using the state-of-the-world protocol.
 func (s *Server) StreamAggregatedResources(stream discovery.AggregatedDiscoveryService_StreamAggregatedResourcesServer) error {
 	return s.serveStream(stream, stateOfTheWorld, s.serveClient)
 }
 
-// DeltaAggregatedResources serves one client by the delta protocol, or an agent.
+// DeltaAggregatedResources serves one client using the delta protocol, or serves an agent.
 func (s *Server) DeltaAggregatedResources(stream discovery.AggregatedDiscoveryService_DeltaAggregatedResourcesServer) error {
 	switch is, err := isAgent(stream.Context()); {
 	case err != nil:
@@ -218,7 +217,7 @@ func (s *Server) DeltaAggregatedResources(stream discovery.AggregatedDiscoverySe
 		s.recordRefusal(c, err)
 		return err
 	case is && s.config.Checkpoints == nil:
-		return status.Error(codes.Unimplemented, "this server has no configuration for agents")
+		return status.Error(codes.Unimplemented, "this server is not configured to serve agents")
 	case is:
 		return s.serveStream(stream, agentProtocol, s.serveAgent)
 	}

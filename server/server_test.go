@@ -20,7 +20,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestMain runs the tests, and checks that no goroutine of the server is left.
+// TestMain runs the tests, and checks that no server goroutine has leaked.
 func TestMain(m *testing.M) {
 	code := m.Run()
 	deadline := time.Now().Add(wait.Limit)
@@ -46,7 +46,7 @@ func unmarshalled(t testing.TB, b []byte) *discovery.DiscoveryResponse {
 // payloadCounter counts how often each byte array is sent.
 type payloadCounter struct {
 	mu    sync.Mutex
-	first map[*byte]int // backing array → how often
+	first map[*byte]int // backing array → number of sends
 }
 
 func (p *payloadCounter) TagRPC(ctx context.Context, _ *stats.RPCTagInfo) context.Context { return ctx }
@@ -74,15 +74,15 @@ func TestStreamsShareTheirBytes(t *testing.T) {
 		c.MaxStreamsPerCluster = streams
 		c.options = []grpc.ServerOption{grpc.StatsHandler(seen)}
 	})
-	var keep [][]byte // the encoded message is forgotten when nobody sends it
+	var keep [][]byte // hold a reference, because an encoded message is freed when it is not in use
 	h.waitUntilBuilt(t)
 	keep = append(keep, h.desired("a", resource.VirtualService).EncodeStateOfTheWorld(virtualServices))
-	var edges []*xdstest.Istiod
+	var xdsClients []*xdstest.Istiod
 	for i := range streams { // two clusters with the same objects
-		edges = append(edges, h.connect(t, []string{"a.example", "b.example"}[i%2]))
-		edges[i].Ask(virtualServices)
+		xdsClients = append(xdsClients, h.connect(t, []string{"a.example", "b.example"}[i%2]))
+		xdsClients[i].Ask(virtualServices)
 	}
-	for _, c := range edges {
+	for _, c := range xdsClients {
 		c.Ack(c.Next())
 	}
 	seen.mu.Lock()
@@ -92,8 +92,7 @@ func TestStreamsShareTheirBytes(t *testing.T) {
 	}
 }
 
-// TestSlowReaderGetsTheLatest checks that a client that reads slowly skips old
-// versions.
+// TestSlowReaderGetsTheLatest checks that a client that reads slowly skips intermediate versions.
 func TestSlowReaderGetsTheLatest(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-long runs this test")
@@ -127,14 +126,14 @@ func TestSlowReaderGetsTheLatest(t *testing.T) {
 			break
 		}
 	}
-	// It got the responses that were in the transport when it stopped reading, and the latest.
+	// The client receives the responses that were buffered in the transport when it stopped reading, plus the
+	// latest response.
 	if received > 10 {
 		t.Errorf("%d responses for %d changes", received, changes)
 	}
 }
 
-// TestReconnectIsServedAtOnce opens one stream after the other, as an istiod that
-// loses its stream does.
+// TestReconnectIsServedAtOnce opens one stream after another, as istiod does when it loses its stream.
 func TestReconnectIsServedAtOnce(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r", "one", "a"))
@@ -150,8 +149,8 @@ func TestReconnectIsServedAtOnce(t *testing.T) {
 	wait.True(t, "the streams are gone", func() bool { return h.metric(t, "streams") == 0 })
 }
 
-// TestShutdownEndsStreams checks that a shutdown ends served and waiting streams at
-// once, with a status that makes clients dial again.
+// TestShutdownEndsStreams checks that a shutdown immediately closes both active and waiting streams, with a
+// status that makes clients reconnect.
 func TestShutdownEndsStreams(t *testing.T) {
 	h := startServer(t, newStore(t), func(c *Config) { c.ShutdownTimeout = time.Hour })
 	served, waiting := h.connect(t, "a.example"), h.connect(t, "who.example")
@@ -188,7 +187,7 @@ func TestShutdownDoesNotWaitForSlowClients(t *testing.T) {
 
 var sixtyFourKB = strings.Repeat("x", 64<<10)
 
-// TestRequestTooLarge checks the limit of a request's size.
+// TestRequestTooLarge checks the request size limit.
 func TestRequestTooLarge(t *testing.T) {
 	h := startServer(t, newStore(t), func(c *Config) { c.MaxRequestBytes = 1000 })
 	c := h.connect(t, "a.example")

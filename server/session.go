@@ -17,7 +17,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot"
 )
 
-// session is the state of a stream, whatever its protocol.
+// session is the protocol-independent state of a stream.
 type session struct {
 	protocol   *protocol
 	cluster    intent.Path
@@ -25,8 +25,8 @@ type session struct {
 	connection *clusters.Connection
 	transport  *limitConn
 	logger     *slog.Logger
-	nodeKnown  bool   // the client has said who it is
-	endTurn    func() // lets the next stream of the startQueue begin
+	nodeKnown  bool   // the client has sent its xDS node ID
+	endTurn    func() // lets the next stream in the startQueue begin
 
 	endSignal chan struct{} // closed by Server.endStream
 	endReason error         // set before endSignal is closed
@@ -141,22 +141,23 @@ func (s *Server) endStream(session *session, reason error) {
 	delete(s.unauthenticated, session)
 	session.endReason = reason
 	close(session.endSignal)
-	// A client that does not read blocks its stream in a send. It would keep its cluster out of sync, and its
-	// place in the limit of streams, also after a revocation. Any other has time to hear the reason.
+	// A client that does not read blocks its stream in a send. The stream would keep its cluster out of sync
+	// and count toward the stream limit, even after a revocation, so abort the connection after a delay. The
+	// delay gives well-behaved clients time to receive the reason.
 	session.endTimer = time.AfterFunc(max(s.config.ShutdownTimeout, time.Second), session.transport.abort)
 }
 
-// identify records who the client says it is.
+// identify records the xDS node ID and Istio revision that the client claims.
 func (s *session) identify(node, istioRevision string) {
 	s.nodeKnown = true
 	s.connection.Identify(node, istioRevision)
-	s.logger.Info("edge connected", "node", truncate(node), "istioRevision", truncate(istioRevision))
+	s.logger.Info("cluster connected", "node", truncate(node), "istioRevision", truncate(istioRevision))
 }
 
 // logEnd logs the end of a stream, if its start was logged.
 func (s *session) logEnd(err error) {
 	if s.nodeKnown {
-		s.logger.Info("edge disconnected", "reason", truncate(status.Convert(err).Message()))
+		s.logger.Info("cluster disconnected", "reason", truncate(status.Convert(err).Message()))
 	}
 }
 

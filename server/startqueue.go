@@ -10,24 +10,26 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// maxTurn is how long the start of one stream may keep others waiting. Its client may be slow, or silent.
+// maxTurn is how long one stream's startup may keep other streams waiting. Its client may be slow or
+// unresponsive.
 const maxTurn = 50 * time.Millisecond
 
-// startQueue lets only some streams at a time read their subscriptions and get their first responses.
-// When thousands connect at once, they would otherwise all be late, and delay the pushes to those that
-// are connected. Clusters take turns in the order in which they came, however many streams one opens.
+// startQueue limits how many streams concurrently read their subscriptions and receive their first responses.
+// Without it, when thousands of streams connect at once, all of them would be slow, and they would delay pushes
+// to clients that are already connected. Clusters take turns in arrival order, no matter how many streams each
+// cluster opens.
 type startQueue struct {
 	turns *semaphore.Weighted
 
 	mu   sync.Mutex                    // guards last
-	last map[intent.Path]chan struct{} // is closed when the cluster's newest stream no longer waits
+	last map[intent.Path]chan struct{} // closed when the cluster's newest stream stops waiting
 }
 
 func newStartQueue(size int) *startQueue {
 	return &startQueue{turns: semaphore.NewWeighted(int64(size)), last: map[intent.Path]chan struct{}{}}
 }
 
-// wait returns when it is the turn of a stream. The turn ends when done is first called, or after maxTurn.
+// wait blocks until it is the stream's turn. The turn ends when done is first called, or after maxTurn.
 func (q *startQueue) wait(ctx context.Context, cluster intent.Path) (done func(), err error) {
 	own := make(chan struct{})
 	q.mu.Lock()
@@ -42,7 +44,7 @@ func (q *startQueue) wait(ctx context.Context, cluster intent.Path) (done func()
 		}
 	}()
 	if earlier != nil {
-		<-earlier // also if the client has gone, or its next stream would get ahead
+		<-earlier // wait even if the client has disconnected, or its next stream would jump the queue
 	}
 	if err := q.turns.Acquire(ctx, 1); err != nil {
 		return nil, err

@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// TestClustersTakeTurns checks that a cluster with many streams does not keep others waiting, that a silent
-// stream loses its turn, and that one whose client has gone takes none.
+// TestClustersTakeTurns checks that a cluster with many streams does not starve other clusters, that an idle
+// stream loses its turn, and that a stream whose client has disconnected does not use a turn.
 func TestClustersTakeTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q, start, turns := newStartQueue(1), time.Now(), make(chan string, 10)

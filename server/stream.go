@@ -7,31 +7,30 @@ import (
 	"github.com/meshwright/meshwright/snapshot"
 )
 
-// stream serves one client. One goroutine receives requests. Another one runs run,
-// owns all fields, and sends responses. There is no queue: when something changes,
-// the stream compares the resources that it sent last with the desired ones.
+// stream serves one client. One goroutine receives requests. A second goroutine executes run, owns all fields,
+// and sends responses. There is no queue: when something changes, the stream compares the resources that it
+// last sent with the desired resources.
 type stream struct {
 	*session
 	server *Server
 	send   sendFunc
 
-	sentRevision   intent.Revision // of the newest snapshot that was sent
+	sentRevision   intent.Revision // the revision of the newest snapshot that was sent
 	subscriptions  []*subscription // in the order in which they are sent
 	snapshotsReady <-chan struct{} // wakes the stream while snapshots are not ready; else nil
 
-	subscribeDeadline time.Time // first responses wait for more subscriptions until then; zero: they don't
-	removal           removalWindow
-	warmUp            warmUp
-	confirmedRevision intent.Revision    // of the last snapshot that the client had exactly
-	sentState         *sentState         // nil before the first request
-	hasResumed        bool               // see resume
-	previous          *snapshot.Snapshot // whose routes the client may have while it waits for its first ones; nil if none is known
-	pushAgain         bool               // something may be sent now that no event would trigger
-	wakeUpTimer       *time.Timer        // nil before its first use
+	subscribeDeadline    time.Time // until this time, first responses wait for more subscriptions; zero if they don't wait
+	removal              removalWindow
+	warmUp               warmUp
+	acknowledgedRevision intent.Revision    // the revision of the last snapshot that the client acknowledged in full
+	sentState            *sentState         // nil before the first request
+	hasResumed           bool               // see resume
+	previous             *snapshot.Snapshot // the snapshot whose routes the client may have until this stream sends its first routes; nil if unknown
+	pushAgain            bool               // a response may be ready to send, but no event would trigger it
+	wakeUpTimer          *time.Timer        // nil before its first use
 }
 
-// serveClient serves an istiod, or another client that gets its resources in the order in
-// which it needs them.
+// serveClient serves an istiod, or any other client that needs its resources in dependency order.
 func (s *Server) serveClient(session *session, send sendFunc, requests <-chan request, watch *snapshot.Watch) error {
 	st := &stream{session: session, server: s, send: send}
 	defer func() { s.releaseSentState(st.sentState) }()
@@ -66,8 +65,8 @@ func (s *stream) run(requests <-chan request, watch *snapshot.Watch) error {
 	}
 }
 
-// identifyNode records who the client says it is. Only the first request of a
-// stream carries the node.
+// identifyNode records the xDS node that the client claims to be. Only a stream's first request carries the
+// node.
 func (s *stream) identifyNode(r request) {
 	node := r.node.GetId()
 	s.sentState = s.server.acquireSentState(nodeKey{s.cluster, truncate(node)})
@@ -75,7 +74,7 @@ func (s *stream) identifyNode(r request) {
 	s.identify(node, r.node.GetMetadata().GetFields()["ISTIO_REVISION"].GetStringValue())
 }
 
-// wakeUpAt makes the stream push at a time, even without a change or a request.
+// wakeUpAt schedules a push at the given time, even without a change or a request.
 func (s *stream) wakeUpAt(at time.Time) {
 	if s.wakeUpTimer == nil {
 		s.wakeUpTimer = time.NewTimer(time.Until(at))

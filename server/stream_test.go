@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// newBareStream returns a stream of cluster a that has no transport and no goroutines.
+// newBareStream returns a stream for cluster a that has no transport and no goroutines.
 func newBareStream(t *testing.T, server *Server, p *protocol, send sendFunc) *stream {
 	connection := server.config.Tracker.Connect(clusterPath("a"), response.Peer{})
 	t.Cleanup(connection.Close)
@@ -40,8 +40,8 @@ func (s *requestScript) RecvMsg(m any) error {
 	return err
 }
 
-// FuzzRequests sends any sequence of requests. It checks that the stream remembers
-// and sends a limited amount, and that its responses can be decoded.
+// FuzzRequests sends arbitrary sequences of requests. It checks that the numbers of subscriptions and responses
+// stay bounded, and that the responses can be decoded.
 func FuzzRequests(f *testing.F) {
 	encode := func(m proto.Message) []byte {
 		b, err := proto.Marshal(m)

@@ -21,14 +21,14 @@ const (
 // subscription is one type URL that a client has asked for on a stream.
 type subscription struct {
 	typeURL      string
-	resourceType *resource.Type // nil for a type of Istio's that we don't know
+	resourceType *resource.Type // nil for an Istio type that this server does not support
 
 	sent          *snapshot.ResourceSet // the resources in the last response
-	nonce         string                // of the last response; "" before the first one
+	nonce         string                // the nonce of the last response; "" before the first response
 	awaitingACK   bool                  // the client has not answered the last response
-	rejected      bool                  // the client refused the last response
-	rejectedNonce string                // of the last response that the client refused
-	traced        *sentResponse         // the last response, if it belongs to a trace and has no answer
+	rejected      bool                  // the client rejected the last response
+	rejectedNonce string                // the nonce of the last response that the client rejected
+	traced        *sentResponse         // the last response, if it is being traced and has not been answered
 
 	inUse // resources that the client may still use
 
@@ -44,12 +44,12 @@ func (s *stream) subscribe(r request) error {
 	resourceType, known := resource.TypeByURL(r.typeURL)
 	if !known && !isIstioType(r.typeURL) {
 		if r.typeURL != meshConfig && s.server.logLimiter.Allow("type "+r.typeURL) {
-			s.logger.Warn("ignored a request for a type that is not Istio's", "type", r.typeURL)
+			s.logger.Warn("ignored a request for a non-Istio type", "type", r.typeURL)
 		}
 		return nil
 	}
 	if len(s.subscriptions) == maxSubscriptions {
-		return status.Errorf(codes.ResourceExhausted, "a stream takes at most %d types", maxSubscriptions)
+		return status.Errorf(codes.ResourceExhausted, "a stream may subscribe to at most %d types", maxSubscriptions)
 	}
 	sub := &subscription{typeURL: r.typeURL, resourceType: resourceType, initialVersions: r.initialVersions}
 	if known && s.sentState != nil {
@@ -82,7 +82,7 @@ func (s *stream) subscriptionTo(id resource.TypeID) *subscription {
 	return nil
 }
 
-// typeName is the type as metrics and the cluster's status name it.
+// typeName returns the type's name as used in metrics and in the cluster's status.
 func (s *subscription) typeName() string {
 	if s.resourceType == nil {
 		return "unknown"

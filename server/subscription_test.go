@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestEveryTypeGetsResponse subscribes to the types of all releases, to an unknown
-// type of Istio's, and to types that are not Istio's.
+// TestEveryTypeGetsResponse subscribes to the types of all Istio releases, to an unknown Istio type, and to
+// non-Istio types.
 func TestEveryTypeGetsResponse(t *testing.T) {
 	h := startServer(t, newStore(t))
 	c := h.connect(t, "a.example:15010")
@@ -34,7 +34,7 @@ func TestEveryTypeGetsResponse(t *testing.T) {
 		diff(t, r.TypeUrl, &discovery.DiscoveryResponse{TypeUrl: r.TypeUrl, VersionInfo: r.VersionInfo, Nonce: r.Nonce}, r)
 		c.Ack(r)
 	}
-	// No response is due now. The next one comes with the next change.
+	// No response is pending, so the next response must come from the next change.
 	m := h.store
 	m.apply(t, route(t, "r", "one", "a"))
 	if r := c.Next(); r.TypeUrl != virtualServices {

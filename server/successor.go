@@ -2,12 +2,12 @@ package server
 
 import "time"
 
-// successorTimeout is how long a node remembers that an agent has refused its store as replaced.
-// An agent that reaches no other store repeats its rejection at least once a minute.
+// successorTimeout is how long a node remembers that an agent reported its store as replaced. An agent that
+// can't reach any other store repeats the report at least once a minute.
 const successorTimeout = 10 * time.Minute
 
-// successorNotice records that an agent has seen a store that replaces a timeline. The notice is
-// only a reason to warn: the agent may be left over from a restore drill, or it may be stolen.
+// successorNotice records that an agent has seen a store that replaces a timeline. The notice only triggers a
+// warning, because the agent may be left over from a restore drill, or may have been stolen.
 type successorNotice struct {
 	replacedTimeline string
 	receivedAt       time.Time
@@ -23,7 +23,7 @@ func (s *Server) HasSuccessor() bool {
 	return notice.replacedTimeline == s.config.Store.State().Timeline().ID
 }
 
-// recordSuccessor records that the agent of a session has seen a successor of a timeline.
+// recordSuccessor records that the session's agent has seen a successor of replacedTimeline.
 func (s *Server) recordSuccessor(session *session, replacedTimeline string) {
 	s.successor.Store(&successorNotice{replacedTimeline: replacedTimeline, receivedAt: time.Now()})
 	if s.logLimiter.Allow("successor " + string(session.cluster)) {

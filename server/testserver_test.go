@@ -37,7 +37,7 @@ const (
 // memoryStore is the store of a testServer.
 type memoryStore struct {
 	*fleettest.MemoryStore
-	current chan struct{} // closed when the store has everything that was committed
+	current chan struct{} // closed when the store has applied all committed writes
 }
 
 func newMemoryStore() *memoryStore {
@@ -67,7 +67,7 @@ func (m *memoryStore) apply(t testing.TB, ops ...intent.Op) {
 
 func clusterPath(name string) intent.Path { return intent.ClusterPath("edge", name) }
 
-// cluster registers a cluster whose istiods dial NAME.example.
+// cluster returns an operation that registers a cluster. By default, the cluster's istiods dial NAME.example.
 func cluster(t testing.TB, name string, authorities ...string) intent.Op {
 	t.Helper()
 	if authorities == nil {
@@ -80,13 +80,13 @@ func resourcePath(name string) intent.Path {
 	return trafficGroup + "/istio-resources/" + intent.Path(name)
 }
 
-// resourceOp stores an Istio resource for some clusters.
+// resourceOp returns an operation that stores an IstioResource for the given clusters.
 func resourceOp(t testing.TB, kind, name, spec string, clusters ...string) intent.Op {
 	t.Helper()
 	return resourceOf(t, "networking.istio.io/v1", kind, name, spec, clusters...)
 }
 
-// resourceOf is like resource, for any API version.
+// resourceOf is like resourceOp, but for any API version.
 func resourceOf(t testing.TB, apiVersion, kind, name, spec string, clusters ...string) intent.Op {
 	t.Helper()
 	r := &intent.IstioResourceSpec{Resource: intent.KubernetesObject{
@@ -98,14 +98,14 @@ func resourceOf(t testing.TB, apiVersion, kind, name, spec string, clusters ...s
 	return fleettest.PutOp(t, resourcePath(name), r)
 }
 
-// route stores a VirtualService for NAME.mesh.internal that leads to a host.
+// route returns an operation that stores a VirtualService, which routes NAME.mesh.internal to the host to.
 func route(t testing.TB, name, to string, clusters ...string) intent.Op {
 	t.Helper()
 	spec := fmt.Sprintf(`{"hosts":[%q],"http":[{"route":[{"destination":{"host":%q}}]}]}`, name+".mesh.internal", to)
 	return resourceOp(t, "VirtualService", name, spec, clusters...)
 }
 
-// entry stores a ServiceEntry for NAME.entry.example.
+// entry returns an operation that stores a ServiceEntry for NAME.entry.example.
 func entry(t testing.TB, name string, clusters ...string) intent.Op {
 	t.Helper()
 	spec := fmt.Sprintf(`{"hosts":[%q],"ports":[{"number":80,"name":"http","protocol":"HTTP"}],"resolution":"DNS"}`, name+".entry.example")
@@ -119,7 +119,7 @@ type testServer struct {
 	tracker   *clusters.Tracker
 	server    *Server
 	registry  *prometheus.Registry
-	stop      func() // ends Run and waits for it
+	stop      func() // stops Run and waits for it to return
 	watches   []*snapshot.Watch
 }
 
@@ -133,8 +133,8 @@ func newStore(t testing.TB) *memoryStore {
 	return m
 }
 
-// startServer runs a server, and returns when the snapshots are built. change alters the
-// server's configuration.
+// startServer runs a server, and returns when the snapshots are built. The change functions modify the server's
+// configuration.
 func startServer(t testing.TB, m *memoryStore, change ...func(*Config)) *testServer {
 	t.Helper()
 	h := newServer(t, m, change...)
@@ -142,12 +142,12 @@ func startServer(t testing.TB, m *memoryStore, change ...func(*Config)) *testSer
 	select {
 	case <-m.Ready:
 		h.waitUntilBuilt(t)
-	default: // the test closes ready later
+	default: // the test closes m.Ready later
 	}
 	return h
 }
 
-// newServer returns a server that listens but does not run.
+// newServer returns a server that is listening but has not been started.
 func newServer(t testing.TB, m *memoryStore, change ...func(*Config)) *testServer {
 	t.Helper()
 	h := &testServer{store: m, registry: prometheus.NewRegistry()}
@@ -156,7 +156,7 @@ func newServer(t testing.TB, m *memoryStore, change ...func(*Config)) *testServe
 	cache.Source, cache.Logger = m, log
 	cache.IdleTimeout = 5 * time.Millisecond
 	h.snapshots = snapshot.New(cache)
-	for cluster := range m.State().List(intent.KindCluster, "") { // so that an edge finds its snapshot ready
+	for cluster := range m.State().List(intent.KindCluster, "") { // so that the snapshot is ready when a cluster connects
 		h.watches = append(h.watches, h.snapshots.Watch(cluster.Path))
 	}
 	h.tracker = clusters.NewTracker(clusters.TrackerConfig{Store: m})
@@ -164,7 +164,7 @@ func newServer(t testing.TB, m *memoryStore, change ...func(*Config)) *testServe
 	config.Snapshots, config.Store, config.Tracker = h.snapshots, m, h.tracker
 	config.Logger, config.Registerer = log, h.registry
 	config.XDSAddrs = []string{"127.0.0.1:0"}
-	config.RemovalDelay, config.WarmUpDelay, config.SubscribeTimeout = 0, 0, 0 // most clients here ask for one type
+	config.RemovalDelay, config.WarmUpDelay, config.SubscribeTimeout = 0, 0, 0 // most clients in these tests subscribe to only one type
 	config.Resolver = resolver(t, m, "")
 	for _, f := range change {
 		f(&config)
@@ -188,7 +188,7 @@ func resolver(t testing.TB, m *memoryStore, byDefault string) *clusters.Resolver
 	return r
 }
 
-// waitUntilBuilt waits until the snapshots have the store's revision.
+// waitUntilBuilt waits until the snapshots have caught up with the store's revision.
 func (h *testServer) waitUntilBuilt(t testing.TB) {
 	t.Helper()
 	timeout := time.After(wait.Limit)
@@ -217,7 +217,7 @@ func (h *testServer) unwatch() {
 	}
 }
 
-// clusterSnapshot returns the snapshot of a cluster, even if nobody watches it.
+// clusterSnapshot returns a cluster's snapshot, building it if the cluster is not being watched.
 func (h *testServer) clusterSnapshot(cluster string) *snapshot.Snapshot {
 	if snap := h.snapshots.Snapshot(clusterPath(cluster)); snap != nil {
 		return snap
@@ -225,7 +225,7 @@ func (h *testServer) clusterSnapshot(cluster string) *snapshot.Snapshot {
 	return h.snapshots.Build(h.store.State(), clusterPath(cluster))
 }
 
-// dial connects with an authority, which tells the cluster.
+// dial connects with the given :authority, which identifies the cluster.
 func (h *testServer) dial(t testing.TB, authority string, options ...grpc.DialOption) discovery.AggregatedDiscoveryServiceClient {
 	t.Helper()
 	return xdstest.Dial(t, h.server.Addr().String(), append(options, grpc.WithAuthority(authority))...)

@@ -10,13 +10,13 @@ import (
 	"go.opentelemetry.io/otel/trace"
 )
 
-// tracerName names the tracer of pushes. The tracer itself is not kept, because it
-// would stay with the process's first provider.
+// tracerName is the name of the tracer for pushes. The tracer itself is not cached, because it would stay bound
+// to the process's first provider.
 const tracerName = "github.com/meshwright/meshwright/server"
 
-// pushSpan is the trace span of one push, below that of the build which caused it. It
-// starts with the first response, so a push that sends nothing has none. Nor has one
-// whose build belongs to no trace.
+// pushSpan is the trace span for one push, and a child of the span of the build that caused the push. It starts
+// with the first response, so a push that sends nothing has no span. Neither does a push whose build is not
+// traced.
 type pushSpan struct {
 	build        trace.SpanContext
 	span         trace.Span // nil before start, and without a trace
@@ -56,8 +56,8 @@ func (p *pushSpan) response() *sentResponse {
 	return &sentResponse{push: p.span.SpanContext(), at: time.Now()}
 }
 
-// recordAnswer adds the span of the time that the client took to acknowledge the last
-// response, or to refuse it with a message.
+// recordAnswer records a span for the time that the client took to acknowledge or reject the last response.
+// rejection is the client's error message, or "" for an ACK.
 func (s *subscription) recordAnswer(rejection string) {
 	if s.traced == nil {
 		return

@@ -7,17 +7,17 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// These are the reasons why a client without a credential is not served. The log has them, and the
-// client may only get errNoCredential: see concealReason.
+// These are the reasons why an unauthenticated client is not served. They appear in the log, but the client may
+// only receive errNoCredential: see concealReason.
 var (
-	errNotAllowed   = status.Error(codes.Unauthenticated, "the client has no credential, and the cluster's record lacks allowUnauthenticated: connect istiod to an agent, or have an admin set that field")
+	errNotAllowed   = status.Error(codes.Unauthenticated, "the client has no credential, and the cluster record does not set allowUnauthenticated: connect istiod to an agent, or have an admin set that field")
 	errBesideAgent  = status.Error(codes.Unauthenticated, "the client has no credential, and the cluster has an agent: connect istiod to the agent")
-	errNoCredential = status.Error(codes.Unauthenticated, "no cluster is served under this name without a credential: the node's log has the reason")
-	errDisplaced    = status.Error(codes.ResourceExhausted, "this node has reached its limit of streams, and prefers clients with credentials: try another one")
+	errNoCredential = status.Error(codes.Unauthenticated, "no cluster is served at this name without a credential: see the node's log for the reason")
+	errDisplaced    = status.Error(codes.ResourceExhausted, "this node has reached its stream limit, and gives priority to clients with credentials: try another node")
 )
 
-// checkUnauthenticated returns why a cluster is not served to a client without a credential, or nil.
-// Anybody can be such a client, and its answers would count beside those of the cluster's agent.
+// checkUnauthenticated returns an error if cluster must not be served to an unauthenticated client. Anyone can
+// connect as such a client, and its acknowledgments would count alongside those of the cluster's agent.
 func (s *Server) checkUnauthenticated(cluster intent.Path) error {
 	st := s.config.Store.State()
 	switch record := st.Get(cluster); {
@@ -31,19 +31,21 @@ func (s *Server) checkUnauthenticated(cluster intent.Path) error {
 	return nil
 }
 
-// concealReason returns the status for a stream that was not admitted. It does not tell a
-// stranger which clusters exist. Neither does the time: the stream waits for each of these reasons.
-// An agent without a credential is refused before its cluster is looked up.
+// concealReason returns the gRPC status for a stream that was not admitted. It hides which clusters exist from
+// unauthenticated clients. Timing reveals nothing either, because the stream waits for each of the concealed
+// reasons. An agent without a credential is refused before its cluster is looked up.
 func (s *Server) concealReason(c client, reason error) error {
 	code := status.Code(reason)
-	if s.config.RequireCredentials && !c.hasCredential() && !c.isAgent && (code == codes.NotFound || code == codes.Unauthenticated) {
+	lacksCredential := s.config.RequireCredentials && !c.hasCredential() && !c.isAgent
+	revealsCluster := code == codes.NotFound || code == codes.Unauthenticated
+	if lacksCredential && revealsCluster {
 		return errNoCredential
 	}
 	return reason
 }
 
-// displaceUnauthenticated ends one stream without a credential, and reports whether there was
-// any. The caller holds mu.
+// displaceUnauthenticated ends one unauthenticated stream, and reports whether there was one to end. The caller
+// must hold mu.
 func (s *Server) displaceUnauthenticated() bool {
 	for session := range s.unauthenticated {
 		s.metrics.refused.WithLabelValues("streams").Inc()

@@ -23,13 +23,13 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
-// openCluster registers a cluster that is served to clients without a credential.
+// openCluster returns an operation that registers a cluster that allows unauthenticated clients.
 func openCluster(t *testing.T, name string) intent.Op {
 	t.Helper()
 	return fleettest.PutOp(t, clusterPath(name), &intent.ClusterSpec{Authorities: []string{name + ".example"}, AllowUnauthenticated: true})
 }
 
-// putToken stores a join token of a cluster, which is unused if usedBy is "".
+// putToken stores a join token for cluster. The token is unused if usedBy is "".
 func (h *testServer) putToken(t *testing.T, cluster, usedBy string) {
 	t.Helper()
 	h.store.apply(t, intent.PutOp(intent.AgentPath(clusterPath(cluster)), &intent.AgentSpec{JoinTokens: []intent.JoinToken{{Hash: "hash", UsedBy: usedBy}}}))
@@ -44,8 +44,8 @@ func (h secureServer) served(t *testing.T, authority string, pairs ...tls.Certif
 	return c
 }
 
-// TestRecordAllowsUnauthenticated checks that a client without a credential is served from the time
-// that the record allows it until the record no longer does, or an agent joins.
+// TestRecordAllowsUnauthenticated checks that an unauthenticated client is served only while the cluster record
+// allows it and no agent has joined.
 func TestRecordAllowsUnauthenticated(t *testing.T) {
 	g := startSecureServer(t, func(c *Config) { c.RecheckInterval, c.ShutdownTimeout = 5*time.Millisecond, wait.Limit })
 	check := func(what, want string) {
@@ -70,15 +70,17 @@ func TestRecordAllowsUnauthenticated(t *testing.T) {
 	check("beside an agent", refused)
 }
 
-// TestNoUnauthenticatedBesideAgent checks the rule also on a server that asks nobody for credentials.
+// TestNoUnauthenticatedBesideAgent checks that unauthenticated clients are refused once an agent has joined,
+// even on a server that does not require credentials.
 func TestNoUnauthenticatedBesideAgent(t *testing.T) {
 	h := startServer(t, newStore(t), func(c *Config) { c.AdmissionTimeout = time.Millisecond })
 	h.putToken(t, "a", "key")
 	diff(t, "the status", codes.Unauthenticated, h.connect(t, "a.example").End())
 }
 
-// TestStrangerLearnsNoClusters checks that a client without a credential waits, and then gets the same
-// rejection, for a cluster that needs a credential, one that has an agent, one in quarantine, and one that does not exist.
+// TestStrangerLearnsNoClusters checks that an unauthenticated client can't discover clusters. It must wait and
+// then receive the same error whether the cluster requires a credential, has an agent, is quarantined, or does
+// not exist.
 func TestStrangerLearnsNoClusters(t *testing.T) {
 	patient := startSecureServer(t, func(c *Config) { c.AdmissionTimeout = time.Hour })
 	g := startSecureServer(t)
@@ -100,38 +102,38 @@ func TestStrangerLearnsNoClusters(t *testing.T) {
 	wait.True(t, "all streams wait", func() bool { return patient.metric(t, "waiting_streams") == 4 })
 }
 
-// TestStrangersUseUpNoLimit fills each limit with clients that have no credential. One with a
-// credential still gets through.
+// TestStrangersUseUpNoLimit exhausts each limit with unauthenticated clients. An authenticated client must
+// still be served.
 func TestStrangersUseUpNoLimit(t *testing.T) {
 	start := func(t *testing.T, change func(*Config)) (secureServer, tls.Certificate) {
 		t.Helper()
 		g := startSecureServer(t, func(c *Config) { c.AdmissionTimeout, c.ShutdownTimeout = time.Hour, wait.Limit }, change)
 		g.store.apply(t, openCluster(t, "a"))
-		return g, g.authority.EdgeCertificate("edge/a")
+		return g, g.authority.ClusterCertificate("edge/a")
 	}
 	t.Run("streams of a cluster", func(t *testing.T) {
-		g, edge := start(t, func(c *Config) { c.MaxStreamsPerCluster = 1 })
+		g, certificate := start(t, func(c *Config) { c.MaxStreamsPerCluster = 1 })
 		g.served(t, "a.example")
-		g.served(t, "a.example", edge)
+		g.served(t, "a.example", certificate)
 	})
 	t.Run("streams of the node", func(t *testing.T) {
-		g, edge := start(t, func(c *Config) { c.MaxStreams = 1 })
+		g, certificate := start(t, func(c *Config) { c.MaxStreams = 1 })
 		stranger := g.served(t, "a.example")
-		g.served(t, "a.example", edge)
+		g.served(t, "a.example", certificate)
 		diff(t, "the stranger's stream", codes.ResourceExhausted, stranger.End())
 		diff(t, "its next stream", codes.ResourceExhausted, g.connect(t, "a.example").End())
-		diff(t, "a second client with a credential", codes.ResourceExhausted, xdstest.NewIstiod(t.Context(), t, g.over("a.example", edge)(t)).End())
+		diff(t, "a second client with a credential", codes.ResourceExhausted, xdstest.NewIstiod(t.Context(), t, g.over("a.example", certificate)(t)).End())
 	})
 	t.Run("waiting streams", func(t *testing.T) {
 		g, _ := start(t, func(c *Config) { c.MaxWaitingStreams = 1 })
 		g.connect(t, "b.example")
 		wait.True(t, "the stranger waits", func() bool { return g.metric(t, "waiting_streams") == 1 })
-		xdstest.NewIstiod(t.Context(), t, g.over("a.example", g.authority.EdgeCertificate("edge/new"))(t))
+		xdstest.NewIstiod(t.Context(), t, g.over("a.example", g.authority.ClusterCertificate("edge/new"))(t))
 		wait.True(t, "both wait", func() bool { return g.metric(t, "waiting_streams") == 2 })
 	})
 	t.Run("connections", func(t *testing.T) {
-		g, edge := start(t, func(c *Config) { c.MaxConnections = 3 })
-		first := g.served(t, "a.example", edge)
+		g, certificate := start(t, func(c *Config) { c.MaxConnections = 3 })
+		first := g.served(t, "a.example", certificate)
 		for range 10 {
 			conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", g.server.TLSAddr().String())
 			if err != nil {
@@ -139,13 +141,14 @@ func TestStrangersUseUpNoLimit(t *testing.T) {
 			}
 			t.Cleanup(func() { _ = conn.Close() })
 		}
-		g.served(t, "a.example", edge)
+		g.served(t, "a.example", certificate)
 		g.store.apply(t, route(t, "ra", "two", "a"))
 		diff(t, "the update on the oldest connection", []string{"shop/ra"}, xdstest.Names(t, first.Next()))
 	})
 }
 
-// TestStrangerCannotStayByNotReading checks that a stream also ends if the server is blocked in a send.
+// TestStrangerCannotStayByNotReading checks that an unauthenticated client's stream is closed even if the
+// server is blocked sending to it.
 func TestStrangerCannotStayByNotReading(t *testing.T) {
 	m := newStore(t)
 	var ops []intent.Op
@@ -157,7 +160,7 @@ func TestStrangerCannotStayByNotReading(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	stream, err := h.dial(t, "a.example", grpc.WithStaticStreamWindowSize(64<<10)).StreamAggregatedResources(ctx)
-	for i := 0; i < 10 && err == nil; i++ { // a request without a nonce asks for the type again
+	for i := 0; i < 10 && err == nil; i++ { // a request without a nonce makes the server resend the type
 		err = stream.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices})
 	}
 	if err != nil {
@@ -168,7 +171,8 @@ func TestStrangerCannotStayByNotReading(t *testing.T) {
 	wait.True(t, "the stream is gone", func() bool { return h.tracker.Status(clusterPath("a")).Connectivity != response.Connected })
 }
 
-// TestThiefCannotStayByNotReading does the same with a credential, whose streams would keep the next agent out.
+// TestThiefCannotStayByNotReading is like TestStrangerCannotStayByNotReading, but for a client with a stolen
+// credential, whose streams would otherwise lock out the next agent.
 func TestThiefCannotStayByNotReading(t *testing.T) {
 	g := startSecureServer(t, func(c *Config) { c.ShutdownTimeout = time.Millisecond })
 	var ops []intent.Op
@@ -176,7 +180,7 @@ func TestThiefCannotStayByNotReading(t *testing.T) {
 		ops = append(ops, route(t, fmt.Sprint("r", i), strings.Repeat("long-name.", 20)+"example", "a"))
 	}
 	g.store.apply(t, ops...)
-	config := &tls.Config{RootCAs: g.authority.Pool, Certificates: []tls.Certificate{g.authority.EdgeCertificate("edge/a")}}
+	config := &tls.Config{RootCAs: g.authority.Pool, Certificates: []tls.Certificate{g.authority.ClusterCertificate("edge/a")}}
 	stream, err := xdstest.Dial(t, g.server.TLSAddr().String(), grpc.WithTransportCredentials(credentials.NewTLS(config)),
 		grpc.WithAuthority("a.example"), grpc.WithStaticStreamWindowSize(64<<10)).StreamAggregatedResources(t.Context())
 	for i := 0; i < 10 && err == nil; i++ {
@@ -190,9 +194,9 @@ func TestThiefCannotStayByNotReading(t *testing.T) {
 	wait.True(t, "the stream is gone", func() bool { return g.tracker.Status(clusterPath("a")).Connectivity != response.Connected })
 }
 
-// goroutinesIn counts the goroutines that run a function of any package.
+// goroutinesIn counts the goroutines that are running function, which may be in any package.
 func goroutinesIn(function string) int {
 	var b strings.Builder
-	_ = pprof.Lookup("goroutine").WriteTo(&b, 2) // a Builder does not fail
+	_ = pprof.Lookup("goroutine").WriteTo(&b, 2) // writing to a Builder never fails
 	return strings.Count(b.String(), function)
 }

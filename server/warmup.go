@@ -7,12 +7,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// maxWarmUps limits how many times Config.WarmUpDelay routes wait while further destinations are added.
+// maxWarmUps limits how long routes are delayed while more destinations keep being added, as a multiple of
+// Config.WarmUpDelay.
 const maxWarmUps = 5
 
-// warmUp is the time during which routes to a new host or subset wait. istiod pushes clusters and
-// routes together, and Envoy uses a route at once, but a cluster only after it has asked for its
-// endpoints. Calls between the two would get 503.
+// warmUp is the period during which routes to a new host or subset are delayed. istiod pushes Envoy clusters
+// and routes together. Envoy uses a route immediately, but can use a cluster only after it has fetched the
+// cluster's endpoints. Calls in between would fail with 503.
 type warmUp struct {
 	startedAt time.Time // zero while no routes wait
 	endsAt    time.Time // zero until the client has acknowledged the destinations, except for first routes
@@ -51,8 +52,9 @@ func (s *stream) updateWarmUp(snap *snapshot.Snapshot) {
 	}
 }
 
-// updateFirstWarmUp is updateWarmUp for the first routes of a client that may have older ones. It ends in time
-// whatever the client does, because a starting istiod exits without them.
+// updateFirstWarmUp is updateWarmUp for the first routes sent to a client that may have older routes. This
+// warm-up always ends on time, regardless of the client's acknowledgments, because a starting istiod exits if
+// it does not receive its routes.
 func (s *stream) updateFirstWarmUp(snap *snapshot.Snapshot, hosts, rules *subscription) {
 	now, w, delay, had := time.Now(), &s.warmUp, s.server.config.WarmUpDelay, s.previous.XDSResources
 	isAcked := func(sub *subscription) bool { return sub != nil && sub.sent != nil && sub.isAcked() }
@@ -68,5 +70,5 @@ func (s *stream) updateFirstWarmUp(snap *snapshot.Snapshot, hosts, rules *subscr
 	}
 }
 
-// isActive reports whether routes wait.
+// isActive reports whether routes are being delayed.
 func (w warmUp) isActive() bool { return !w.startedAt.IsZero() }

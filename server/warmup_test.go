@@ -82,7 +82,8 @@ func TestWarmUp(t *testing.T) {
 	s.expect("the route for a new host does not wait", serviceEntries+"[shop/one shop/three shop/two]", virtualServices+"[shop/r shop/r3]")
 }
 
-// TestRoutesComeAfterWarmUp checks that the routes need no further change or request.
+// TestRoutesComeAfterWarmUp checks that routes are sent after the warm-up delay without any further change or
+// request.
 func TestRoutesComeAfterWarmUp(t *testing.T) {
 	m := newStore(t)
 	h := startServer(t, m, func(c *Config) { c.WarmUpDelay = 10 * time.Millisecond })
@@ -96,8 +97,9 @@ func TestRoutesComeAfterWarmUp(t *testing.T) {
 	diff(t, "routes", []string{"shop/r"}, xdstest.Names(t, c.Next()))
 }
 
-// TestReconnectInSteps moves the calls to another subset while the client is away. It then gets the change in the
-// same steps as a connected one, whether this process has served it before or only knows the previous snapshot.
+// TestReconnectInSteps moves traffic to another subset while the client is disconnected. On reconnecting, the
+// client must receive the change in the same steps as a connected client would, whether this process has served
+// the client before or only has the previous snapshot.
 func TestReconnectInSteps(t *testing.T) {
 	const host = "one.entry.example"
 	for _, isRestarted := range []bool{false, true} {

@@ -7,18 +7,20 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// maxRevisionsBack limits the work of [Cache.AcknowledgedSnapshot], which a whole fleet may ask for at once.
+// maxRevisionsBack limits how many revisions [Cache.AcknowledgedSnapshot] looks back. It bounds the work when a
+// whole fleet requests earlier snapshots at once.
 const maxRevisionsBack = 1000
 
-// earlierBuilder builds snapshots as of one revision. Like clusters have acknowledged the same one, and share the work.
+// earlierBuilder builds snapshots as of one earlier revision. Similar clusters tend to have acknowledged the
+// same revision, so they share the work.
 type earlierBuilder struct {
-	mu       sync.Mutex // guards the rest
+	mu       sync.Mutex // guards the fields below
 	revision intent.Revision
 	build    func(cluster intent.Path) *Snapshot
 }
 
-// AcknowledgedSnapshot returns the snapshot that the cluster of a current one has acknowledged last, as far as
-// the store knows. It returns nil if that has the same routes, or if it is unknown or too old.
+// AcknowledgedSnapshot returns the last snapshot that current's cluster acknowledged, according to the store.
+// It returns nil if that snapshot has the same routes as current, or is unknown or too old.
 func (c *Cache) AcknowledgedSnapshot(current *Snapshot) *Snapshot {
 	st := c.config.Source.State()
 	acknowledged := st.ClusterStatus(current.Cluster).Types

@@ -9,9 +9,9 @@ import (
 	"github.com/meshwright/meshwright/internal/metricstest"
 )
 
-// BenchmarkOneChange measures the build after a change of one access point, which affects
-// one cluster, in stores of several sizes. The largest has 5,000 clusters. clusters/op is
-// the number of clusters with a new snapshot.
+// BenchmarkOneChange measures the rebuild after a change to one access point, which affects one cluster, in
+// stores of several sizes. The largest store has 5,000 clusters. clusters/op is the number of clusters with a
+// new snapshot.
 func BenchmarkOneChange(b *testing.B) {
 	for _, intents := range []int{10, 1_000, 100_000} {
 		b.Run(fmt.Sprint(intents), func(b *testing.B) {
@@ -34,9 +34,8 @@ func BenchmarkOneChange(b *testing.B) {
 	}
 }
 
-// BenchmarkRestart measures a node's builds after a restart: until it is ready, until
-// it has the summaries of all clusters, and until it has all their snapshots. B/intent is
-// the memory that the result needs.
+// BenchmarkRestart measures how long a restarted node takes to become ready, to build the summaries of all
+// clusters, and to build all their snapshots. B/intent is the memory that the result uses.
 func BenchmarkRestart(b *testing.B) {
 	for _, intents := range []int{1_000, 100_000} {
 		m := largeFleet(b, intents, max(2, intents/20))

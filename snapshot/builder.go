@@ -14,30 +14,30 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// builder generates and encodes the objects that follow from one State. Clusters with
-// equal objects share them.
+// builder generates and encodes the objects for one State. Clusters with equal objects share them.
 type builder struct {
 	state          *state.State
 	pool           *resourcePool
-	shared         *sharedCache // Istio resources, which outlive a State
-	sharedInState  *sharedCache // all other units
-	log            *slog.Logger // of the panics of generators; without one they are not recovered
+	shared         *sharedCache // output of IstioResources, which stays valid across States
+	sharedInState  *sharedCache // output of all other units, valid for this State only
+	log            *slog.Logger // logs generator panics; if nil, panics are not recovered
 	generatedCount atomic.Int64 // how many units were generated, counted once per cluster
 }
 
-// newBuilder returns a builder that shares no output with others.
+// newBuilder returns a builder that shares no output with other builders.
 func newBuilder(st *state.State, pool *resourcePool, log *slog.Logger) *builder {
 	return &builder{state: st, pool: pool, shared: &sharedCache{}, sharedInState: &sharedCache{}, log: log}
 }
 
 // sharedCache holds objects that are the same for several clusters.
 type sharedCache struct {
-	mu      sync.Mutex // guards the rest
+	mu      sync.Mutex // guards the fields below
 	units   map[sharedKey]unitOutput
 	classes map[sharedKey]plan.ClassFunc // by unit, parts and State
 }
 
-// classesOf is [plan.ClassesOf], which costs more than a lookup.
+// classesOf returns the result of [plan.ClassesOf], which it caches because the call costs more than a map
+// lookup.
 func (c *sharedCache) classesOf(st *state.State, unit *intent.Object, parts plan.Parts) plan.ClassFunc {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -53,7 +53,8 @@ func (c *sharedCache) classesOf(st *state.State, unit *intent.Object, parts plan
 	return classOf
 }
 
-// maxClassFuncs limits the memory for fleets in which each cluster has units of its own.
+// maxClassFuncs limits the number of cached class functions, to bound memory in fleets where every cluster has
+// its own units.
 const maxClassFuncs = 10_000
 
 // sharedKey holds everything that shared objects depend on.
@@ -63,7 +64,7 @@ type sharedKey struct {
 	namespace string
 	parts     plan.Parts
 	isAmbient bool
-	state     *state.State // nil for an Istio resource, which depends on nothing else
+	state     *state.State // nil for an IstioResource, whose output does not depend on the rest of the State
 }
 
 func (c *sharedCache) get(of sharedKey) unitOutput {
@@ -81,22 +82,22 @@ func (c *sharedCache) put(of sharedKey, made unitOutput) {
 	c.units[of] = made
 }
 
-// clear empties the cache. It is worth its memory only while many clusters are built.
+// clear empties the cache, which is only worth its memory while many clusters are being built.
 func (c *sharedCache) clear() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.units, c.classes = nil, nil
 }
 
-// unitBuild generates one unit for one cluster after another.
+// unitBuild generates one unit's objects for a sequence of clusters.
 type unitBuild struct {
 	*builder
-	state    *state.State     // that the clusters get
-	unit     *intent.Object   // nil: there is no such intent
-	parts    plan.Parts       // that may have changed
-	clusters []intent.Path    // for which it is built, in path order
-	records  []*intent.Object // of these clusters
-	next     int              // the index of the first cluster that forCluster has not passed
+	state    *state.State     // the State that these clusters are served from
+	unit     *intent.Object   // nil if the intent does not exist
+	parts    plan.Parts       // the parts that may have changed
+	clusters []intent.Path    // the clusters to build the unit for, in path order
+	records  []*intent.Object // the cluster records, parallel to clusters
+	next     int              // index of the first cluster that forCluster has not yet advanced past
 	classOf  plan.ClassFunc
 	byClass  map[plan.ClusterClass]unitOutput
 }
@@ -109,8 +110,8 @@ func (b *builder) unitBuild(stage *diff.Diff, st *state.State, path intent.Path)
 	return out
 }
 
-// forCluster returns the unit's output for a cluster, which is empty if the unit does not
-// concern the cluster. Callers must ask in path order. See [builder.generate].
+// forCluster returns the unit's output for cluster, which is empty if the unit does not apply to that cluster.
+// Clusters must be requested in path order. See [builder.generate].
 func (u *unitBuild) forCluster(cluster intent.Path, last unitOutput, usePool bool) (made unitOutput, reliable bool) {
 	for u.next < len(u.clusters) && u.clusters[u.next] < cluster {
 		u.next++
@@ -126,15 +127,16 @@ func (u *unitBuild) forCluster(cluster intent.Path, last unitOutput, usePool boo
 	if known, ok := u.byClass[class]; ok {
 		return known, true
 	}
-	if made, reliable = u.generate(u.state, u.unit, record, u.parts, last, usePool); reliable && class.IsShared() {
+	made, reliable = u.generate(u.state, u.unit, record, u.parts, last, usePool)
+	if reliable && class.IsShared() {
 		u.byClass[class] = made
 	}
 	return made, reliable
 }
 
-// generate makes the objects of some parts of a unit for one cluster. If a generator panics, these
-// parts keep their last good objects and report a problem, and reliable is false. Objects that are
-// kept come from the pool.
+// generate produces the objects for the given parts of unit on one cluster. If a generator panics, those parts
+// keep their last good objects and report a problem, and reliable is false. Objects that will be kept in memory
+// are interned in the pool.
 func (b *builder) generate(st *state.State, unit, cluster *intent.Object, parts plan.Parts, last unitOutput, usePool bool) (made unitOutput, reliable bool) {
 	defer func() {
 		if b.log == nil {
@@ -153,14 +155,15 @@ func (b *builder) generate(st *state.State, unit, cluster *intent.Object, parts 
 	if unit.Kind() == intent.KindIstioResource {
 		cache, key.state, key.namespace, key.isAmbient = b.shared, nil, st.ResourceNamespace(unit), plan.ConfiguresZtunnel(st, unit, cluster)
 	}
-	if made = cache.get(key); made == (unitOutput{}) {
+	made = cache.get(key)
+	if made == (unitOutput{}) {
 		made = b.encode(st, unit, cluster, parts, true)
 		cache.put(key, made)
 	}
 	return made, true
 }
 
-// encode plans and renders some parts of a unit, and encodes their objects.
+// encode plans and renders the given parts of unit, and encodes the resulting objects.
 func (b *builder) encode(st *state.State, unit, cluster *intent.Object, parts plan.Parts, usePool bool) (made unitOutput) {
 	b.generatedCount.Add(1)
 	parts &= plan.PartsOn(st, unit, cluster)
@@ -192,8 +195,8 @@ func (b *builder) encodePart(st *state.State, unit, cluster *intent.Object, part
 // A unitLister lists units that have objects on a cluster.
 type unitLister func(st *state.State, cluster intent.Path) []intent.Path
 
-// build builds a cluster's snapshot out of some units. It returns nil if there is no such
-// cluster.
+// build builds the cluster's snapshot from the units that list returns. It returns nil if the cluster does not
+// exist.
 func (b *builder) build(cluster intent.Path, list unitLister, usePool bool, workers int) *Snapshot {
 	st := b.state.ForCluster(cluster)
 	record := st.Get(cluster)
@@ -214,9 +217,10 @@ func (b *builder) build(cluster intent.Path, list unitLister, usePool bool, work
 
 func maxWorkers() int { return runtime.GOMAXPROCS(0) }
 
-// forEach calls do for 0 to n-1, several at a time.
+// forEach calls do for each index from 0 to n-1, using up to workers goroutines.
 func forEach(n, workers int, do func(i int)) {
-	if workers = min(workers, n); workers <= 1 {
+	workers = min(workers, n)
+	if workers <= 1 {
 		for i := range n {
 			do(i)
 		}

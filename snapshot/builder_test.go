@@ -11,9 +11,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// FuzzIstioResource checks that an Istio resource of any kind and content is either
-// refused with a reason, or becomes an object that can be encoded and written as a
-// manifest.
+// FuzzIstioResource checks that an IstioResource of any kind and content is either rejected with a reason, or
+// becomes an object that can be encoded and written as a manifest.
 func FuzzIstioResource(f *testing.F) {
 	for id, t := range resource.Types {
 		f.Add(byte(id), t.APIVersion(), []byte(`{}`))
@@ -32,7 +31,7 @@ func FuzzIstioResource(f *testing.F) {
 		raw.Resource.APIVersion, raw.Resource.Kind, raw.Resource.Spec = apiVersion, resource.Types[int(id)%len(resource.Types)].Kind, spec
 		o := &intent.Object{Path: fleettest.IstioResourcePath(0, 0), Metadata: intent.Metadata{Name: "r0"}, Spec: raw}
 		if !json.Valid(spec) {
-			return // the REST layer refuses it before
+			return // the REST layer rejects invalid JSON earlier
 		}
 		o.Normalize()
 		if o.Validate() != nil {
@@ -64,7 +63,7 @@ func checkManifests(t *testing.T, m *fleettest.MemoryStore) {
 	t.Helper()
 	cache := newBuiltCache(m)
 	snap := cache.Snapshot(fleettest.ClusterPath(0))
-	if snap.Len() != 3 { // with the group's Namespace and Sidecar
+	if snap.Len() != 3 { // the resource, plus the group's Namespace and Sidecar
 		t.Fatalf("with the accepted resource there are %d objects, problems %v", snap.Len(), snap.Problems(""))
 	}
 	for o := range snap.Objects() {

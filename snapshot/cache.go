@@ -17,15 +17,15 @@ import (
 
 // Source is the store that a Cache reads.
 type Source interface {
-	// State is the current State.
+	// State returns the current State.
 	State() *state.State
-	// Changed is closed at the next change of State.
+	// Changed returns a channel that is closed when the State next changes.
 	Changed() <-chan struct{}
-	// Since lists the transactions after a revision, in order; false when they
-	// are no longer all known.
+	// Since returns the transactions after the given revision, in order. It returns false if some of them are
+	// no longer available.
 	Since(intent.Revision) ([]state.Transaction, bool)
-	// WaitReady returns once the State holds everything that was committed, or
-	// with the reason why it never will.
+	// WaitReady blocks until the State contains every committed write. It returns an error if that can never
+	// happen.
 	WaitReady(context.Context) error
 }
 
@@ -35,29 +35,29 @@ type Config struct {
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
 
-	// The cache builds a change when no other has followed for DebounceAfter, or
-	// when the change has waited for DebounceMax, whichever comes first.
+	// The cache builds a change once no further change has arrived for DebounceAfter, or once the change has
+	// waited for DebounceMax, whichever comes first.
 	DebounceAfter time.Duration
 	DebounceMax   time.Duration
 
-	// IdleTimeout is how long the cache keeps a snapshot after its last watch
-	// ended: an istiod that lost its connection soon comes back.
+	// IdleTimeout is how long the cache keeps a snapshot after its last watch ends, because an istiod that
+	// loses its connection usually reconnects soon.
 	IdleTimeout time.Duration
 }
 
-// DefaultConfig returns the times that suit a busy server.
+// DefaultConfig returns a Config with timings suitable for a busy node.
 func DefaultConfig() Config {
 	return Config{DebounceAfter: time.Millisecond, DebounceMax: 20 * time.Millisecond, IdleTimeout: time.Minute}
 }
 
-// Cache keeps the [Snapshot] of each watched cluster and the [Summary] of every
-// cluster current. Only Run changes it; readers get immutable values.
+// Cache maintains an up-to-date [Snapshot] for each watched cluster and a [Summary] for every cluster. Only Run
+// modifies the cache; readers receive immutable values.
 type Cache struct {
 	config  Config
 	metrics *metrics
 	pool    *resourcePool
 	shared  sharedCache
-	inSet   *sharedCache // the shared output of the State in built
+	inSet   *sharedCache // output shared between clusters, valid for built.state
 	built   *builtState  // owned by Run
 	earlier earlierBuilder
 
@@ -65,18 +65,18 @@ type Cache struct {
 	ready    atomic.Bool
 	complete atomic.Bool
 
-	requests chan struct{} // wakes Run when somebody watches a cluster without a snapshot
+	requests chan struct{} // wakes Run when a watch starts on a cluster that has no snapshot
 
-	mu        sync.RWMutex // guards the rest
+	mu        sync.RWMutex // guards the fields below
 	clusters  map[intent.Path]*clusterEntry
 	requested []intent.Path // watched clusters that have no snapshot yet
 	unwatched []watchEnd    // oldest first
-	advanced  chan struct{} // closed when revision moves on
+	advanced  chan struct{} // closed when revision advances
 }
 
 // clusterEntry holds the published state of a cluster, and its watches.
 type clusterEntry struct {
-	snapshot       *Snapshot // nil unless the cluster is, or was just, watched
+	snapshot       *Snapshot // nil unless the cluster is watched or was watched recently
 	summary        *Summary  // nil until it is built, and for an unknown cluster
 	watches        map[*Watch]struct{}
 	unwatchedSince time.Time // when the last watch ended
@@ -98,7 +98,7 @@ func New(config Config) *Cache {
 	}
 }
 
-// entry returns the entry of a cluster, and adds one if there is none. The caller holds mu.
+// entry returns the cluster's entry, creating it if necessary. The caller must hold mu.
 func (c *Cache) entry(cluster intent.Path) *clusterEntry {
 	entry := c.clusters[cluster]
 	if entry == nil {
@@ -108,8 +108,8 @@ func (c *Cache) entry(cluster intent.Path) *clusterEntry {
 	return entry
 }
 
-// Snapshot returns the current snapshot of a watched cluster. It is nil until Run has
-// built it, and for an unknown cluster.
+// Snapshot returns the current snapshot of a watched cluster. It returns nil if Run has not built the snapshot
+// yet or the cluster is unknown.
 func (c *Cache) Snapshot(cluster intent.Path) *Snapshot {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -119,8 +119,8 @@ func (c *Cache) Snapshot(cluster intent.Path) *Snapshot {
 	return nil
 }
 
-// Summary returns the versions and sizes of a cluster's snapshot. It is nil until Run
-// has built it, and for an unknown cluster.
+// Summary returns the versions and sizes of a cluster's snapshot. It returns nil if Run has not built the
+// summary yet or the cluster is unknown.
 func (c *Cache) Summary(cluster intent.Path) *Summary {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -130,14 +130,14 @@ func (c *Cache) Summary(cluster intent.Path) *Summary {
 	return nil
 }
 
-// Build builds a cluster's snapshot from a State, for the caller only: the cache does
-// not keep it. It returns nil if the State has no such cluster.
+// Build builds the cluster's snapshot from st without caching it. It returns nil if the cluster does not exist
+// in st.
 func (c *Cache) Build(st *state.State, cluster intent.Path) *Snapshot {
 	return c.Builder(st, "")(cluster)
 }
 
-// Builder returns a function like Build, whose calls share the work for equal clusters. It builds
-// only the part of a snapshot that concerns one intent, or for "" all of it.
+// Builder returns a function that works like Build, but shares work between equivalent clusters. If the path of
+// is not empty, the function builds only the part of the snapshot that relates to that intent.
 func (c *Cache) Builder(st *state.State, of intent.Path) func(cluster intent.Path) *Snapshot {
 	b, units := newBuilder(st, c.pool, c.config.Logger), plan.ClusterUnits
 	if of != "" {
@@ -146,9 +146,9 @@ func (c *Cache) Builder(st *state.State, of intent.Path) func(cluster intent.Pat
 	return func(cluster intent.Path) *Snapshot { return b.build(cluster, units, false, 1) }
 }
 
-// Rebuild returns the snapshot of the same cluster from another State, given the changes that
-// lead there from the State of snap. It builds only the affected units. Like Build, it
-// is for the caller only, and returns nil if there is no such cluster.
+// Rebuild returns the snapshot of snap's cluster in the State next, given the changes from old (the State that
+// snap was built from) to next. It builds only the affected units. Like Build, it does not cache the result,
+// and returns nil if the cluster does not exist.
 func (c *Cache) Rebuild(snap *Snapshot, old, next *state.State, changes []state.Change) *Snapshot {
 	stage := diff.New(old, next, changes).ForCluster(snap.Cluster)
 	next = stage.New
@@ -179,9 +179,8 @@ func (c *Cache) Advanced() <-chan struct{} {
 	return c.advanced
 }
 
-// IsReady reports whether the store has caught up with the commit index, and the
-// cache has built from it. Before that, the server must send nothing: istiod would
-// delete the missing objects.
+// IsReady reports whether the store has caught up with the commit index and the cache has been built from it.
+// Until then, the xDS server must send nothing, because istiod would delete the missing objects.
 func (c *Cache) IsReady() bool { return c.ready.Load() }
 
 // IsComplete reports whether every cluster has a summary.

@@ -53,7 +53,7 @@ func waitUntilBuilt(t testing.TB, m *fleettest.MemoryStore, cache *Cache) {
 	}
 }
 
-// kindsOf lists the kinds of some types.
+// kindsOf returns the kinds of the types in the mask.
 func kindsOf(types resource.TypeMask) []string {
 	var out []string
 	for id := range resource.TypeCount {
@@ -64,9 +64,8 @@ func kindsOf(types resource.TypeMask) []string {
 	return out
 }
 
-// TestChangeWakesAffectedClusters checks that a change wakes only the watches of the
-// clusters that it affects, with the types that changed, and that all other snapshots stay
-// the same.
+// TestChangeWakesAffectedClusters checks that a change notifies only the affected clusters' watches, that the
+// notification lists the changed types, and that all other snapshots stay the same.
 func TestChangeWakesAffectedClusters(t *testing.T) {
 	m := fleettest.Fleet(t, 3)
 	cache := startCache(t, m)
@@ -128,8 +127,8 @@ func TestNoSnapshotBeforeStoreIsReady(t *testing.T) {
 	}
 }
 
-// TestDeletedClusterHasNoSnapshot checks that a deleted cluster has no snapshot, which is
-// not the same as an empty one, and that its watch is woken.
+// TestDeletedClusterHasNoSnapshot checks that a deleted cluster has no snapshot, as opposed to an empty
+// snapshot, and that its watch is notified.
 func TestDeletedClusterHasNoSnapshot(t *testing.T) {
 	m := fleettest.Fleet(t, 3)
 	cache := startCache(t, m)
@@ -147,7 +146,8 @@ func TestDeletedClusterHasNoSnapshot(t *testing.T) {
 	}
 }
 
-// TestBundleClusterKeepsXDS checks that delivery "bundle" takes nothing from an istiod that is still connected.
+// TestBundleClusterKeepsXDS checks that switching to "bundle" delivery does not remove any resources from an
+// istiod that is still connected.
 func TestBundleClusterKeepsXDS(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	cache := startCache(t, m)
@@ -166,8 +166,8 @@ func TestBundleClusterKeepsXDS(t *testing.T) {
 	}
 }
 
-// TestOwnPolicyNeedsBundleInAmbientMode checks that a policy among the Istio resources goes into the API server
-// if the cluster or the group is ambient, although no app is placed.
+// TestOwnPolicyNeedsBundleInAmbientMode checks that a policy that is defined as an IstioResource is written to
+// the API server if the cluster or the group uses ambient mode, even if no app is placed.
 func TestOwnPolicyNeedsBundleInAmbientMode(t *testing.T) {
 	m := fleettest.Clusters(t, 2)
 	policy := fleettest.IstioResourceSpec("deny", 0, 1)
@@ -244,9 +244,8 @@ func TestObjectMovesToAnotherIntent(t *testing.T) {
 	}
 }
 
-// TestPanicKeepsLastObjects checks that a cluster keeps its objects when their generator
-// panics, even if the generator panicked for another cluster before, which had no such
-// objects.
+// TestPanicKeepsLastObjects checks that a cluster keeps its objects when their generator panics, even if the
+// generator first panicked for another cluster that had no such objects.
 func TestPanicKeepsLastObjects(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), fleettest.IstioResourceSpec("x", 1)))
@@ -276,8 +275,8 @@ func TestPanicKeepsLastObjects(t *testing.T) {
 	}
 }
 
-// TestPanicInFirstBuild checks that a snapshot is not complete when a generator panics while
-// the cluster's objects are unknown, and that it is complete once the generator works again.
+// TestPanicInFirstBuild checks that a snapshot is incomplete if a generator panics before the cluster's objects
+// have ever been built, and that it becomes complete once the generator works again.
 func TestPanicInFirstBuild(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), fleettest.IstioResourceSpec("x", 1)))
@@ -324,14 +323,14 @@ func newCache(m *fleettest.MemoryStore) *Cache {
 	return New(c)
 }
 
-// buildAll builds until no cluster is missing.
+// buildAll calls refresh until all clusters have been built.
 func (c *Cache) buildAll(st *state.State) {
 	for c.refresh(st) {
 	}
 }
 
-// TestSharedObjectsBelongToEachIntent checks that the objects of an external service include those
-// that it shares with other external services of the same host, each once.
+// TestSharedObjectsBelongToEachIntent checks that an external service's objects include the objects that it
+// shares with other external services for the same host, without duplicates.
 func TestSharedObjectsBelongToEachIntent(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	tg := fleettest.GroupPath(0) + "/traffic-group-intents/tg"
@@ -378,7 +377,7 @@ func TestDeletionLeavesNothing(t *testing.T) {
 	}
 }
 
-// deleteAll deletes everything in a random order, while the Cache follows.
+// deleteAll deletes everything in a random order, updating a Cache along the way.
 func deleteAll(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.Dice) {
 	t.Helper()
 	full := d.Store.State()
@@ -410,11 +409,11 @@ func deleteAll(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.Dice) {
 	empty := d.Store.State()
 	records := 0
 	for r := range empty.Records() { // the header, objects and addresses
-		if r.HistoryEntry == nil && r.Writes == nil { // both have a fixed limit
+		if r.HistoryEntry == nil && r.Writes == nil { // history entries and write sets have fixed size limits
 			records++
 		}
 	}
-	domains := map[string]bool{} // They stay excluded, because their CAs are still valid.
+	domains := map[string]bool{} // These trust domains stay excluded, because their CAs are still valid.
 	for cluster := range full.List(intent.KindCluster, "") {
 		domains[cluster.ClusterSpec().TrustDomain] = true
 	}

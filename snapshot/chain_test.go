@@ -17,14 +17,14 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// chainCost is the work and the output of a change, counted and not timed.
+// chainCost measures the work and the output that a change causes, as counts instead of times.
 type chainCost struct {
-	Generated float64 // units, by the cache
-	Diffs     int     // in the dry run
+	Generated float64 // units that the cache generated
+	Diffs     int     // diffs in the dry run
 	Warnings  int
 }
 
-// TestChainCostsDoNotGrow makes the same changes in a small and in a large chain.
+// TestChainCostsDoNotGrow checks that the same changes cost the same in a small and a large chain of shops.
 func TestChainCostsDoNotGrow(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-long runs this test")
@@ -94,7 +94,8 @@ func chainCosts(t *testing.T, chain fleettest.Chain) map[string]chainCost {
 	return costs
 }
 
-// TestPreviewGroupsEqualClusters checks the groups of a dry run, also for readers who may see some clusters only.
+// TestPreviewGroupsEqualClusters checks how a dry run groups clusters with identical changes, including for
+// readers who may see only some clusters.
 func TestPreviewGroupsEqualClusters(t *testing.T) {
 	m := fleettest.Shops(t, fleettest.Chain{Shops: 6, HasTrustDomains: true})
 	old, next, changes := m.MustChange(t, fleettest.PutOp(t, fleettest.ChainService("local-0")+"/clients/local-1/access-points/read", fleettest.AccessPointSpec("GET")))
@@ -103,7 +104,7 @@ func TestPreviewGroupsEqualClusters(t *testing.T) {
 	for _, shop := range shops {
 		names = append(names, shop.ClusterName())
 	}
-	const five = "5 clusters with tier=shop (not edge/shop-5)"
+	const five = "5 clusters with tier=shop (not shop-5)"
 	for _, test := range []struct {
 		visible int
 		want    []string
@@ -132,7 +133,7 @@ func TestPreviewGroupsEqualClusters(t *testing.T) {
 	}
 }
 
-// BenchmarkChain measures writes to a chain of 10,000 shops, from their admission to the new summaries.
+// BenchmarkChain measures writes to a chain of 10,000 shops, from admission until the new summaries are built.
 func BenchmarkChain(b *testing.B) {
 	chain := fleettest.Chain{Shops: 10_000, HasGateways: true, HasTrustDomains: true}
 	m := fleettest.Shops(b, chain)

@@ -17,8 +17,8 @@ func (s *Snapshot) Description() Description {
 	return Description{Delivery: s.Delivery, HasAmbientPods: s.summary.HasAmbientPods(), SecretsVersion: s.TypeVersion(resource.Secret)}
 }
 
-// WithDescription returns a result of [Mirror.Next] with the description of its original, so that
-// both have the same channels and versions.
+// WithDescription returns a copy of s, a result of [Mirror.Next], with d applied. If d describes the original
+// snapshot on the hub, the copy has the same delivery channels and versions as the original.
 func (s *Snapshot) WithDescription(d Description) *Snapshot {
 	next, v := *s, *s.view
 	next.Delivery, next.view = d.Delivery, &v
@@ -32,8 +32,8 @@ func (s *Snapshot) WithDescription(d Description) *Snapshot {
 	return &next
 }
 
-// TypeVersion returns the version of the cluster's objects of a type, or "" if it has none. The
-// version of Secrets is also known to a snapshot that lacks them.
+// TypeVersion returns the version of the cluster's objects of the given type, or "" if there are none. It
+// returns the version of the cluster's Secrets even if the snapshot omits them.
 func (s *Snapshot) TypeVersion(id resource.TypeID) string {
 	if set := s.types[id]; set.Len() > 0 {
 		return set.Version()
@@ -41,6 +41,6 @@ func (s *Snapshot) TypeVersion(id resource.TypeID) string {
 	return s.summary.typeVersion(resource.Types[id])
 }
 
-// LacksSecrets reports whether the cluster has Secrets that are not in the snapshot. Only a
-// [Mirror] has such snapshots.
+// LacksSecrets reports whether the cluster has Secrets that the snapshot omits. This can only be true for a
+// snapshot in a [Mirror].
 func (s *Snapshot) LacksSecrets() bool { return s.summary.withheldSecrets != "" }

@@ -11,10 +11,10 @@ import (
 // destination is a host, or one of its subsets. A proxy has an Envoy cluster for each.
 type destination struct{ host, subset string }
 
-// RoutesToNewDestination reports whether the snapshot moves calls to a host or a subset that a client
-// with the given VirtualServices, ServiceEntries and DestinationRules does not have. The routes for
-// a new host don't count, because no calls to that host can fail yet. The cost depends on the
-// differences of the sets, and is paid once for all clients that have the same.
+// RoutesToNewDestination reports whether s routes calls to a host or subset that is unknown to an xDS client
+// with the given VirtualServices (routes), ServiceEntries (hosts) and DestinationRules (rules). Routes for a
+// new host are ignored, because no calls to that host can fail yet. The cost is proportional to the differences
+// between the sets, and the result is cached for all clients with the same sets.
 func (s *Snapshot) RoutesToNewDestination(routes, hosts, rules *ResourceSet) bool {
 	nextRoutes, nextHosts, nextRules := s.XDSResources(resource.VirtualService), s.XDSResources(resource.ServiceEntry), s.XDSResources(resource.DestinationRule)
 	if nextRoutes == routes || nextHosts == hosts && nextRules == rules {
@@ -46,7 +46,7 @@ func (s *Snapshot) RoutesToNewDestination(routes, hosts, rules *ResourceSet) boo
 	return result
 }
 
-// findAdded adds to a map the destinations that only the changed objects of the next set define.
+// findAdded records in added the destinations that the changed objects define in next but not in old.
 func findAdded(old, next *ResourceSet, defined func(*resource.Resource) []destination, added map[destination]bool) {
 	names := next.differingNames(old)
 	known := map[destination]bool{}
@@ -83,7 +83,8 @@ func subsetDestinations(o *resource.Resource) (out []destination) {
 	return out
 }
 
-// routeDestinations leaves out mirrors, whose failures no caller sees.
+// routeDestinations returns the destinations of spec's routes. It omits mirrors, because callers never see a
+// mirror's failures.
 func routeDestinations(spec *networking.VirtualService) (out []destination) {
 	add := func(d *networking.Destination) { out = append(out, destination{d.GetHost(), d.GetSubset()}) }
 	for _, r := range spec.Http {

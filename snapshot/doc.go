@@ -1,20 +1,21 @@
-// Package snapshot keeps current which Istio and Kubernetes objects each cluster gets. A
-// [Snapshot] is all of them at one revision, as in Envoy's xDS. It has nothing to do
-// with the snapshots of Raft, which package raftstore/archive writes.
+// Package snapshot computes the Istio and Kubernetes objects for each cluster and keeps them up to date. As in
+// Envoy's xDS, a [Snapshot] is a cluster's complete configuration at one revision. It is unrelated to Raft
+// snapshots, which package raftstore/archive writes.
 //
-// This is how a revision of the store becomes a cluster's snapshot:
+// A store revision becomes a cluster's snapshot in these steps:
 //
-//  1. [Cache.Run] hears that the store has a new [state.State].
-//  2. It waits a moment for more changes, see [Config].
-//  3. It asks package affected which intents and clusters the changes concern.
-//  4. Packages plan and generate make the objects of those intents, once for each class of those clusters.
+//  1. [Cache.Run] is notified that the store has a new [state.State].
+//  2. The cache waits briefly for more changes; see [Config].
+//  3. Package affected determines which intents and clusters the changes affect.
+//  4. Packages plan and generate produce the objects of those intents, once per cluster class.
 //  5. Package resource encodes and hashes each object once.
-//  6. The objects that differ go into a new [ResourceSet] for each changed type.
-//     Clusters with equal sets share one, and its encoded messages.
-//  7. The sets of all types are a view, which the new [Snapshot] of each cluster with these objects points to.
-//  8. The cache wakes each [Watch] of the cluster with the types that changed.
+//  6. The changed objects go into a new [ResourceSet] for each changed type. Clusters with equal sets share
+//     one ResourceSet and its encoded messages.
+//  7. The sets of all types form a view. The new snapshots of all clusters with the same objects point to the
+//     same view.
+//  8. The cache notifies each of the cluster's watches ([Watch]) of the types that changed.
 //
-// A cluster that nobody watches has a [Summary] only: versions and sizes.
+// For a cluster that is not watched, the cache keeps only a [Summary] of versions and sizes.
 //
-// [Preview] returns the effect that a change would have on each cluster, before anybody stores it.
+// [Preview] returns the effect that a change would have on each cluster, without storing the change.
 package snapshot

@@ -33,7 +33,8 @@ var (
 	retainedClient  = retainedInbound + "/clients/c"
 )
 
-// drainingRouteOps makes the writes of the tests below, which are about a service on cluster 0 with a client on cluster 1.
+// drainingRouteOps builds the writes for the tests below, which use a service on cluster 0 with a client on
+// cluster 1.
 type drainingRouteOps struct{ t *testing.T }
 
 func (o drainingRouteOps) cluster(i int, change ...func(*intent.ClusterSpec)) intent.Op {
@@ -64,7 +65,7 @@ func (o drainingRouteOps) split(version string) intent.Op {
 	return fleettest.PutOp(o.t, retainedRule, &intent.RoutingRuleSpec{Split: []routing.Split{{Weight: 100, Version: &routing.Version{Labels: map[string]string{"version": version}}}}})
 }
 
-// deny returns a raw policy for some clusters.
+// deny returns the operation that stores a DENY policy as an IstioResource for the given clusters.
 func (o drainingRouteOps) deny(clusters ...int) intent.Op {
 	spec := fleettest.IstioResourceSpec("deny", clusters...)
 	spec.Resource.APIVersion, spec.Resource.Kind = "security.istio.io/v1", "AuthorizationPolicy"
@@ -72,7 +73,7 @@ func (o drainingRouteOps) deny(clusters ...int) intent.Op {
 	return fleettest.PutOp(o.t, fleettest.IstioResourcePath(0, 0), spec)
 }
 
-// fleet returns a store whose calls go to v1, and in which some clusters have confirmed something.
+// fleet returns a store that routes calls to v1. The clusters listed in confirmed have acknowledged a revision.
 func (o drainingRouteOps) fleet(confirmed ...int) *fleettest.MemoryStore {
 	m := fleettest.Fleet(o.t, 4)
 	m.MustApply(o.t, o.cluster(0), o.cluster(1), o.cluster(2), o.cluster(3), o.service(), o.split("v1"))
@@ -89,7 +90,7 @@ func (o drainingRouteOps) run(m *fleettest.MemoryStore, c rules.Command) {
 	}
 }
 
-// rolloutOf returns a command that gives some operations to one cluster after the other.
+// rolloutOf returns a command that rolls out ops to the given clusters, one at a time.
 func rolloutOf(clusters []int, ops ...intent.Op) rules.Command {
 	plan := &rules.RolloutPlan{}
 	for _, i := range clusters {
@@ -98,12 +99,12 @@ func rolloutOf(clusters []int, ops ...intent.Op) rules.Command {
 	return rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: ops, Rollout: plan}
 }
 
-// rolloutAction returns a command for the oldest active rollout.
+// rolloutAction returns a command that performs action on the oldest active rollout.
 func rolloutAction(st *state.State, action waves.Action) rules.Command {
 	return rules.Command{Kind: rules.ControlRollout, At: fleettest.Epoch, Control: &rules.RolloutControl{Rollout: st.ActiveRollouts()[0].Path, Action: action}}
 }
 
-// serverNames lists the host and version of each call that the east-west gateway of a snapshot takes.
+// serverNames lists the hosts and versions for which the snapshot's east-west gateway accepts calls.
 func serverNames(snap *Snapshot) (names []string) {
 	isVisible := func(o *resource.Resource, exportTo []string) bool {
 		return len(exportTo) == 0 || slices.Contains(resource.VisibleNamespaces(o.Namespace, exportTo), "istio-system")
@@ -127,7 +128,8 @@ func serverNames(snap *Snapshot) (names []string) {
 	return names
 }
 
-// admittedDomains lists the trust domains that the ALLOW policies of a snapshot name. It is nil if there is no such policy.
+// admittedDomains lists the trust domains in the snapshot's ALLOW policies. It returns nil if the snapshot has
+// no ALLOW policy.
 func admittedDomains(snap *Snapshot) (domains []string) {
 	for o := range snap.Resources(resource.AuthorizationPolicy).All() {
 		if spec := specOf[*security.AuthorizationPolicy](o); spec.Action == security.AuthorizationPolicy_ALLOW {
@@ -154,7 +156,7 @@ func describeServers(m *fleettest.MemoryStore) (out []string) {
 	return out
 }
 
-// validateWrite does all that precedes the proposal of a write, and returns its warnings.
+// validateWrite runs all the checks that precede proposing a write, and returns the write's warnings.
 func validateWrite(old, next *state.State, changes []state.Change) ([]string, error) {
 	d := diff.New(old, next, changes)
 	if err := admission.Validate(context.Background(), d, nil); err != nil {
@@ -163,7 +165,7 @@ func validateWrite(old, next *state.State, changes []state.Change) ([]string, er
 	return lint.WriteWarnings(context.Background(), d, nil)
 }
 
-// drainingRouteWarnings returns those warnings of the last write that are about retained or lost routes.
+// drainingRouteWarnings returns the last write's warnings about draining or lost routes.
 func drainingRouteWarnings(m *fleettest.MemoryStore, old *state.State) ([]string, error) {
 	transactions, _ := m.Since(old.Revision())
 	warnings, err := validateWrite(old, m.State(), affected.ChangesOf(transactions))
@@ -176,18 +178,18 @@ func drainingRouteWarnings(m *fleettest.MemoryStore, old *state.State) ([]string
 	return out, err
 }
 
-// TestRetainedRoutes makes some writes while no cluster confirms them. It checks the routes and the callers that
-// each cluster then has, and the warnings of the last write.
+// TestRetainedRoutes makes writes that no cluster acknowledges. It then checks each cluster's routes and
+// allowed callers, and the last write's warnings.
 func TestRetainedRoutes(t *testing.T) {
 	o := drainingRouteOps{t}
 	keeps := func(routes string) []string {
-		return []string{"gateways keep the routes to " + routes + " until the change is confirmed by edge/c1, at most for 72 hours"}
+		return []string{"gateways keep the routes to " + routes + " until the change is acknowledged by c1, for at most 72 hours"}
 	}
 	breaks := func(routes string) []string {
-		return []string{"calls from edge/c1 may fail until the change arrives there, because the gateway of edge/c0 can't keep " + routes}
+		return []string{"calls from c1 may fail until the change reaches the callers, because the gateway of c0 can't keep " + routes}
 	}
 	const unchanged, moved = "c0 takes [svc0 svc0/v1] from [c1]", "c2 takes [svc0 svc0/v1] from [c1]"
-	const oldHost = "calls from edge/c1 to the old host svc0.shop.mesh.internal will fail: keep the old service until its callers use new.shop.mesh.internal"
+	const oldHost = "calls from c1 to the old host svc0.shop.mesh.internal will fail: keep the old service until its callers use new.shop.mesh.internal"
 	namesake := fleettest.ServiceSpec(1)
 	namesake.ServiceName = "svc0"
 	move := o.place([]int{2}, []int{1})
@@ -206,16 +208,16 @@ func TestRetainedRoutes(t *testing.T) {
 		"another global name": {
 			[]intent.Op{o.service(func(s *intent.ServiceSpec) { s.GlobalName = "new.shop.mesh.internal" })}, []string{unchanged}, []string{oldHost},
 		},
-		"a move":                   {[]intent.Op{move}, []string{unchanged, moved}, keeps("the instances on edge/c0")},
-		"a move to the caller":     {[]intent.Op{o.place([]int{1}, []int{1})}, []string{unchanged, "c1 takes [] from [cluster]"}, keeps("the instances on edge/c0")},
-		"an instance for a caller": {[]intent.Op{o.place([]int{0, 1}, []int{1})}, []string{unchanged, "c1 takes [] from [cluster]"}, keeps("the instances on edge/c0")},
+		"a move":                   {[]intent.Op{move}, []string{unchanged, moved}, keeps("the instances on c0")},
+		"a move to the caller":     {[]intent.Op{o.place([]int{1}, []int{1})}, []string{unchanged, "c1 takes [] from [cluster]"}, keeps("the instances on c0")},
+		"an instance for a caller": {[]intent.Op{o.place([]int{0, 1}, []int{1})}, []string{unchanged, "c1 takes [] from [cluster]"}, keeps("the instances on c0")},
 		"a move and another version": {
 			[]intent.Op{move, o.split("v2")},
 			[]string{"c0 takes [svc0 svc0/v1 svc0/v2] from [c1]", "c2 takes [svc0 svc0/v1 svc0/v2] from [c1]"},
 			keeps("subset version-v1"),
 		},
 		"a move and then an instance for the caller": {
-			[]intent.Op{move, o.place([]int{1, 2}, []int{1})}, []string{unchanged, "c1 takes [] from [cluster]", moved}, keeps("the instances on edge/c0, edge/c2"),
+			[]intent.Op{move, o.place([]int{1, 2}, []int{1})}, []string{unchanged, "c1 takes [] from [cluster]", moved}, keeps("the instances on c0, c2"),
 		},
 		"a move to the caller and another version": {
 			[]intent.Op{o.place([]int{1}, []int{1}), o.split("v2")},
@@ -231,21 +233,21 @@ func TestRetainedRoutes(t *testing.T) {
 				fleettest.PutOp(t, fleettest.ClusterPath(0), o.cluster(0).Object.Spec),
 			},
 			[]string{unchanged, moved},
-			keeps("the instances on edge/c0"),
+			keeps("the instances on c0"),
 		},
 		"a caller that has confirmed nothing": {[]intent.Op{o.place([]int{0}, []int{3}), o.split("v2")}, []string{"c0 takes [svc0 svc0/v2] from [c3]"}, nil},
 
 		"a revocation after a move":                 {[]intent.Op{move, fleettest.RemoveOp(retainedClient)}, []string{"c0 takes [] from []", "c2 takes [] from []"}, nil},
 		"a client that leaves a cluster":            {[]intent.Op{move, o.place([]int{2}, []int{3})}, []string{strings.Replace(unchanged, "c1", "c3", 1), strings.Replace(moved, "c1", "c3", 1)}, nil},
 		"a deletion after a move":                   {[]intent.Op{move, fleettest.RemoveOp(retainedInbound)}, nil, nil},
-		"a raw policy on both clusters":             {[]intent.Op{o.deny(0, 2), move}, []string{unchanged, moved}, keeps("the instances on edge/c0")},
-		"a raw policy that the former server lacks": {[]intent.Op{move, o.deny(2)}, []string{moved}, breaks("its routes for them")},
+		"a raw policy on both clusters":             {[]intent.Op{o.deny(0, 2), move}, []string{unchanged, moved}, keeps("the instances on c0")},
+		"a raw policy that the former server lacks": {[]intent.Op{move, o.deny(2)}, []string{moved}, breaks("the routes for these callers")},
 		"another port of the pods": {
 			[]intent.Op{o.service(func(s *intent.ServiceSpec) { s.Port, s.TargetPort = 81, 8081 })},
 			[]string{"c0 takes [svc0 svc0/v1] from [c1]"},
 			breaks("the routes to port 80"),
 		},
-		"a narrower scope": {[]intent.Op{o.service(func(s *intent.ServiceSpec) { s.Scope = intent.ScopeZone })}, []string{"c0 takes [] from []"}, breaks("its routes for them")},
+		"a narrower scope": {[]intent.Op{o.service(func(s *intent.ServiceSpec) { s.Scope = intent.ScopeZone })}, []string{"c0 takes [] from []"}, breaks("the routes for these callers")},
 		"a name that another service takes": {
 			[]intent.Op{rename, fleettest.PutOp(t, fleettest.ServicePath(0, 1), namesake)},
 			[]string{"c0 takes [new new/v1] from [c1]"},
@@ -283,7 +285,7 @@ func TestRenameWarning(t *testing.T) {
 	}{
 		"another host": {
 			fleettest.PutOp(t, fleettest.ServicePath(0, 1), renamed),
-			[]string{"calls from edge/c1 to the old host svc0.shop.mesh.internal will fail: keep the old service until its callers use new.shop.mesh.internal"},
+			[]string{"calls from c1 to the old host svc0.shop.mesh.internal will fail: keep the old service until its callers use new.shop.mesh.internal"},
 		},
 		"another group": {fleettest.PutOp(t, fleettest.ServicePath(1, 0), fleettest.ServiceSpec(0)), nil},
 		"other pods":    {fleettest.PutOp(t, fleettest.ServicePath(0, 1), fleettest.ServiceSpec(1)), nil},
@@ -297,7 +299,8 @@ func TestRenameWarning(t *testing.T) {
 	}
 }
 
-// TestRetainedRoutesOfRollouts checks that a server keeps the old routes from its step on, and the new ones after a rollback.
+// TestRetainedRoutesOfRollouts checks that a serving cluster keeps the old routes as draining routes once the
+// rollout reaches it, and keeps the new routes after a rollback.
 func TestRetainedRoutesOfRollouts(t *testing.T) {
 	o := drainingRouteOps{t}
 	const both = " takes [svc0 svc0/v1 svc0/v2] from [c1]"
@@ -319,7 +322,8 @@ func TestRetainedRoutesOfRollouts(t *testing.T) {
 	}
 }
 
-// TestRetainedRoutesOfRestore checks that a restore keeps the routes that it removes, and those that were retained before.
+// TestRetainedRoutesOfRestore checks that a restore drains the routes that it removes, and keeps the routes
+// that were already draining.
 func TestRetainedRoutesOfRestore(t *testing.T) {
 	o := drainingRouteOps{t}
 	m := o.fleet(1)
@@ -332,8 +336,9 @@ func TestRetainedRoutesOfRestore(t *testing.T) {
 	}
 }
 
-// TestDrainingRoutesOfChain takes a data center out of a chain whose shops are all offline. Neither the draining routes
-// nor the warnings list the shops, and a new shop is still built for itself and the data centers alone.
+// TestDrainingRoutesOfChain removes a data center from a chain whose shops are all offline. Neither the
+// draining routes nor the warnings may list the individual shops, and adding a shop must still rebuild only
+// that shop and the data centers.
 func TestDrainingRoutesOfChain(t *testing.T) {
 	chain := fleettest.Chain{Shops: 200, HasTrustDomains: true}
 	m, acknowledge := fleettest.Shops(t, chain), rules.Command{Kind: rules.Acknowledge}
@@ -344,7 +349,7 @@ func TestDrainingRoutesOfChain(t *testing.T) {
 	center := fleettest.DataCenterPath(0)
 	old, _, _ := m.MustChange(t, fleettest.PutOp(t, center, m.State().Get(center).Spec, "tier", "spare"))
 	warnings, err := drainingRouteWarnings(m, old)
-	want := "gateways keep the routes to the instances on edge/dc-0 until the change is confirmed by 200 clusters with tier=shop, at most for 72 hours"
+	want := "gateways keep the routes to the instances on dc-0 until the change is acknowledged by 200 clusters with tier=shop, for at most 72 hours"
 	if diff := cmp.Diff(slices.Repeat([]string{want}, fleettest.CentralServices), warnings); diff != "" || err != nil {
 		t.Errorf("error %v, warnings (-want +got):\n%s", err, diff)
 	}
@@ -401,9 +406,11 @@ func (o drainingRouteOps) randomCommand(rt *rapid.T, st *state.State) rules.Comm
 	return rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: ops}
 }
 
-// TestDrainingRoutesOfRandomHistories checks for random commands that a Cache which follows them equals a new one,
-// that no gateway leads to pods without policies, and that draining routes leave no trace: a store in which no cluster
-// has confirmed anything has the same snapshots once they have ended.
+// TestDrainingRoutesOfRandomHistories applies random commands and checks that:
+//   - An incrementally updated Cache equals a freshly built Cache.
+//   - No gateway routes to pods that have no policies.
+//   - Once the draining routes have ended, the snapshots equal those of a store in which no cluster ever
+//     acknowledged anything.
 func TestDrainingRoutesOfRandomHistories(t *testing.T) {
 	o, retained := drainingRouteOps{t}, 0
 	rapid.Check(t, func(rt *rapid.T) {
@@ -446,7 +453,8 @@ func TestDrainingRoutesOfRandomHistories(t *testing.T) {
 	}
 }
 
-// checkRetainedObjects compares a snapshot with the one that the cluster would have without draining routes.
+// checkRetainedObjects compares snap with plain, the snapshot that the cluster would have without draining
+// routes.
 func checkRetainedObjects(rt *rapid.T, snap, plain *Snapshot) {
 	made := 0
 	for _, unit := range snap.unitsBelow("") {
@@ -464,7 +472,9 @@ func checkRetainedObjects(rt *rapid.T, snap, plain *Snapshot) {
 	}
 }
 
-// Two servers of a draining route are not equal if only one of them is among its callers: only the other needs a gateway.
+// TestDrainingRouteKeepsTheGatewayForAServerThatCalls covers a draining route with two serving clusters, only
+// one of which is also among the route's callers. The two clusters must not be treated as equivalent, because
+// only the other cluster needs a gateway.
 func TestDrainingRouteKeepsTheGatewayForAServerThatCalls(t *testing.T) {
 	o := drainingRouteOps{t}
 	m := o.fleet(0, 1, 2, 3)
@@ -472,7 +482,7 @@ func TestDrainingRouteKeepsTheGatewayForAServerThatCalls(t *testing.T) {
 		o.run(m, rules.Command{Kind: rules.Transact, Ops: []intent.Op{o.place(servers, []int{1, 2})}})
 	}
 	o.run(m, rules.Command{Kind: rules.Transact, Ops: []intent.Op{o.place([]int{2, 3}, []int{2, 3})}})
-	// Only the last route is left, so no other tells the two clusters apart.
+	// Keep only the last route, so that no other route distinguishes the two clusters.
 	for _, route := range slices.Collect(m.State().List(intent.KindDrainingRoute, "")) {
 		if len(route.DrainingRouteSpec().Callers) == 0 {
 			m.MustApply(t, fleettest.RemoveOp(route.Path))

@@ -17,10 +17,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestIncrementalBuildEqualsFullBuild checks, for random writes, that a Cache that follows
-// them has the same snapshots and summaries as one that builds everything at once, whether
-// clusters are watched always or sometimes. It also checks that no write is refused
-// because of the objects that it would generate.
+// TestIncrementalBuildEqualsFullBuild applies random writes and checks that an incrementally updated Cache has
+// the same snapshots and summaries as a freshly built Cache, whether clusters are watched always or only
+// sometimes. It also checks that no write is rejected because of the objects that it would generate.
 func TestIncrementalBuildEqualsFullBuild(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		m := fleettest.Fleet(t, 4)
@@ -68,8 +67,8 @@ func TestIncrementalBuildEqualsFullBuild(t *testing.T) {
 	})
 }
 
-// TestChangedClusterReachesItsPeers gives the clusters of random fleets the labels and the records of
-// others. The cache then builds only these and their peers, and must miss no cluster.
+// TestChangedClusterReachesItsPeers copies labels and cluster records from one cluster to another in random
+// fleets. The cache rebuilds only the changed clusters and their peers, and must not miss any affected cluster.
 func TestChangedClusterReachesItsPeers(t *testing.T) {
 	const clusters = 7
 	for _, seed := range fleettest.FleetSeeds() {
@@ -92,7 +91,7 @@ func TestChangedClusterReachesItsPeers(t *testing.T) {
 			fresh := newBuiltCache(m)
 			for cluster := range m.State().List(intent.KindCluster, "") {
 				want, got := fresh.Snapshot(cluster.Path), cache.Snapshot(cluster.Path)
-				if got == nil { // nobody watches a new cluster
+				if got == nil { // a new cluster is not watched
 					continue
 				}
 				if diff := cmp.Diff(describeSnapshot(want), describeSnapshot(got)) + cmp.Diff(want.Problems(""), got.Problems("")); diff != "" {
@@ -103,8 +102,8 @@ func TestChangedClusterReachesItsPeers(t *testing.T) {
 	}
 }
 
-// checkPartlyWatched compares the summaries of all clusters, and the snapshots of watched
-// ones, with those of a new Cache.
+// checkPartlyWatched compares all clusters' summaries, and the watched clusters' snapshots, with a freshly
+// built Cache.
 func checkPartlyWatched(t *testing.T, rt *rapid.T, m *fleettest.MemoryStore, some *Cache, watches map[intent.Path]*Watch) {
 	fresh := newBuiltCache(m)
 	for cluster := range m.State().List(intent.KindCluster, "") {
@@ -128,7 +127,7 @@ func checkPartlyWatched(t *testing.T, rt *rapid.T, m *fleettest.MemoryStore, som
 	}
 }
 
-// checkWatched compares the snapshots of a Cache with those of a new one.
+// checkWatched compares the snapshots in cache with a freshly built Cache.
 func checkWatched(t *testing.T, rt *rapid.T, m *fleettest.MemoryStore, cache *Cache) {
 	fresh := newBuiltCache(m)
 	for i := range 5 {
@@ -174,9 +173,9 @@ func describeSnapshot(snap *Snapshot) []string {
 	return out
 }
 
-// TestRebuildEarlierSnapshots makes random writes, and then goes back from the last
-// snapshot of each cluster. Every earlier snapshot must be as it was, whether it is rebuilt
-// from the next one or built at once.
+// TestRebuildEarlierSnapshots makes random writes, and then walks backward from each cluster's last snapshot.
+// Every earlier snapshot must match the original, whether it is derived from the next snapshot or built from
+// scratch.
 func TestRebuildEarlierSnapshots(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		m := fleettest.Fleet(t, 4)
@@ -197,7 +196,8 @@ func TestRebuildEarlierSnapshots(t *testing.T) {
 		for range rapid.IntRange(1, 15).Draw(rt, "writes") {
 			write(randomTransaction(t, rt, m.State())...)
 		}
-		// All random writes may be refused. These two give each run an earlier snapshot.
+		// All of the random writes may have been rejected. These two writes guarantee that every run has an
+		// earlier snapshot.
 		for _, label := range []string{"old", "new"} {
 			write(fleettest.PutOp(t, fleettest.ClusterPath(9), fleettest.ClusterSpec(9), "age", label))
 		}
@@ -208,7 +208,7 @@ func TestRebuildEarlierSnapshots(t *testing.T) {
 				earlier, changes := st.AsOf(st.Revision() - 1)
 				st, snap = earlier, cache.Rebuild(snap, st, earlier, changes)
 				want, isKnown := snapshots[key{st.Revision(), cluster.Path}]
-				if !isKnown { // the fleet's first revisions
+				if !isKnown { // the revisions that set up the fleet were not recorded
 					break
 				}
 				compared++

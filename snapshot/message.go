@@ -12,9 +12,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// sharedBytes remembers an encoded message for as long as some stream holds
-// it: streams that send the same message share its bytes, and nobody keeps
-// an unused message.
+// sharedBytes is a weak reference to an encoded message. Streams that send the same message share its bytes,
+// and the message is garbage collected once no stream holds it.
 type sharedBytes struct {
 	first  weak.Pointer[byte]
 	length int
@@ -22,7 +21,7 @@ type sharedBytes struct {
 
 func newSharedBytes(b []byte) sharedBytes { return sharedBytes{weak.Make(&b[0]), len(b)} }
 
-// value returns the bytes, or nil when they are gone.
+// value returns the bytes, or nil if they have been garbage collected.
 func (s sharedBytes) value() []byte {
 	if first := s.first.Value(); first != nil {
 		return unsafe.Slice(first, s.length)
@@ -30,8 +29,8 @@ func (s sharedBytes) value() []byte {
 	return nil
 }
 
-// messageKey tells a set's messages apart: the type URL that was asked for,
-// and for a delta the version it starts from, or the hash of its changes.
+// messageKey identifies one of a set's encoded messages by the requested type URL and, for a delta, by the
+// version it starts from or the hash of its changes.
 type messageKey struct {
 	typeURL string
 	delta   bool
@@ -57,10 +56,9 @@ const (
 	resourceName    = 3
 )
 
-// EncodeStateOfTheWorld returns the encoded envoy.service.discovery.v3.DiscoveryResponse
-// that holds the whole set under the type URL that was asked for. Version and
-// nonce are the set's version, so the bytes are the same for every stream.
-// Callers must not change them.
+// EncodeStateOfTheWorld returns an encoded envoy.service.discovery.v3.DiscoveryResponse that contains the whole
+// set under typeURL. Both the version and the nonce are the set's version, so the bytes are the same for every
+// stream. Callers must not modify them.
 func (s *ResourceSet) EncodeStateOfTheWorld(typeURL string) []byte {
 	return s.message(messageKey{typeURL: typeURL}, func() []byte {
 		size := 256 + len(typeURL)
@@ -76,9 +74,9 @@ func (s *ResourceSet) EncodeStateOfTheWorld(typeURL string) []byte {
 	})
 }
 
-// EncodeDelta returns the encoded envoy.service.discovery.v3.DeltaDiscoveryResponse that
-// leads from an older set to this one; a nil old means from nothing. It is nil
-// when the sets are equal. Callers must not change the bytes.
+// EncodeDelta returns an encoded envoy.service.discovery.v3.DeltaDiscoveryResponse that transforms old into s.
+// A nil old is treated as an empty set. The result is nil if the sets are equal. Callers must not modify the
+// bytes.
 func (s *ResourceSet) EncodeDelta(old *ResourceSet, typeURL string) []byte {
 	if old == s {
 		return nil
@@ -93,16 +91,16 @@ func (s *ResourceSet) EncodeDelta(old *ResourceSet, typeURL string) []byte {
 	})
 }
 
-// EncodeDeltaFrom is like EncodeDelta, for a client that says which objects it has, by
-// namespace/name and version (initial_resource_versions). versionOf returns the version of
-// an object as this client knows it. The result is never nil: a client that reconnects and
-// is up to date still has to learn that.
+// EncodeDeltaFrom is like EncodeDelta, but for a client that reports its objects in initial_resource_versions.
+// have maps each object's namespace/name to its version, and versionOf returns an object's version in the form
+// that this client uses. The result is never nil, because a reconnecting client needs a response even if it is
+// up to date.
 func (s *ResourceSet) EncodeDeltaFrom(have map[string]string, typeURL string, versionOf func(*resource.Resource) string) []byte {
 	if len(have) == 0 {
 		return s.EncodeDelta(nil, typeURL)
 	}
 	var changed []*resource.Resource
-	missed := sha256.New() // clients that were away together have missed the same
+	missed := sha256.New() // clients that were disconnected at the same time missed the same changes, and share a message
 	for name, o := range s.objects.Scan {
 		if version, ok := have[name]; !ok || version != versionOf(o) {
 			changed = append(changed, o)
@@ -121,7 +119,7 @@ func (s *ResourceSet) EncodeDeltaFrom(have map[string]string, typeURL string, ve
 	return s.message(key, func() []byte { return s.encodeChanges(changed, removed, typeURL) })
 }
 
-// changesSince lists the changes that lead from an older set to this one.
+// changesSince returns the changes that transform old into s.
 func (s *ResourceSet) changesSince(old *ResourceSet) (changed []*resource.Resource, removed []string) {
 	if old == nil {
 		return slices.Collect(s.All()), nil
@@ -139,8 +137,7 @@ func (s *ResourceSet) changesSince(old *ResourceSet) (changed []*resource.Resour
 	return changed, removed
 }
 
-// differingNames lists the names of the objects that only one of two sets has, or
-// that are not the same in both, in order.
+// differingNames returns the sorted names of the objects that were added, removed or changed between old and s.
 func (s *ResourceSet) differingNames(old *ResourceSet) (names []string) {
 	if near, ok := s.namesFromDeltas(old); ok {
 		slices.Sort(near)
@@ -170,8 +167,8 @@ func sameObject(a, b *resource.Resource) bool {
 	return a == b || a != nil && b != nil && a.Hash == b.Hash
 }
 
-// namesFromDeltas lists all names in which two sets may differ when one came from the
-// other in one step, results of RetainFrom aside. It is false when they are further apart.
+// namesFromDeltas returns the names of all objects that may differ between old and s, provided that one set was
+// derived from the other in a single step, not counting RetainFrom steps. Otherwise ok is false.
 func (s *ResourceSet) namesFromDeltas(old *ResourceSet) (names []string, ok bool) {
 	if s.delta.from != old.version && old.delta.from != s.version {
 		if s.delta.target != nil {
@@ -215,9 +212,9 @@ func (s *ResourceSet) encodeChanges(changed []*resource.Resource, removed []stri
 	return b
 }
 
-// message returns an encoded message. It encodes the message unless some stream still holds
-// it, and then forgets the messages that no stream holds: clients choose the keys, and a set
-// may live forever.
+// message returns the encoded message for key, and calls encode only if no stream still holds that message.
+// After encoding, it drops the entries that no stream holds, because clients choose the keys and a set may live
+// forever.
 func (s *ResourceSet) message(key messageKey, encode func() []byte) []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()

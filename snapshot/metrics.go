@@ -17,29 +17,29 @@ type metrics struct {
 func newMetrics(reg prometheus.Registerer) *metrics {
 	m := &metrics{
 		builds: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "meshwright_snapshot_builds_total", Help: "Builds, by scope: everything, the units that a change affected, or clusters that were not built yet.",
+			Name: "meshwright_snapshot_builds_total", Help: "Number of builds, by scope: all (everything), change (the intents that a change affected), or clusters (clusters that had not been built yet).",
 		}, []string{"scope"}),
 		duration: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "meshwright_snapshot_build_seconds", Help: "Time to build the snapshots after a change.",
 			Buckets: prometheus.ExponentialBuckets(0.0001, 4, 10),
 		}),
 		units: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "meshwright_snapshot_intents_built_total", Help: "Intents whose objects were generated again, per cluster.",
+			Name: "meshwright_snapshot_intents_built_total", Help: "Number of times that an intent's objects were regenerated, counted once per cluster.",
 		}),
 		rebuilt: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "meshwright_snapshot_clusters_changed_total", Help: "Clusters for which a build changed something.",
+			Name: "meshwright_snapshot_clusters_changed_total", Help: "Number of times that a build changed a cluster's configuration.",
 		}),
 		clusters: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "meshwright_snapshot_clusters", Help: "Clusters whose snapshot or summary is built.",
+			Name: "meshwright_snapshot_clusters", Help: "Number of clusters whose snapshot or summary has been built.",
 		}),
 		cached: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "meshwright_snapshot_cached", Help: "Snapshots in memory: of clusters that are, or were just, watched.",
+			Name: "meshwright_snapshot_cached", Help: "Number of snapshots in memory. Snapshots are kept for clusters that are watched or were watched recently.",
 		}),
 		objects: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "meshwright_snapshot_objects", Help: "Istio objects of all clusters, shared ones counted for each.",
+			Name: "meshwright_snapshot_objects", Help: "Total number of Istio objects across all clusters. A shared object is counted once per cluster.",
 		}),
 		problems: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "meshwright_snapshot_problems", Help: "Reasons why an intent could not be given to a cluster in full.",
+			Name: "meshwright_snapshot_problems", Help: "Number of problems that prevent an intent from being fully generated for a cluster.",
 		}),
 		revision: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "meshwright_snapshot_revision", Help: "Store revision up to which configuration is built.",

@@ -5,8 +5,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Mirror holds snapshots that another server has built, and provides them as a [Cache]
-// does. An agent fills it with the updates that it receives.
+// Mirror holds snapshots that were built elsewhere, and serves them like a [Cache]. An agent fills its Mirror
+// with the updates that it receives from the hub.
 type Mirror struct{ cache *Cache }
 
 // NewMirror returns an empty Mirror. It is not ready before the first Publish.
@@ -15,10 +15,10 @@ func NewMirror() *Mirror { return &Mirror{New(DefaultConfig())} }
 // Snapshot returns the current snapshot of a cluster, or nil when there is none.
 func (m *Mirror) Snapshot(cluster intent.Path) *Snapshot { return m.cache.Snapshot(cluster) }
 
-// Watch is [Cache.Watch].
+// Watch starts watching a cluster. See [Cache.Watch].
 func (m *Mirror) Watch(cluster intent.Path) *Watch { return m.cache.Watch(cluster) }
 
-// IsReady reports whether there is a snapshot.
+// IsReady reports whether a snapshot has been published.
 func (m *Mirror) IsReady() bool { return m.cache.IsReady() }
 
 // Revision returns the revision of the newest snapshot.
@@ -27,18 +27,18 @@ func (m *Mirror) Revision() intent.Revision { return m.cache.Revision() }
 // Advanced returns a channel that is closed at the next Publish.
 func (m *Mirror) Advanced() <-chan struct{} { return m.cache.Advanced() }
 
-// TypeUpdate is the change of one type: objects that are new or different, and the
-// namespace/name of removed ones.
+// TypeUpdate describes the changes to one resource type: the added or modified objects, and the namespace/name
+// of each removed object.
 type TypeUpdate struct {
 	Changed []*resource.Resource
 	Removed []string
 }
 
-// Next returns the snapshot that follows from an older one, or from nothing if that is nil.
-// It does not publish it.
+// Next returns the snapshot that results from applying updates to old, or to an empty snapshot if old is nil.
+// It does not publish the result.
 func (m *Mirror) Next(old *Snapshot, cluster intent.Path, revision intent.Revision, updates map[resource.TypeID]TypeUpdate) *Snapshot {
 	pool := m.cache.pool
-	next := *pool.empty // a mirror does not know the units, and so its views are not in the pool
+	next := *pool.empty // a mirror has no information about units, so its views are not pooled
 	if old != nil {
 		next.types = old.types
 	}
@@ -70,7 +70,7 @@ func (m *Mirror) Publish(next *Snapshot) {
 	for w := range entry.watches {
 		w.notify(types)
 	}
-	c.requested, c.unwatched = nil, nil // they are for Cache.Run, which a mirror does not have
+	c.requested, c.unwatched = nil, nil // only Cache.Run consumes these, and a mirror never calls it
 	c.revision.Store(max(c.revision.Load(), uint64(next.Revision)))
 	c.ready.Store(true)
 	close(c.advanced)

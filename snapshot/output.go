@@ -10,15 +10,15 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// A unitOutput holds the objects that one intent makes for one cluster. Such an intent
-// is called a unit: a service with all that stands below it, an external service, an Istio
-// resource, or a group. It has an element for each of the outputParts, which is nil
-// if the cluster doesn't receive the part, or if the part was not requested.
+// A unitOutput holds the objects that one unit generates for one cluster. A unit is an intent that is generated
+// as a whole: a service with all its child intents, an external service, an IstioResource, or a group. There is
+// one element for each of the outputParts. An element is nil if the cluster doesn't receive that part or the
+// part was not requested.
 type unitOutput [len(outputParts)]*generated
 
 var outputParts = [...]plan.Parts{plan.RoutingPart, plan.AccessPart}
 
-// owner returns the unit that makes the objects which several units share.
+// owner returns the unit that generates the objects that this unit shares with other units.
 func (u unitOutput) owner() intent.Path { return u[0].orNothing().owner }
 
 // objects returns the objects of all parts, sorted by type, namespace and name.
@@ -41,11 +41,12 @@ func (u unitOutput) problems() (all []plan.Problem) {
 	return slices.Compact(all)
 }
 
-// afterPanic returns an output with the same objects, in which the first of some parts reports an internal error.
+// afterPanic returns a copy of u with the same objects, in which the first of the given parts reports an
+// internal error.
 func (u unitOutput) afterPanic(unit intent.Path, parts plan.Parts) unitOutput {
 	i := slices.IndexFunc(outputParts[:], parts.Has)
 	failed := &generated{objects: u[i].orNothing().objects, isUnknown: u[i].orNothing().isUnknown}
-	failed.problems = []plan.Problem{{Intent: unit, Message: "an internal error kept this intent from being generated: see the server's log"}}
+	failed.problems = []plan.Problem{{Intent: unit, Message: "an internal error prevented this intent from being generated; see the hub's log"}}
 	u[i] = failed.seal(unit, outputParts[i])
 	return u
 }
@@ -54,17 +55,17 @@ func (u unitOutput) afterPanic(unit intent.Path, parts plan.Parts) unitOutput {
 type generated struct {
 	objects  []*resource.Resource
 	problems []plan.Problem
-	owner    intent.Path // the unit that makes the objects which several units share; mostly this one
+	owner    intent.Path // the unit that generates the objects shared by several units; usually this unit
 
-	// isUnknown says that a defect in a generator kept the objects from being made, and that
-	// nobody knows which ones the cluster has.
+	// isUnknown is true if a generator bug prevented the objects from being generated, and the objects that the
+	// cluster currently has are unknown.
 	isUnknown bool
 	isAmbient bool // see [plan.UsesAmbient]
 
-	hash setHash // of the unit's path, the part, and all of the above
+	hash setHash // covers the unit's path, the part, and all fields above
 }
 
-// seal sets the hash. The unit does not change afterwards.
+// seal computes g's hash and returns g, which must not be modified afterward.
 func (g *generated) seal(unit intent.Path, part plan.Parts) *generated {
 	content := fmt.Appendf(nil, "%s %d %s %t %t %q", unit, part, g.owner, g.isUnknown, g.isAmbient, g.problems)
 	for _, o := range g.objects {
@@ -77,7 +78,7 @@ func (g *generated) seal(unit intent.Path, part plan.Parts) *generated {
 	return g
 }
 
-// nothing is the output of a unit for a cluster that it does not concern.
+// nothing is a unit's output for a cluster that the unit does not apply to.
 var nothing generated
 
 func (g *generated) orNothing() *generated { return cmp.Or(g, &nothing) }

@@ -11,8 +11,9 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// TestIncrementalBuildAfterEditOfAccessPoints deletes and adds the access points of random fleets. The cache then
-// generates only the access parts of most services, and must miss no change of a waypoint or a gateway.
+// TestIncrementalBuildAfterEditOfAccessPoints deletes and adds access points in random fleets. For most
+// services, the cache regenerates only the access-control parts. It must not miss any change to a waypoint or a
+// gateway.
 func TestIncrementalBuildAfterEditOfAccessPoints(t *testing.T) {
 	for _, seed := range fleettest.FleetSeeds() {
 		roll := fleettest.SeededDice(seed)
@@ -60,7 +61,8 @@ func TestAccessPointIsGeneratedOncePerRegion(t *testing.T) {
 	}
 }
 
-// BenchmarkRegionalMesh measures writes to a service on 300 clusters, from their admission to the new summaries.
+// BenchmarkRegionalMesh measures writes to a service on 300 clusters, from admission until the new summaries
+// are built.
 func BenchmarkRegionalMesh(b *testing.B) {
 	for name, change := range map[string]func(testing.TB, int) intent.Op{
 		"access point": allowPath,
@@ -82,7 +84,8 @@ func BenchmarkRegionalMesh(b *testing.B) {
 
 const meshRegions = 4
 
-// regionalMesh returns a fleet with one service. It runs on all clusters, and those of a region call each other.
+// regionalMesh returns a fleet with one service that runs on all clusters. Clusters in the same region call
+// each other.
 func regionalMesh(t testing.TB, clusters int) *fleettest.MemoryStore {
 	m, group := fleettest.Clusters(t, clusters), fleettest.GroupSpec("shop", 0, 0)
 	var all []int
@@ -101,7 +104,7 @@ func regionalMesh(t testing.TB, clusters int) *fleettest.MemoryStore {
 
 func meshCluster(t testing.TB, i, version int) intent.Op {
 	spec := fleettest.ClusterSpec(i)
-	spec.Region, spec.TrustDomain = fmt.Sprint("r", i%meshRegions), fmt.Sprintf("site-%d-%d.example", i, version)
+	spec.Region, spec.TrustDomain = fmt.Sprint("r", i%meshRegions), fmt.Sprintf("shop-%d-%d.example", i, version)
 	return fleettest.PutOp(t, fleettest.ClusterPath(i), spec)
 }
 

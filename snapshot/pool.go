@@ -11,17 +11,17 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// resourcePool makes equal objects, resource sets, views and summaries the same pointer. It forgets
-// those that no cluster has any more.
+// resourcePool interns objects, resource sets, views and summaries, so that equal values share one pointer.
+// Values that no cluster references are garbage collected.
 type resourcePool struct {
-	empty *view // every new cluster starts with it
+	empty *view // the initial view of every new cluster
 
 	objects   weakMap[[sha256.Size]byte, resource.Resource]
 	sets      weakMap[setKey, ResourceSet]
 	views     weakMap[setHash, view]
 	summaries weakMap[setHash, viewSummary]
 
-	copying sync.Mutex // guards the copying of a view's tree, which writes to the original
+	copying sync.Mutex // held while a view's tree is copied, because copying writes to the original
 }
 
 type setKey struct {
@@ -40,7 +40,8 @@ func newResourcePool() *resourcePool {
 	return p
 }
 
-// intern returns the equal object of the pool, or adds the given one. The result has the origins of o.
+// intern returns the pooled object that equals o, adding o to the pool if there is none. The result always has
+// o's origins.
 func (p *resourcePool) intern(o *resource.Resource) *resource.Resource {
 	pooled := p.objects.getOrCreate(o.Hash, func() *resource.Resource { return o })
 	if slices.Equal(pooled.Origins, o.Origins) {
@@ -51,13 +52,14 @@ func (p *resourcePool) intern(o *resource.Resource) *resource.Resource {
 	return &own
 }
 
-// apply returns the set with changes applied, in any order: one change may remove an
-// object, and another add one of the same name.
+// apply returns the set that results from applying changes to from. The order of the changes does not matter,
+// even if one removes an object and another adds an object with the same name.
 func (p *resourcePool) apply(from *ResourceSet, changes []resource.Change) *ResourceSet {
 	return p.derive(from, changes, nil)
 }
 
-// derive is like apply. The target is from itself for a result of RetainFrom, else nil.
+// derive is like apply, but also records target in the result's delta. RetainFrom passes from as the target;
+// other callers pass nil.
 func (p *resourcePool) derive(from *ResourceSet, changes []resource.Change, target *ResourceSet) *ResourceSet {
 	return p.getOrCreate(from.Type, from.hash.after(changes), func() *ResourceSet {
 		next := &ResourceSet{objects: from.objects.Copy(), delta: setDelta{from: from.version, target: target}}
@@ -81,7 +83,7 @@ func (p *resourcePool) derive(from *ResourceSet, changes []resource.Change, targ
 	})
 }
 
-// getOrCreate returns the set with a hash, and builds it if the pool has none.
+// getOrCreate returns the pooled set with hash sum, and calls build if there is none.
 func (p *resourcePool) getOrCreate(t *resource.Type, sum setHash, build func() *ResourceSet) *ResourceSet {
 	return p.sets.getOrCreate(setKey{t.ID, sum}, func() *ResourceSet {
 		set := build()

@@ -24,8 +24,8 @@ func toggleQuarantine(t *testing.T, m *fleettest.MemoryStore, cluster intent.Pat
 	}
 }
 
-// TestQuarantineReachesAllClusters quarantines and releases the clusters of random fleets. The cache must miss no
-// cluster that changes, and a quarantined one has no objects.
+// TestQuarantineReachesAllClusters quarantines and releases clusters in random fleets. The cache must rebuild
+// every affected cluster, and a quarantined cluster must have no objects.
 func TestQuarantineReachesAllClusters(t *testing.T) {
 	const clusters = 7
 	for _, seed := range fleettest.FleetSeeds() {
@@ -50,7 +50,8 @@ func TestQuarantineReachesAllClusters(t *testing.T) {
 	}
 }
 
-// TestQuarantineReachesSplits checks that a caller reports the share of a quarantined cluster that is outside its scope.
+// TestQuarantineReachesSplits checks that a calling cluster reports a problem if a traffic split gives a share
+// to a quarantined cluster, even if that cluster is outside the caller's scope.
 func TestQuarantineReachesSplits(t *testing.T) {
 	m := fleettest.Clusters(t, 2)
 	for i, region := range []string{"north", "south"} {
@@ -73,8 +74,8 @@ func TestQuarantineReachesSplits(t *testing.T) {
 	}
 }
 
-// TestQuarantineReachesSharedName checks that a cluster's DNS record says whether another cluster publishes the
-// same name, also for another service.
+// TestQuarantineReachesSharedName checks that a cluster's DNS record indicates whether another cluster
+// publishes the same name, even for a different service.
 func TestQuarantineReachesSharedName(t *testing.T) {
 	m := fleettest.Clusters(t, 3)
 	for i, prefix := range []string{"/cart", "/search"} {
@@ -84,7 +85,7 @@ func TestQuarantineReachesSharedName(t *testing.T) {
 		service.ExternalSupport, service.ExternalName, service.External = true, "www.shop.example", &intent.External{PathPrefix: prefix}
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), spec))
 		group := fleettest.GroupSpec("shop", i, i)
-		group.Placements[0].Clusters = fleettest.ClusterRefs(i, 2) // an app that loses its last cluster is built again everywhere
+		group.Placements[0].Clusters = fleettest.ClusterRefs(i, 2) // use two clusters, because an app that loses its last cluster is rebuilt everywhere
 		m.MustApply(t, append(fleettest.GroupOps(t, i, group), fleettest.PutOp(t, fleettest.ServicePath(i, i), service))...)
 	}
 	cache := newBuiltCache(m)
@@ -101,7 +102,8 @@ func TestQuarantineReachesSharedName(t *testing.T) {
 	}
 }
 
-// TestQuarantineLeavesPatterns checks that a data center excepts a quarantined shop from its pattern.
+// TestQuarantineLeavesPatterns checks that a data center excludes a quarantined shop from its trust domain
+// pattern.
 func TestQuarantineLeavesPatterns(t *testing.T) {
 	m := fleettest.Shops(t, fleettest.Chain{Shops: 9, HasTrustDomains: true})
 	cache := newBuiltCache(m)
@@ -122,7 +124,8 @@ func TestQuarantineLeavesPatterns(t *testing.T) {
 	}
 }
 
-// TestQuarantineLeavesNames checks the clusters to which an external name leads, and those that a draining route keeps.
+// TestQuarantineLeavesNames checks how a quarantine affects the clusters that an external name points to, and
+// the clusters that a draining route keeps.
 func TestQuarantineLeavesNames(t *testing.T) {
 	m := fleettest.Clusters(t, 4)
 	for i, address := range []string{"203.0.113.1", "203.0.113.2"} {

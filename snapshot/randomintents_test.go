@@ -24,13 +24,13 @@ func randomTransaction(t *testing.T, rt *rapid.T, st *state.State) (ops []intent
 
 const jwksURI = "https://i.example/keys"
 
-// drawOne draws one of some texts.
+// drawOne draws one of the given strings.
 func drawOne(rt *rapid.T, label string, of ...string) string {
 	return rapid.SampledFrom(of).Draw(rt, label)
 }
 
-// randomOp returns the operations of a random write. It never deletes a missing object,
-// because that would refuse the whole transaction.
+// randomOp returns the operations of a random write. It never deletes a missing object, because the whole
+// transaction would be rejected.
 func randomOp(t *testing.T, rt *rapid.T, st *state.State) []intent.Op {
 	remove := func(p intent.Path) []intent.Op {
 		if st.Get(p) == nil {
@@ -73,7 +73,7 @@ func randomOp(t *testing.T, rt *rapid.T, st *state.State) []intent.Op {
 		return []intent.Op{fleettest.PutOp(t, in+"/clients/c/access-points/ap", spec)}
 	case 10:
 		return remove(rapid.SampledFrom([]intent.Path{in, group, in + "/clients/c", fleettest.IstioResourcePath(n%2, n), externalServicePath(n%2, n)}).Draw(rt, "removed"))
-	case 11: // an object passes from one intent to another
+	case 11: // move an object from one intent to another
 		was, is := fleettest.IstioResourcePath(n%2, n), fleettest.IstioResourcePath(0, rapid.IntRange(0, 2).Draw(rt, "new intent"))
 		if o := st.Get(was); o != nil && is != was {
 			moved := *o
@@ -90,7 +90,7 @@ func randomOp(t *testing.T, rt *rapid.T, st *state.State) []intent.Op {
 		return append(remove(generatorPath(n%2)), randomGenerator(t, rt, generatorPath(0)))
 	case 12:
 		return []intent.Op{fleettest.PutOp(t, group+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}), fleettest.PutOp(t, externalServicePath(n%2, n), randomExternalService(rt))}
-	case 13: // two of one host
+	case 13: // two external services with the same host
 		one := randomExternalService(rt)
 		two := *one
 		two.Port = 8080
@@ -220,7 +220,7 @@ func randomGeneratorResult(t *testing.T, rt *rapid.T, generator, cluster intent.
 	return []intent.Op{randomGenerator(t, rt, generator), fleettest.PutOp(t, intent.GeneratorResultPath(generator, cluster), spec)}
 }
 
-// randomService returns a service intent that may describe the same service as others, or share
+// randomService returns a service spec that may describe the same Kubernetes Service as other specs, or share
 // its service name or its pods with them.
 func randomService(rt *rapid.T, in intent.Path, n int) *intent.ServiceSpec {
 	spec := fleettest.ServiceSpec(n)
@@ -256,7 +256,8 @@ func randomService(rt *rapid.T, in intent.Path, n int) *intent.ServiceSpec {
 	return spec
 }
 
-// randomExternalService returns an external service for one of two hosts, so that some share one.
+// randomExternalService returns an external service for one of two hosts, so that some external services share
+// a host.
 func randomExternalService(rt *rapid.T) *intent.ExternalServiceSpec {
 	o := &intent.ExternalServiceSpec{
 		App: drawOne(rt, "calling app", "server", "client"), AppLabel: "app=" + drawOne(rt, "calling label", "web", "job"),

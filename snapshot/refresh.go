@@ -11,12 +11,11 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// maxRound is how long the cache builds missing clusters before it looks for changes
-// again.
+// maxRound is how long the cache may spend building missing clusters before it checks for new changes.
 const maxRound = 20 * time.Millisecond
 
-// refresh brings all built clusters up to a State. Then it builds missing ones, watched
-// clusters first. It reports whether some are still missing.
+// refresh updates all built clusters to st. It then builds missing clusters, starting with the watched ones,
+// and reports whether any are still missing.
 func (c *Cache) refresh(st *state.State) (more bool) {
 	started := time.Now()
 	for _, cluster := range c.evictIdle(started) {
@@ -36,9 +35,10 @@ func (c *Cache) refresh(st *state.State) (more bool) {
 		scope = u.catchUp(c.config.Source)
 		c.built.state = st
 		u.trace.end(u)
-		c.publish(u) // a change does not wait for missing clusters
+		c.publish(u) // publish now, so that the change does not wait for missing clusters to be built
 	}
-	if more = c.buildMissing(u, started); len(u.changed) > 0 {
+	more = c.buildMissing(u, started)
+	if len(u.changed) > 0 {
 		c.publish(u)
 	} else if scope == "clusters" {
 		return more
@@ -56,8 +56,8 @@ func (c *Cache) refresh(st *state.State) (more bool) {
 	return more
 }
 
-// catchUp applies the changes since the last update, or rebuilds everything if the
-// store no longer knows them.
+// catchUp applies the changes since the last update, or rebuilds everything if the store no longer has those
+// changes.
 func (u *stateUpdate) catchUp(source Source) (scope string) {
 	if old := u.old.state; old != nil && u.next.state.Revision() >= old.Revision() {
 		if transactions, ok := source.Since(old.Revision()); ok {
@@ -112,7 +112,7 @@ func (c *Cache) publish(u *stateUpdate) {
 		}
 		switch {
 		case len(entry.watches) > 0:
-		case next != nil && was == nil: // nobody waits for it any more
+		case next != nil && was == nil: // the watch ended while the snapshot was being built
 			c.noteUnwatched(cluster, entry)
 		case next == nil && entry.summary == nil:
 			delete(c.clusters, cluster)
@@ -127,9 +127,13 @@ func (c *Cache) publish(u *stateUpdate) {
 	c.advanced = make(chan struct{})
 }
 
-// difference is the set of types whose objects or channels differ in two snapshots of a cluster.
+// difference returns the types whose objects or delivery channels differ between two snapshots of a cluster.
 func difference(old, next *Snapshot) resource.TypeMask {
-	if old == nil || next == nil || old.Delivery != next.Delivery || old.summary.HasAmbientPods() != next.summary.HasAmbientPods() {
+	if old == nil || next == nil {
+		return resource.AllTypes
+	}
+
+	if old.Delivery != next.Delivery || old.summary.HasAmbientPods() != next.summary.HasAmbientPods() {
 		return resource.AllTypes
 	}
 	var types resource.TypeMask
@@ -141,9 +145,8 @@ func difference(old, next *Snapshot) resource.TypeMask {
 	return types
 }
 
-// Run waits until the store is ready, then follows its changes until ctx ends. In
-// between it builds the snapshots of clusters that somebody starts to watch and, when
-// it has nothing else to do, the summaries of all others.
+// Run waits until the store is ready, then applies its changes until ctx is done. Between changes, it builds
+// the snapshots of newly watched clusters and, when idle, the summaries of all other clusters.
 func (c *Cache) Run(ctx context.Context) error {
 	if err := c.config.Source.WaitReady(ctx); err != nil {
 		if ctx.Err() != nil {
@@ -169,7 +172,7 @@ func (c *Cache) Run(ctx context.Context) error {
 	return nil
 }
 
-// debounce waits until no change has come for DebounceAfter, at most for DebounceMax.
+// debounce waits until no change has arrived for DebounceAfter, but no longer than DebounceMax.
 func (c *Cache) debounce(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, c.config.DebounceMax)
 	defer cancel()

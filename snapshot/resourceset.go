@@ -11,16 +11,16 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// ResourceSet holds all objects of one type that a cluster gets. It is immutable;
-// clusters whose sets are equal share one.
+// ResourceSet holds all of a cluster's objects of one type. It is immutable, and clusters with equal sets share
+// one ResourceSet.
 type ResourceSet struct {
 	Type *resource.Type
 
 	hash    setHash
 	version string
 	objects *btree.Map[string, *resource.Resource] // by namespace/name
-	delta   setDelta                               // from the set that it was derived from
-	pool    *resourcePool                          // that the set belongs to
+	delta   setDelta                               // the changes since the set that this set was derived from
+	pool    *resourcePool                          // the pool that the set belongs to
 
 	mu      sync.Mutex // guards encoded
 	encoded map[messageKey]sharedBytes
@@ -32,16 +32,16 @@ type ResourceSet struct {
 	hasNewDestination map[[5]string]bool // results of RoutesToNewDestination, by the versions of the other sets
 }
 
-// setDelta is the change that a set was derived by. With it, the common step from one
-// set to the next needs no walk over all objects.
+// setDelta records the changes by which a set was derived from an earlier set. It lets consecutive sets be
+// compared without iterating over all objects.
 type setDelta struct {
 	from    string // version of the earlier set
 	changed []*resource.Resource
 	removed []string
-	target  *ResourceSet // the set that RetainFrom derived this one from, else nil
+	target  *ResourceSet // the set on which RetainFrom was called to produce this set, or nil
 }
 
-// names lists the objects in which the two sets may differ.
+// names returns the names of the objects that may differ between the two sets.
 func (s *setDelta) names() []string {
 	names := slices.Clone(s.removed)
 	for _, o := range s.changed {
@@ -50,21 +50,21 @@ func (s *setDelta) names() []string {
 	return names
 }
 
-// Version is the hash of the set's objects: equal sets have equal versions, on
-// every node and after every restart.
+// Version returns the hash of the set's objects. Equal sets have equal versions on every node and across
+// restarts.
 func (s *ResourceSet) Version() string { return s.version }
 
-// Len counts the objects.
+// Len returns the number of objects.
 func (s *ResourceSet) Len() int { return s.objects.Len() }
 
-// Get returns the object with a namespace/name, or nil.
+// Get returns the object with the given namespace/name, or nil.
 func (s *ResourceSet) Get(name string) *resource.Resource {
 	o, _ := s.objects.Get(name)
 	return o
 }
 
-// HasExactly reports whether the set has the objects that somebody lists by namespace/name
-// and [resource.Resource.Fingerprint], and no others.
+// HasExactly reports whether the set contains exactly the objects in fingerprints, which maps each object's
+// namespace/name to its [resource.Resource.Fingerprint].
 func (s *ResourceSet) HasExactly(fingerprints map[string]string) bool {
 	if s.Len() != len(fingerprints) {
 		return false
@@ -77,7 +77,7 @@ func (s *ResourceSet) HasExactly(fingerprints map[string]string) bool {
 	return true
 }
 
-// All yields the objects in the order of their namespace/name.
+// All yields the objects, sorted by namespace/name.
 func (s *ResourceSet) All() iter.Seq[*resource.Resource] {
 	return func(yield func(*resource.Resource) bool) {
 		s.objects.Scan(func(_ string, o *resource.Resource) bool { return yield(o) })

@@ -95,8 +95,8 @@ func encodedEntry(t *testing.T, o *resource.Resource, host string) *anypb.Any {
 	return resource
 }
 
-// TestDelta decodes deltas with the protobuf library: from the previous set, from an older
-// one, from nothing, and from the versions that a client reports.
+// TestDelta decodes delta responses with the protobuf library. The deltas start from the previous set, from an
+// older set, from nothing, and from the versions that a client reports.
 func TestDelta(t *testing.T) {
 	s := newResourcePool()
 	a, b, c := newEntry(t, "a", "a.mesh.internal"), newEntry(t, "b", "b.mesh.internal"), newEntry(t, "c", "c.mesh.internal")
@@ -169,7 +169,7 @@ func TestEqualSetsAreShared(t *testing.T) {
 	}
 }
 
-// TestUnusedSetsAreForgotten checks that the pool does not grow with sets that no snapshot has.
+// TestUnusedSetsAreForgotten checks that the pool does not accumulate sets that no snapshot references.
 func TestUnusedSetsAreForgotten(t *testing.T) {
 	s := newResourcePool()
 	for i := range 5000 {
@@ -183,8 +183,8 @@ func TestUnusedSetsAreForgotten(t *testing.T) {
 	}
 }
 
-// TestDeltasLeadToSet checks, for random changes, that a client that applies a delta has
-// the newest set, whichever older set it had.
+// TestDeltasLeadToSet checks, for random changes, that a client that applies a delta ends up with the newest
+// set, whichever older set it started from.
 func TestDeltasLeadToSet(t *testing.T) {
 	pool := map[string]*resource.Resource{}
 	for i := range 8 {
@@ -231,8 +231,8 @@ func TestDeltasLeadToSet(t *testing.T) {
 	})
 }
 
-// TestVersionDependsOnContent checks which changes give an object a new version. istiod
-// ignores changed content with the old version, and rewrites an object with a new version.
+// TestVersionDependsOnContent checks which changes give an object a new version. This matters because istiod
+// ignores changed content if the version is the same, and rewrites an object whenever its version changes.
 func TestVersionDependsOnContent(t *testing.T) {
 	base := func() *resource.Config {
 		return &resource.Config{
@@ -277,7 +277,7 @@ func TestObjectIsReplaced(t *testing.T) {
 		{{Old: one}, {New: other}},
 		{{New: other}, {Old: one}},
 	} {
-		s := newResourcePool() // each order needs a new pool, which does not have the other one's result
+		s := newResourcePool() // use a new pool, so that the other order's result is not cached
 		after := s.apply(before, replacements)
 		if after.Get("shop/a") != other || after.Len() != 1 {
 			t.Errorf("%d objects, shop/a is %v", after.Len(), after.Get("shop/a"))
@@ -289,8 +289,9 @@ func TestObjectIsReplaced(t *testing.T) {
 	}
 }
 
-// TestUnusedMessagesAreForgotten checks that a set does not keep messages that no stream
-// sends any more. Clients choose the type URLs, and a set may live forever.
+// TestUnusedMessagesAreForgotten checks that a set does not cache messages that no stream is sending anymore.
+// The cache could otherwise grow without bound, because clients choose the type URLs and a set may live
+// forever.
 func TestUnusedMessagesAreForgotten(t *testing.T) {
 	set := newResourcePool().emptySet(resource.Types[resource.ServiceEntry])
 	for i := range 1000 {

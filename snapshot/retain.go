@@ -14,25 +14,24 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// RetainFrom returns s plus the parts of old that s has removed. The server sends this set
-// first, because other objects of the client may still refer to those parts. When the
-// client has all new objects, the server sends s itself. RetainFrom returns s if nothing
-// has to be kept.
+// RetainFrom returns s plus the parts of old that s removes. The xDS server sends this intermediate set first,
+// because the client's other objects may still refer to those parts. Once the client has all the new objects,
+// the server sends s itself. RetainFrom returns s if nothing needs to be kept. What is kept depends on the
+// type:
 //
-//   - ServiceEntry: RetainFrom keeps removed hosts and ports, for each namespace that saw
-//     them.
-//   - DestinationRule: it keeps removed rules, subsets and port settings.
-//   - Gateway: it keeps removed objects.
-//   - PeerAuthentication, RequestAuthentication, AuthorizationPolicy: it keeps a removed
-//     object if no other one of its kind and action protects the same workloads, because
-//     they would be open without it. It always keeps a removed DENY policy.
-//   - Sidecar: it keeps the hosts that the older Sidecar for the same workloads named. It
-//     leaves out a new Sidecar, which could only hide hosts.
-//   - EnvoyFilter: it keeps removed objects with the [resource.PolicyFilterLabel].
-//   - Other types: it keeps nothing, because no object refers to them.
+//   - ServiceEntry: removed hosts and ports, for each namespace to which they were visible.
+//   - DestinationRule: removed rules, subsets and port settings.
+//   - Gateway: removed objects.
+//   - PeerAuthentication, RequestAuthentication, AuthorizationPolicy: a removed object, unless another object
+//     of the same kind and action protects the same workloads. The workloads would otherwise be unprotected. A
+//     removed DENY policy is always kept.
+//   - Sidecar: the hosts listed by the old Sidecar for the same workloads. A new Sidecar is omitted, because it
+//     could only hide hosts.
+//   - EnvoyFilter: removed objects that have the [resource.PolicyFilterLabel].
+//   - Other types: nothing, because no object refers to them.
 //
-// If old is itself a result of s.RetainFrom, the result is old. The cost depends on the
-// difference of the sets when one was derived from the other.
+// If old is itself a result of s.RetainFrom, the result is old. If one set was derived from the other, the cost
+// is proportional to their difference.
 func (s *ResourceSet) RetainFrom(old *ResourceSet) *ResourceSet {
 	if old == nil || old == s || retainers[s.Type.ID] == nil {
 		return s
@@ -53,11 +52,11 @@ func (s *ResourceSet) RetainFrom(old *ResourceSet) *ResourceSet {
 	return result
 }
 
-// maxRetained is how many results of RetainFrom a set remembers.
+// maxRetained is the maximum number of RetainFrom results that a set caches.
 const maxRetained = 8
 
-// retainers holds, for each type, the function that finds the objects to add to a set, or to
-// change in it, so that it provides everything that an older one does.
+// retainers maps each type to the function that computes the changes that next needs in order to still provide
+// everything that old provides.
 var retainers = [resource.TypeCount]func(old, next *ResourceSet) []resource.Change{
 	resource.ServiceEntry:          retainHosts,
 	resource.DestinationRule:       retainSubsets,
@@ -101,8 +100,8 @@ func retainPolicies(old, next *ResourceSet) (kept []resource.Change) {
 	return kept
 }
 
-// onlyDenies reports whether an object can only refuse calls, so that its removal never
-// does.
+// onlyDenies reports whether o can only deny calls, which means that removing o never causes a call to be
+// denied.
 func onlyDenies(o *resource.Resource) bool {
 	if o.Type.ID != resource.AuthorizationPolicy {
 		return false
@@ -110,7 +109,7 @@ func onlyDenies(o *resource.Resource) bool {
 	return specOf[*security.AuthorizationPolicy](o).Action != security.AuthorizationPolicy_ALLOW
 }
 
-// hasPolicyFor reports whether the set has an object for some workloads of a namespace.
+// hasPolicyFor reports whether the set contains an object that applies to the given workloads in namespace.
 func (s *ResourceSet) hasPolicyFor(namespace, workloads string) (found bool) {
 	s.objects.Ascend(namespace+"/", func(_ string, o *resource.Resource) bool {
 		found = o.Namespace == namespace && o.Workloads == workloads
@@ -119,12 +118,12 @@ func (s *ResourceSet) hasPolicyFor(namespace, workloads string) (found bool) {
 	return found
 }
 
-// retainSubsets keeps DestinationRules, their subsets and their port settings. The
-// newer rule for a host may be an object of another name.
+// retainSubsets keeps removed DestinationRules, subsets and port settings. The new rule for a host may have a
+// different name than the old rule.
 func retainSubsets(old, next *ResourceSet) (kept []resource.Change) {
 	names := next.differingNames(old)
 	rules := map[string]*newerRule{}  // by ruleKey
-	public := map[string]*newerRule{} // by host: rules that every namespace sees
+	public := map[string]*newerRule{} // rules that are visible to all namespaces, by host
 	order := []*newerRule{}
 	for _, name := range names {
 		if o := next.Get(name); o != nil {
@@ -146,9 +145,9 @@ func retainSubsets(old, next *ResourceSet) (kept []resource.Change) {
 		spec := specOf[*networking.DestinationRule](o)
 		r := rules[ruleKey(o, spec)]
 		if r == nil && spec.WorkloadSelector == nil {
-			r = public[spec.Host] // the old private rule would hide it
+			r = public[spec.Host] // keeping the old namespace-local rule would shadow this public rule
 		}
-		for _, private := range order { // they would hide the old rule
+		for _, private := range order { // these rules would shadow the old rule, so they need its subsets
 			if private.spec.Host == spec.Host && private != r && private.spec.WorkloadSelector == nil {
 				private.addMissing(&networking.DestinationRule{Subsets: spec.Subsets})
 			}
@@ -207,20 +206,20 @@ func ruleKey(o *resource.Resource, spec *networking.DestinationRule) string {
 	return o.Namespace + "/" + spec.Host + "\x00" + strings.Join(resource.VisibleNamespaces(o.Namespace, spec.ExportTo), ",") + "\x00" + resource.MustMarshal(spec.WorkloadSelector)
 }
 
-// retainedCopy returns a copy of an older object, or of a part of it, whose name does not
-// collide with the newer object.
+// retainedCopy returns a copy of the old object o with the given spec, renamed so that it does not collide with
+// the new object.
 func retainedCopy(o *resource.Resource, namespace string, spec proto.Message) *resource.Resource {
 	return withSpec(o, namespace, generate.RetainedName(o), spec)
 }
 
-// withSpec returns a copy of an object with another name and spec.
+// withSpec returns a copy of o with the given namespace, name and spec.
 func withSpec(o *resource.Resource, namespace, name string, spec proto.Message) *resource.Resource {
 	made, err := resource.NewResource(&resource.Config{
 		Type: o.Type, Namespace: namespace, Name: name, Labels: o.Labels, Annotations: o.Annotations,
 		CreatedAt: o.CreatedAt, Spec: spec, Origins: o.Origins,
 	})
 	if err != nil {
-		panic(err) // every part was encoded before
+		panic(err) // unreachable: every part has been encoded before
 	}
 	return made
 }
@@ -229,13 +228,13 @@ func withSpec(o *resource.Resource, namespace, name string, spec proto.Message) 
 func specOf[T proto.Message](o *resource.Resource) T {
 	spec, err := o.Spec()
 	if err != nil {
-		panic(err) // we encoded it
+		panic(err) // unreachable: this process encoded the spec
 	}
 	return spec.(T)
 }
 
-// retainSidecarHosts adds to each Sidecar the hosts that older ones for the same
-// workloads name, and leaves out those that are new.
+// retainSidecarHosts adds to each Sidecar the hosts that old Sidecars for the same workloads listed. It omits
+// Sidecars for workloads that had none before.
 func retainSidecarHosts(old, next *ResourceSet) (changes []resource.Change) {
 	names := next.differingNames(old)
 	older := map[string][]*networking.Sidecar{} // by namespace and workloads
@@ -266,9 +265,8 @@ func retainSidecarHosts(old, next *ResourceSet) (changes []resource.Change) {
 	return changes
 }
 
-// addHosts adds to the egress listeners of a Sidecar the hosts that the same
-// listeners of another one name, and reports whether there were any. A Sidecar
-// without egress listeners hides nothing.
+// addHosts copies the hosts of from's egress listeners to the matching listeners of to, and reports whether it
+// added any. A Sidecar without egress listeners is treated as allowing all hosts.
 func addHosts(to, from *networking.Sidecar) (added bool) {
 	listeners := from.Egress
 	if len(listeners) == 0 {

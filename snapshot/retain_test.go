@@ -37,8 +37,7 @@ func newObject(t testing.TB, id resource.TypeID, name string, spec proto.Message
 
 var httpPort = []*networking.ServicePort{{Number: 80, Name: "http", Protocol: "HTTP"}}
 
-// entryForHosts returns a ServiceEntry for hosts, or for ports of hosts, written
-// host:port.
+// entryForHosts returns a ServiceEntry for hosts. Each element is either a host or host:port.
 func entryForHosts(t testing.TB, name string, hosts ...string) *resource.Resource {
 	t.Helper()
 	spec := &networking.ServiceEntry{Resolution: networking.ServiceEntry_DNS}
@@ -57,7 +56,7 @@ func entryForHosts(t testing.TB, name string, hosts ...string) *resource.Resourc
 	return newObject(t, resource.ServiceEntry, name, spec)
 }
 
-// entryVisibleTo returns a ServiceEntry that one namespace sees.
+// entryVisibleTo returns a ServiceEntry that is exported only to namespace.
 func entryVisibleTo(t testing.TB, name, namespace string) *resource.Resource {
 	t.Helper()
 	return newObject(t, resource.ServiceEntry, name, &networking.ServiceEntry{
@@ -65,8 +64,8 @@ func entryVisibleTo(t testing.TB, name, namespace string) *resource.Resource {
 	})
 }
 
-// privateRule returns a DestinationRule that only its namespace sees, for the pods of an
-// app, or for all pods if the app is "".
+// privateRule returns a DestinationRule that is visible only in its own namespace. It selects the pods of app,
+// or all pods if app is "".
 func privateRule(t testing.TB, name, app string, ports ...uint32) *resource.Resource {
 	t.Helper()
 	spec := &networking.DestinationRule{Host: "a.x", ExportTo: []string{"."}, TrafficPolicy: &networking.TrafficPolicy{}}
@@ -167,13 +166,13 @@ func setOf(s *resourcePool, id resource.TypeID, objects ...*resource.Resource) *
 	return s.apply(s.emptySet(resource.Types[id]), additions(objects...))
 }
 
-// TestRetainFrom compares the result of RetainFrom for each way in which a set can change.
+// TestRetainFrom checks the result of RetainFrom for each way in which a set can change.
 func TestRetainFrom(t *testing.T) {
 	for _, test := range []struct {
 		name     string
 		id       resource.TypeID
 		old, new []*resource.Resource
-		want     []string // nil: the new set itself
+		want     []string // nil if the result must be the new set itself
 	}{
 		{name: "a host is added", id: resource.ServiceEntry, old: []*resource.Resource{entryForHosts(t, "e", "a.x")}, new: []*resource.Resource{entryForHosts(t, "e", "a.x", "b.x")}},
 		{
@@ -334,8 +333,8 @@ func TestRetainFrom(t *testing.T) {
 	}
 }
 
-// TestRetainFromItself checks that RetainFrom returns the new set when there is no old
-// one, when both are the same, and for a type to which no object refers.
+// TestRetainFromItself checks that RetainFrom returns the new set if the old set is nil or identical, or if no
+// object can reference the set's type.
 func TestRetainFromItself(t *testing.T) {
 	s := newResourcePool()
 	next := setOf(s, resource.ServiceEntry, entryForHosts(t, "e", "a.x"))
@@ -346,8 +345,8 @@ func TestRetainFromItself(t *testing.T) {
 	}
 }
 
-// TestRetainAfterDeletion checks that the result is the old set if objects were only
-// removed: the client has that set, so nothing is sent.
+// TestRetainAfterDeletion checks that RetainFrom returns the old set if objects were only removed. The client
+// already has that set, so nothing is sent.
 func TestRetainAfterDeletion(t *testing.T) {
 	s := newResourcePool()
 	gone := entryForHosts(t, "e", "a.x")
@@ -358,7 +357,7 @@ func TestRetainAfterDeletion(t *testing.T) {
 	}
 }
 
-// TestRetainedSetsAreBounded checks that a set remembers only a few results.
+// TestRetainedSetsAreBounded checks that a set caches only a limited number of RetainFrom results.
 func TestRetainedSetsAreBounded(t *testing.T) {
 	s := newResourcePool()
 	next := s.emptySet(resource.Types[resource.ServiceEntry])
@@ -370,8 +369,8 @@ func TestRetainedSetsAreBounded(t *testing.T) {
 	}
 }
 
-// BenchmarkRetainFrom measures RetainFrom after one change of a large set, and the delta
-// from its result.
+// BenchmarkRetainFrom measures RetainFrom after one change to a large set, including computing the delta from
+// its result.
 func BenchmarkRetainFrom(b *testing.B) {
 	s := newResourcePool()
 	objects := make([]*resource.Resource, 10_000)
@@ -463,8 +462,8 @@ func TestRetainFromRandomSets(t *testing.T) {
 	}
 }
 
-// checkRetained checks that a result of RetainFrom provides the targets of both sets, that
-// Istio accepts it, that it is stable, and that deltas lead to it and on from it.
+// checkRetained checks that retained, a result of RetainFrom, provides the route targets of both old and next,
+// is accepted by Istio, and is stable. It also checks the deltas to and from retained.
 func checkRetained(rt *rapid.T, old, next, retained *ResourceSet) {
 	want := routeTargets(old)
 	maps.Copy(want, routeTargets(next))
@@ -474,7 +473,7 @@ func checkRetained(rt *rapid.T, old, next, retained *ResourceSet) {
 			rt.Fatalf("the result lacks %s", what)
 		}
 	}
-	for what := range got { // all hosts of an entry get an added port
+	for what := range got { // an added port applies to all hosts in the entry
 		host, _, port := strings.Cut(what, ":")
 		if !want[what] && (!port || !slices.ContainsFunc(slices.Collect(maps.Keys(want)), func(w string) bool { return strings.HasPrefix(w, host+":") })) {
 			rt.Fatalf("the result has %s", what)
@@ -510,8 +509,7 @@ func checkRetained(rt *rapid.T, old, next, retained *ResourceSet) {
 	}
 }
 
-// checkRetainedObject checks that the result has a new object as it is, apart from added
-// subsets and ports.
+// checkRetainedObject checks that retained equals the new object o, apart from added subsets and ports.
 func checkRetainedObject(rt *rapid.T, o, retained *resource.Resource) {
 	if retained == nil {
 		rt.Fatalf("the result lacks %s", o.FullName())

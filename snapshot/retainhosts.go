@@ -13,9 +13,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// hostIndex finds the ServiceEntries of the newer set by host.
+// hostIndex indexes the newer set's ServiceEntries by host.
 type hostIndex struct {
-	visible     map[string][]*newerEntry // by "namespace/host" for each namespace that sees the host, or "*/host"
+	visible     map[string][]*newerEntry // by "namespace/host" for each namespace to which the host is visible, or by "*/host"
 	inNamespace map[string][]*newerEntry // by "namespace/host" for the namespace of the entry
 	byName      map[string]*newerEntry
 	order       []*newerEntry
@@ -41,7 +41,7 @@ func (h *hostIndex) add(o *resource.Resource) {
 	}
 }
 
-// visibleTo lists the entries for a host that a namespace sees.
+// visibleTo returns the entries for host that are visible to namespace.
 func (h *hostIndex) visibleTo(namespace, host string) []*newerEntry {
 	if namespace == "*" {
 		return h.visible["*/"+host]
@@ -49,10 +49,10 @@ func (h *hostIndex) visibleTo(namespace, host string) []*newerEntry {
 	return slices.Concat(h.visible[namespace+"/"+host], h.visible["*/"+host])
 }
 
-// retainHosts keeps the hosts and ports of ServiceEntries, for each namespace that saw
-// them. If a namespace now sees a host in another entry, retainHosts adds the missing
-// ports to that entry. An entry that stays also keeps the namespaces that saw it, and the labels by
-// which subsets selected its endpoints.
+// retainHosts keeps removed ServiceEntry hosts and ports for each namespace to which they were visible. If a
+// different entry now provides the host to a namespace, retainHosts adds the missing ports to that entry. An
+// entry that exists in both sets also keeps the namespaces that it was exported to, and the labels by which
+// subsets selected its endpoints.
 func retainHosts(old, next *ResourceSet) (kept []resource.Change) {
 	names := next.differingNames(old)
 	now := &hostIndex{visible: map[string][]*newerEntry{}, inNamespace: map[string][]*newerEntry{}, byName: map[string]*newerEntry{}}
@@ -68,7 +68,7 @@ func retainHosts(old, next *ResourceSet) (kept []resource.Change) {
 		}
 		spec := specOf[*networking.ServiceEntry](o)
 		isInMesh := spec.Location == networking.ServiceEntry_MESH_INTERNAL
-		if generate.HasNoEndpoints(spec) && isInMesh { // it would hide a Kubernetes service that starts to run here
+		if generate.HasNoEndpoints(spec) && isInMesh { // keeping it would shadow a Kubernetes service that starts running in this cluster
 			continue
 		}
 		namespaces := resource.VisibleNamespaces(o.Namespace, spec.ExportTo)
@@ -90,7 +90,7 @@ func retainHosts(old, next *ResourceSet) (kept []resource.Change) {
 			continue
 		}
 		namespace := o.Namespace
-		if spec.WorkloadSelector == nil { // in another namespace, it would not find its pods
+		if spec.WorkloadSelector == nil { // an entry with a selector cannot move, because it only selects pods in its own namespace
 			namespace = now.namespaceFor(o.Namespace, namespaces, hosts)
 		}
 		if next.Get(name) == nil && len(hosts) == len(spec.Hosts) && namespace == o.Namespace {
@@ -111,8 +111,9 @@ func retainHosts(old, next *ResourceSet) (kept []resource.Change) {
 	return kept
 }
 
-// addMissingExports exports an entry that selects pods, or is joined with one that does, to the
-// namespaces that would lose its host. A copy could not share the pods' namespace.
+// addMissingExports exports e to those of the given namespaces that would otherwise lose its host. It applies
+// only if e selects pods or istiod merges e with an entry that does, because a retained copy could not be
+// placed in the pods' namespace.
 func (h *hostIndex) addMissingExports(e *newerEntry, namespaces []string) {
 	host := e.spec.Hosts[0]
 	selectsPods := func(other *newerEntry) bool { return other.spec.WorkloadSelector != nil }
@@ -140,13 +141,14 @@ func (e *newerEntry) retainResolution(from *networking.ServiceEntry) {
 		// An EnvoyFilter may still turn the host into an aggregate, which Envoy rejects for a STATIC entry.
 		e.spec.Resolution, e.changed = dns, true
 	case from.Resolution == static && len(from.Endpoints) > 0 && leadsToService && hasSamePorts:
-		// The service has moved to this cluster. Proxies would have no endpoints until they have resolved its name.
+		// The service has moved to this cluster. Without the old endpoints, proxies would have none until they
+		// resolve the service's DNS name.
 		e.spec.Resolution, e.spec.Endpoints, e.spec.SubjectAltNames, e.changed = static, from.Endpoints, from.SubjectAltNames, true
 	}
 }
 
-// addMissingLabels gives the endpoints that an older entry had, too, the labels that they had there.
-// If a label now has another value, it adds a copy of the endpoint.
+// addMissingLabels restores the old labels of each endpoint that is in both from and e. If a label's value has
+// changed, it adds a copy of the endpoint with the old labels.
 func (e *newerEntry) addMissingLabels(from *networking.ServiceEntry) {
 	for _, was := range from.Endpoints {
 		var same []*networking.WorkloadEntry
@@ -168,10 +170,10 @@ func (e *newerEntry) addMissingLabels(from *networking.ServiceEntry) {
 	}
 }
 
-// namespaceFor returns the namespace for an entry that is kept: its own, unless that now
-// has another entry for one of the hosts. istiod joins the endpoints of all entries for a
-// host in one namespace, whoever may see them, so that a gateway would send calls out
-// again.
+// namespaceFor returns the namespace for a retained entry. This is the entry's own namespace, unless that
+// namespace now contains another entry for one of the hosts. istiod merges the endpoints of all entries for a
+// host within a namespace, regardless of their visibility, which would make a gateway send incoming calls back
+// out of the cluster.
 func (h *hostIndex) namespaceFor(namespace string, namespaces, hosts []string) string {
 	others := func(in string) (all []*newerEntry) {
 		for _, host := range hosts {
@@ -191,8 +193,8 @@ func (h *hostIndex) namespaceFor(namespace string, namespaces, hosts []string) s
 	return namespace
 }
 
-// addMissingPorts adds the ports that a host had to the newer entry of the same name or,
-// if there is none, to the first entry for the host that a namespace sees.
+// addMissingPorts adds the host's old ports to the newer entry with the same name as o or, if there is none, to
+// the first entry for the host that is visible to each namespace.
 func (h *hostIndex) addMissingPorts(o *resource.Resource, from *networking.ServiceEntry, namespaces []string, host string) {
 	for _, namespace := range namespaces {
 		entries := h.visibleTo(namespace, host)
@@ -209,16 +211,16 @@ func (h *hostIndex) addMissingPorts(o *resource.Resource, from *networking.Servi
 	}
 }
 
-// addPort copies a port from an older entry. Endpoints that both entries have keep their
-// target port. A new endpoint gets the port on which it takes all other calls, if there
-// is just one.
+// addPort copies port from the old entry from to the new entry to. Endpoints that are in both entries keep
+// their target port. A new endpoint uses the target port that all its other ports map to, if there is exactly
+// one.
 func addPort(to, from *networking.ServiceEntry, port *networking.ServicePort) {
 	added := proto.Clone(port).(*networking.ServicePort)
 	if slices.ContainsFunc(to.Ports, func(p *networking.ServicePort) bool { return p.Name == added.Name }) {
 		added.Name = fmt.Sprint("retained-", added.Number)
 	}
 	if to.WorkloadSelector == nil && from.WorkloadSelector != nil {
-		added.TargetPort = 0 // it was the pods'
+		added.TargetPort = 0 // the target port referred to the selected pods
 	}
 	for _, ep := range to.Endpoints {
 		target := commonTarget(ep)
@@ -236,7 +238,7 @@ func addPort(to, from *networking.ServiceEntry, port *networking.ServicePort) {
 	to.Ports = append(to.Ports, added)
 }
 
-// commonTarget is the port to which an endpoint leads all that it names, or 0.
+// commonTarget returns the target port that all of ep's named ports map to, or 0 if they differ.
 func commonTarget(ep *networking.WorkloadEntry) (target uint32) {
 	for _, t := range ep.Ports {
 		if target != 0 && t != target {

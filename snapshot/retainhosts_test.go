@@ -8,9 +8,8 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 )
 
-// TestAddPort checks the target ports of a port that an entry keeps for a while. An
-// endpoint of the older entry keeps its target port. A new endpoint gets the one to which
-// all its other ports lead.
+// TestAddPort checks the target ports for a port that a ServiceEntry temporarily retains. An endpoint from the
+// older entry keeps its target port. A new endpoint uses the target port that all of its other ports map to.
 func TestAddPort(t *testing.T) {
 	port := func(number uint32, name string, target uint32) *networking.ServicePort {
 		return &networking.ServicePort{Number: number, Name: name, Protocol: "HTTP", TargetPort: target}

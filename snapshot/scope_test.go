@@ -12,8 +12,9 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// TestScopeFollowsClusters moves clusters between the values of a scope. The service runs on c0 and c1. Its client
-// runs on c2 and c3, and belongs to another group, which has a Sidecar. No placement selects by label.
+// TestScopeFollowsClusters moves clusters between the regions, zones or label values that define a scope. The
+// service runs on c0 and c1. Its client runs on c2 and c3, and belongs to another group, which has a Sidecar.
+// No placement selects by label.
 func TestScopeFollowsClusters(t *testing.T) {
 	for _, scope := range []intent.Scope{intent.ScopeRegion, intent.ScopeZone, "label:mall"} {
 		t.Run(string(scope), func(t *testing.T) {

@@ -10,12 +10,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// setHash is the sum of the hashes of a set's members modulo 2^512, after
-// Bellare and Micciancio, "A New Paradigm for Collision-Free Hashing:
-// Incrementality at Reduced Cost" (1997). It makes the version of a set after
-// one change cost one change, whatever the size of the set. At 512 bits the
-// generalized birthday attack stays out of reach of any number of objects that
-// a store can hold.
+// setHash is the sum of the hashes of a set's members modulo 2^512, following Bellare and Micciancio, "A New
+// Paradigm for Collision-Free Hashing: Incrementality at Reduced Cost" (1997). Updating it after one change
+// takes constant time, regardless of the size of the set. At 512 bits, the generalized birthday attack is
+// infeasible for any number of objects that a store can hold.
 type setHash [8]uint64
 
 // hashOf returns the hash of a set with one member.
@@ -44,7 +42,7 @@ func (s setHash) subtract(other setHash) setHash {
 	return s
 }
 
-// after returns the hash of a set of objects after some have changed.
+// after returns the hash of the set after changes are applied.
 func (s setHash) after(changes []resource.Change) setHash {
 	for _, c := range changes {
 		if c.Old != nil {

@@ -14,31 +14,31 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Snapshot is everything that one cluster gets at one revision. It is immutable.
+// Snapshot is the complete configuration of one cluster at one revision. It is immutable.
 type Snapshot struct {
 	Cluster  intent.Path
-	Revision intent.Revision // of the store, when the snapshot last changed
+	Revision intent.Revision // the store revision at which the snapshot last changed
 	Delivery intent.Delivery
 
-	// BuildSpan is the trace span of the build that last changed the snapshot. It is
-	// invalid unless a request whose trace is sampled caused the change.
+	// BuildSpan is the trace span of the build that last changed the snapshot. It is valid only if the change
+	// was caused by a request whose trace was sampled.
 	BuildSpan trace.SpanContext
 
 	*view
 }
 
-// newSnapshot returns the snapshot of a cluster with a view.
+// newSnapshot returns a snapshot of cluster whose content is v.
 func newSnapshot(cluster *intent.Object, revision intent.Revision, v *view) *Snapshot {
 	return &Snapshot{Cluster: cluster.Path, Revision: revision, Delivery: cluster.ClusterSpec().Delivery, view: v}
 }
 
-// Resources returns the cluster's objects of one type, whether they go over xDS or in a
-// bundle. It is never nil.
+// Resources returns the cluster's objects of one type, whether they are delivered over xDS or in a bundle. The
+// result is never nil.
 func (s *Snapshot) Resources(id resource.TypeID) *ResourceSet { return s.types[id] }
 
-// XDSResources returns the objects of one type that the cluster's istiod gets over xDS.
-// The set is empty if istiod does not take the type. It does not depend on the cluster's
-// delivery, because an istiod that still asks may have no other source yet.
+// XDSResources returns the objects of one type that the cluster's istiod receives over xDS. The set is empty if
+// istiod does not accept the type over xDS. The result does not depend on the cluster's delivery mode, because
+// an istiod that is still subscribed may not have another config source yet.
 func (s *Snapshot) XDSResources(id resource.TypeID) *ResourceSet {
 	if !resource.Types[id].IsXDS() {
 		return s.types[id].pool.empty.types[id]
@@ -59,11 +59,11 @@ func (s *Snapshot) Objects() iter.Seq[*resource.Resource] {
 	}
 }
 
-// IsComplete reports whether the snapshot has the objects of all intents. If it has not,
-// because of a defect in a generator, clusters must keep their objects.
+// IsComplete reports whether the snapshot contains the objects of all intents. If a generator bug has left it
+// incomplete, the cluster must keep its existing objects.
 func (s *Snapshot) IsComplete() bool { return s.summary.unknown == 0 }
 
-// Len counts the objects.
+// Len returns the number of objects.
 func (s *Snapshot) Len() int {
 	n := 0
 	for _, set := range s.types {
@@ -72,8 +72,8 @@ func (s *Snapshot) Len() int {
 	return n
 }
 
-// ObjectsOf lists the objects that come from an intent or anything below it. Objects
-// that it shares with other intents come last.
+// ObjectsOf returns the objects generated from the intent at p or its descendants. Objects that are shared with
+// other intents come last.
 func (s *Snapshot) ObjectsOf(p intent.Path) []*resource.Resource {
 	var out []*resource.Resource
 	seen := map[intent.Path]bool{}
@@ -102,8 +102,8 @@ func (s *Snapshot) ObjectsOf(p intent.Path) []*resource.Resource {
 	return out
 }
 
-// Problems lists why the cluster does not get everything that an intent, or anything
-// below it, asks for. Path "" means all intents.
+// Problems returns the problems that prevent the intent at p, or its descendants, from being fully generated
+// for the cluster. An empty p means all intents.
 func (s *Snapshot) Problems(p intent.Path) []plan.Problem {
 	var out []plan.Problem
 	for _, made := range s.unitsBelow(p) {
@@ -116,8 +116,7 @@ func (s *Snapshot) Problems(p intent.Path) []plan.Problem {
 	return out
 }
 
-// unitsBelow yields the objects of the unit that p belongs to, and of all units below
-// p.
+// unitsBelow yields the output of the unit that contains p, and of all units below p.
 func (s *Snapshot) unitsBelow(p intent.Path) iter.Seq2[intent.Path, unitOutput] {
 	unit := plan.UnitOf(p)
 	return func(yield func(intent.Path, unitOutput) bool) {
@@ -130,7 +129,7 @@ func (s *Snapshot) unitsBelow(p intent.Path) iter.Seq2[intent.Path, unitOutput] 
 	}
 }
 
-// Warnings lists the legal but unwise settings of the intents that concern the cluster.
+// Warnings returns warnings about valid but inadvisable settings in the intents that apply to the cluster.
 func (s *Snapshot) Warnings(st *state.State) []plan.Problem {
 	var out []plan.Problem
 	for unit := range s.unitsBelow("") {

@@ -14,7 +14,7 @@ import (
 // clusters only. A Summary is immutable.
 type Summary struct {
 	Cluster  intent.Path
-	Revision intent.Revision // of the store, when the snapshot last changed
+	Revision intent.Revision // the store revision at which the snapshot last changed
 	Delivery intent.Delivery
 
 	*viewSummary
@@ -22,14 +22,14 @@ type Summary struct {
 
 // viewSummary is the part of a Summary that clusters with the same view share.
 type viewSummary struct {
-	Problems int // how many problems the cluster has
+	Problems int // the number of problems in the snapshot
 
-	hash    setHash       // of all units; it identifies the view
-	unknown int           // units whose objects are missing, see generated.isUnknown
-	ambient int           // units with ambient pods
-	types   []typeSummary // that have objects, in the order of their ids
+	hash    setHash       // the hash of all units, which identifies the view
+	unknown int           // number of units whose objects are missing; see generated.isUnknown
+	ambient int           // number of units with ambient pods
+	types   []typeSummary // the types that have objects, sorted by ID
 
-	withheldSecrets string // in a Mirror, the version of Secrets that the cluster has and the snapshot lacks
+	withheldSecrets string // in a Mirror, the version of the cluster's Secrets if the snapshot omits them
 }
 
 type typeSummary struct {
@@ -43,13 +43,14 @@ func (s *Snapshot) Summary() *Summary {
 	return &Summary{Cluster: s.Cluster, Revision: s.Revision, Delivery: s.Delivery, viewSummary: s.summary}
 }
 
-// A ViewID is equal for snapshots with the same objects, origins and problems.
+// A ViewID identifies a snapshot's content. Snapshots with the same objects, origins and problems have equal
+// ViewIDs.
 type ViewID struct{ hash setHash }
 
 // View returns the identity of the snapshot's content.
 func (s *Summary) View() ViewID { return ViewID{s.hash} }
 
-// Len counts the objects.
+// Len returns the number of objects.
 func (s *Summary) Len() int {
 	n := 0
 	for _, t := range s.types {
@@ -68,34 +69,36 @@ func (s *Summary) XDSVersion(id resource.TypeID) (version string, objects int) {
 	return of.hash.version(resource.Types[id]), of.objects
 }
 
-// XDSHash returns the hash of all objects that the cluster's istiod should have. A hub and an
-// agent compute the same one.
+// XDSHash returns the hash of all objects that the cluster's istiod should have. The hub and the agent compute
+// the same hash.
 func (s *Summary) XDSHash() string {
 	return s.Version((*resource.Type).IsXDS)
 }
 
-// HasAmbientPods reports whether the intents or the record say that the cluster may have pods in ambient mode.
+// HasAmbientPods reports whether the cluster may have pods in ambient mode, according to the intents or the
+// cluster record.
 func (s *viewSummary) HasAmbientPods() bool { return s.ambient > 0 }
 
-// ambientTypes must be in the API server of a cluster with ambient pods. istiod reads the first four for
-// ztunnel from there alone. The others replace each other or HTTPRoutes, in an order that only the installer
-// can keep.
+// ambientTypes lists the types that must be written to the API server of a cluster with ambient pods. When it
+// configures ztunnel, istiod reads the first four only from the API server. Objects of the other types replace
+// one another or HTTPRoutes, in an order that only the installer can guarantee.
 var ambientTypes = []resource.TypeID{
 	resource.AuthorizationPolicy, resource.PeerAuthentication, resource.ServiceEntry, resource.WorkloadEntry,
 	resource.RequestAuthentication, resource.VirtualService,
 }
 
-// NeedsBundle reports whether xDS does not deliver a type to the cluster, or is not enough for it.
+// NeedsBundle reports whether objects of type t must be in the cluster's bundle, because xDS does not deliver
+// them or xDS delivery alone is not sufficient.
 func (s *Summary) NeedsBundle(t *resource.Type) bool {
 	return !t.IsXDS() || s.Delivery == intent.DeliverBundle || s.HasAmbientPods() && slices.Contains(ambientTypes, t.ID)
 }
 
-// HasPolicyCopies reports whether the cluster's agent keeps the security policies in the API server although
-// xDS delivers them. See docs/design/channels.md.
+// HasPolicyCopies reports whether the cluster's agent writes copies of the security policies to the API server,
+// in addition to delivering them over xDS. See docs/design/channels.md.
 func (s *Summary) HasPolicyCopies() bool { return s.Delivery == intent.DeliverBoth }
 
-// NeedsInstaller reports whether the cluster has objects that only its bundle delivers.
-// Namespaces do not count, because they exist already where apps run.
+// NeedsInstaller reports whether the cluster has objects that can only be delivered in its bundle. Namespaces
+// are ignored, because they already exist wherever apps run.
 func (s *Summary) NeedsInstaller() bool {
 	return slices.ContainsFunc(s.types, func(t typeSummary) bool { return t.id != resource.Namespace && s.NeedsBundle(resource.Types[t.id]) })
 }
@@ -115,7 +118,7 @@ func (s *Summary) Version(isIncluded func(*resource.Type) bool) string {
 	return hex.EncodeToString(h.Sum(nil)[:16])
 }
 
-// typeVersion is [Snapshot.TypeVersion].
+// typeVersion implements [Snapshot.TypeVersion].
 func (s *viewSummary) typeVersion(t *resource.Type) string {
 	if of := s.ofType(t.ID); of.objects > 0 {
 		return of.hash.version(t)
@@ -133,12 +136,12 @@ func (s *viewSummary) ofType(id resource.TypeID) typeSummary {
 	return typeSummary{id: id}
 }
 
-// hasSameContent reports whether two summaries are of snapshots with the same content.
+// hasSameContent reports whether s and other summarize snapshots with the same content.
 func (s *Summary) hasSameContent(other *Summary) bool {
 	return s.Delivery == other.Delivery && s.Problems == other.Problems && s.ambient == other.ambient && slices.Equal(s.types, other.types)
 }
 
-// counted returns the hash and the counters after a delta, without any types.
+// counted returns a summary whose hash and counters reflect d. Its types field is left empty.
 func (s *viewSummary) counted(d clusterDelta) *viewSummary {
 	next := &viewSummary{hash: d.hashAfter(s.hash), Problems: s.Problems, unknown: s.unknown, ambient: s.ambient}
 	count := func(g *generated, sign int) {

@@ -11,21 +11,19 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// tracerName names this package in traces. Ask otel for the tracer at each use: one
-// that is kept stays with the first provider of the process.
+// tracerName names this package in traces. Call otel.Tracer at each use, because a cached tracer stays bound to
+// the process's first provider.
 const tracerName = "github.com/meshwright/meshwright/snapshot"
 
-// maxBuildSpans bounds the spans of one build. After a pause of the process a build may
-// join thousands of changes.
+// maxBuildSpans limits the number of spans for one build. After the process has been paused, a single build may
+// combine thousands of changes.
 const maxBuildSpans = 32
 
-// buildTrace holds the spans of one build: one in the trace of each change that the
-// build joins. The pushes that follow belong to the first one, and the others are linked
-// to it.
+// buildTrace holds the spans of one build, one in the trace of each change that the build includes. The
+// resulting pushes are children of the first span, and the other spans are linked to it.
 type buildTrace []trace.Span
 
-// startBuildTrace starts the spans of a build. Changes whose trace is not sampled have
-// none.
+// startBuildTrace starts a build span for each transaction whose trace is sampled.
 func startBuildTrace(transactions []state.Transaction) buildTrace {
 	var b buildTrace
 	for _, tx := range transactions {
@@ -43,7 +41,7 @@ func startBuildTrace(transactions []state.Transaction) buildTrace {
 	return b
 }
 
-// context returns the context of the span that pushes belong to.
+// context returns the context of the parent span for pushes.
 func (b buildTrace) context() trace.SpanContext {
 	if len(b) == 0 {
 		return trace.SpanContext{}

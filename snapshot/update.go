@@ -13,23 +13,23 @@ import (
 // builtState is the result of the last update.
 type builtState struct {
 	state     *state.State              // nil before the first build
-	snapshots map[intent.Path]*Snapshot // of clusters that are, or were just, watched
-	summaries map[intent.Path]*Summary  // of all clusters that are built
+	snapshots map[intent.Path]*Snapshot // for clusters that are watched or were watched recently
+	summaries map[intent.Path]*Summary  // for all clusters that have been built
 	unbuilt   map[intent.Path]struct{}  // clusters that have no summary yet
-	objects   int                       // in all summaries
+	objects   int                       // total over all summaries
 	problems  int
 }
 
-// stateUpdate moves the state from one State to the next.
+// stateUpdate advances a builtState from one State to the next.
 type stateUpdate struct {
 	*builtState
-	old, next *builder                 // from the State of the last update, and from the new one
+	old, next *builder                 // builders for the previous State and the new State
 	changed   map[intent.Path]struct{} // clusters to publish
 	trace     buildTrace
 }
 
-// applyChanges brings all built clusters up to the next State. It generates only the
-// units that the changes concern.
+// applyChanges updates all built clusters to the next State. It regenerates only the units that the changes
+// affect.
 func (u *stateUpdate) applyChanges(changes []state.Change) {
 	if len(changes) == 0 {
 		return
@@ -62,15 +62,15 @@ func (u *stateUpdate) applyStage(stage *diff.Diff) {
 	}
 }
 
-// rebuild holds the changes of a unit for a cluster.
+// rebuild holds the changes to one unit's output on one cluster.
 type rebuild struct {
 	cluster  intent.Path
 	delta    clusterDelta
-	reliable bool // the old output is certain: its generator did not panic
+	reliable bool // false if the old output is uncertain because its generator panicked
 }
 
-// rebuildUnit generates the changed parts of a unit again for all built clusters that it concerns.
-// For a cluster without a snapshot, it also generates the unit's old output.
+// rebuildUnit regenerates the changed parts of a unit for every built cluster that the unit applies to. For a
+// cluster without a snapshot, it also regenerates the unit's old output.
 func (u *stateUpdate) rebuildUnit(stage *diff.Diff, path intent.Path) []rebuild {
 	was, is := u.old.unitBuild(stage, stage.Old, path), u.next.unitBuild(stage, stage.New, path)
 	var out []rebuild
@@ -128,9 +128,9 @@ func (u *stateUpdate) applyDelta(cluster intent.Path, d clusterDelta) {
 	}
 }
 
-// rebuildAll brings the state up to the next State when the changes are unknown. Watched
-// clusters keep the resource sets that are still the same, so that their istiods get
-// nothing. The others are built again later.
+// rebuildAll updates to the next State when the individual changes are unknown. Watched clusters keep their
+// unchanged resource sets, so that nothing is pushed to their istiods for those types. Unwatched clusters are
+// rebuilt later.
 func (u *stateUpdate) rebuildAll() {
 	for cluster := range u.summaries {
 		switch snap := u.snapshots[cluster]; {
@@ -150,7 +150,7 @@ func (u *stateUpdate) rebuildAll() {
 	}
 }
 
-// regenerate generates all units of a cluster again and returns the differences.
+// regenerate regenerates all units of snap's cluster and returns the differences from snap.
 func (u *stateUpdate) regenerate(snap *Snapshot) clusterDelta {
 	st := u.next.state.ForCluster(snap.Cluster)
 	is := plan.ClusterUnits(st, snap.Cluster)
@@ -170,14 +170,14 @@ func (u *stateUpdate) regenerate(snap *Snapshot) clusterDelta {
 	return d
 }
 
-// buildClusters builds the snapshots of clusters from scratch. It keeps those of
-// watched clusters, and the summaries of the others.
+// buildClusters builds the clusters' snapshots from scratch. It keeps the snapshots of watched clusters, and
+// only the summaries of the others.
 func (u *stateUpdate) buildClusters(clusters []intent.Path, watched func(intent.Path) bool) {
 	clusters, alike := u.withoutKnownViews(clusters)
 	if len(alike) > 0 {
 		defer u.buildClusters(alike, watched)
 	}
-	workers := 1 // for each cluster
+	workers := 1 // per cluster
 	if len(clusters) == 1 && watched(clusters[0]) {
 		workers = maxWorkers()
 	}
@@ -202,8 +202,9 @@ func (u *stateUpdate) buildClusters(clusters []intent.Path, watched func(intent.
 	}
 }
 
-// withoutKnownViews gives clusters their snapshots if their summaries name a view that another cluster has.
-// Of the others it returns one for each view, and the rest, which can take the views of those.
+// withoutKnownViews assigns a snapshot to each cluster whose summary identifies a view that is already in the
+// pool. It splits the remaining clusters into first, which has one cluster per distinct view, and alike, which
+// can reuse those views once they are built.
 func (u *stateUpdate) withoutKnownViews(clusters []intent.Path) (first, alike []intent.Path) {
 	seen := map[setHash]bool{}
 	for _, cluster := range clusters {
@@ -239,7 +240,7 @@ func (u *stateUpdate) setSummary(cluster intent.Path, next *Summary) {
 	u.summaries[cluster] = next
 }
 
-// removeCluster forgets a cluster that was deleted.
+// removeCluster removes all state for a deleted cluster.
 func (u *stateUpdate) removeCluster(cluster intent.Path) {
 	u.setSummary(cluster, nil)
 	delete(u.unbuilt, cluster)

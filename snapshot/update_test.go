@@ -19,9 +19,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestWriteRebuildsOnlyAffectedClusters checks that a write gives a new snapshot only to
-// the clusters for which something changes. In its fleet, each cluster serves one group,
-// and calls the services of the cluster before it.
+// TestWriteRebuildsOnlyAffectedClusters checks that a write creates new snapshots only for the clusters that it
+// affects. In the test's fleet, each cluster serves one group and calls the previous cluster's services.
 func TestWriteRebuildsOnlyAffectedClusters(t *testing.T) {
 	const clusters = 30
 	m := largeFleet(t, 10*3*clusters, clusters)
@@ -37,7 +36,7 @@ func TestWriteRebuildsOnlyAffectedClusters(t *testing.T) {
 		write   string
 		op      intent.Op
 		changed []string // clusters with a new snapshot
-		units   float64  // that were generated, once per cluster: two groups of ten services are 44
+		units   float64  // units generated, counted once per cluster; two groups of ten services have 44
 	}{
 		{"an access point", fleettest.PutOp(t, in+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")), []string{"edge/c7"}, 2},
 		{"a traffic policy", fleettest.PutOp(t, in, policy), []string{"edge/c7", "edge/c8"}, 2},
@@ -86,8 +85,8 @@ func counters(t testing.TB, m *metrics) map[string]float64 {
 	return metricstest.Values(t, m.units, m.rebuilt)
 }
 
-// TestWriteChangesOnlyAffectedTypes checks, for writes of all kinds of intents, which
-// types of which clusters get a new version. Only those are pushed.
+// TestWriteChangesOnlyAffectedTypes writes intents of every kind, and checks which types get a new version in
+// which clusters. Only those types are pushed.
 func TestWriteChangesOnlyAffectedTypes(t *testing.T) {
 	m := largeFleet(t, 10*3*10, 10)
 	for cluster, more := range map[int]intent.Gateway{
@@ -182,7 +181,7 @@ func versionsOf(st *state.State, cache *Cache) map[string]string {
 	for cluster := range st.List(intent.KindCluster, "") {
 		snap := cache.Snapshot(cluster.Path)
 		for id := range resource.TypeCount {
-			if id != resource.KubernetesGateway { // its kind is also that of an Istio type
+			if id != resource.KubernetesGateway { // its kind has the same name as Istio's Gateway
 				out[cluster.Path.Segment(4)+" "+resource.Types[id].Kind] = snap.Resources(id).Version()
 			}
 		}
@@ -190,8 +189,8 @@ func versionsOf(st *state.State, cache *Cache) map[string]string {
 	return out
 }
 
-// TestMirrorFollowsReachability checks that calls are mirrored to another service only
-// while their callers are its clients and can reach it, whichever change decides that.
+// TestMirrorFollowsReachability checks that calls are mirrored to another service only while the callers are
+// clients of that service and can reach it, regardless of which change makes that true or false.
 func TestMirrorFollowsReachability(t *testing.T) {
 	m := fleettest.Fleet(t, 3) // in0 is served on c0 and called on c1
 	mirrored, other := fleettest.ServicePath(0, 0), fleettest.ServicePath(0, 2)
@@ -247,9 +246,9 @@ func TestMirrorFollowsReachability(t *testing.T) {
 	}
 }
 
-// TestSharedNamespaceHasOneOwner checks that one of the groups that share a namespace has
-// its Namespace, and one its Sidecar, and that each passes to the next group when its
-// group is deleted or no longer asks for it.
+// TestSharedNamespaceHasOneOwner checks that when groups share a namespace, exactly one group owns the
+// Namespace and exactly one owns the Sidecar. Ownership must pass to the next group when the owner is deleted
+// or no longer requests the object.
 func TestSharedNamespaceHasOneOwner(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	scoped := func(namespace string, scope bool) *intent.GroupSpec {
@@ -291,8 +290,8 @@ func TestSharedNamespaceHasOneOwner(t *testing.T) {
 	step("the last is deleted", 0, -1, fleettest.PutOp(t, fleettest.GroupPath(0), scoped("shop", false)), fleettest.RemoveOp(fleettest.GroupPath(2)))
 }
 
-// TestSidecarFollowsOtherGroups checks that a Sidecar changes with the services of other
-// groups that its clients call, and with the other groups in its namespace.
+// TestSidecarFollowsOtherGroups checks that a Sidecar is updated when its clients call services in other groups
+// and those services change, and when other groups in its namespace change.
 func TestSidecarFollowsOtherGroups(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	scoped := fleettest.GroupSpec("shop", 0, 0)
@@ -334,8 +333,8 @@ func TestSidecarFollowsOtherGroups(t *testing.T) {
 	}
 }
 
-// TestPatternFollowsClusters checks which writes of clusters change the data centers of a chain that
-// admits its shops by a pattern. No other shop may change.
+// TestPatternFollowsClusters uses a chain whose data centers allow shops by a trust domain pattern. It checks
+// which cluster record writes change the data centers' snapshots. The other shops' snapshots must not change.
 func TestPatternFollowsClusters(t *testing.T) {
 	chain := fleettest.Chain{Shops: 16, HasTrustDomains: true}
 	m := fleettest.Shops(t, chain)

@@ -12,16 +12,16 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// A view is the content of a snapshot. Clusters that get the same share one, so a change is applied
-// once for each view, and costs each further cluster only a lookup. It is immutable.
+// A view is the immutable content of a snapshot. Clusters with the same content share one view, so a change is
+// applied once per view and each additional cluster costs only a lookup.
 type view struct {
 	types   [resource.TypeCount]*ResourceSet
-	units   *btree.Map[intent.Path, unitOutput] // by the intent that they are generated for
+	units   *btree.Map[intent.Path, unitOutput] // by the path of the unit
 	summary *viewSummary
 	origins func() originIndex
 }
 
-// originIndex holds the origins of a view's objects by their hash.
+// originIndex maps the hash of each object in a view to the object's origins.
 type originIndex map[[sha256.Size]byte][]intent.Path
 
 func (v *view) indexOrigins() originIndex {
@@ -34,8 +34,9 @@ func (v *view) indexOrigins() originIndex {
 	return index
 }
 
-// Origins returns the intents that an object comes from in this view. The object's own field may differ, because
-// clusters and revisions with equal objects share a [ResourceSet]. An unknown object has the root path as its origin.
+// Origins returns the intents that o was generated from in this view. o.Origins may differ, because clusters
+// and revisions with equal objects share a [ResourceSet]. For an object that is not in the view, Origins
+// returns the root path.
 func (v *view) Origins(o *resource.Resource) []intent.Path {
 	if origins, ok := v.origins()[o.Hash]; ok {
 		return origins
@@ -43,17 +44,17 @@ func (v *view) Origins(o *resource.Resource) []intent.Path {
 	return []intent.Path{""}
 }
 
-// unitChange holds the old and the new output of one part of a unit for a cluster. Nil is no output.
+// unitChange holds the old and new output of one part of a unit for a cluster. A nil pointer means no output.
 type unitChange struct {
 	unit     intent.Path
-	part     int // an index of outputParts
+	part     int // an index into outputParts
 	old, new *generated
 }
 
-// clusterDelta has the changes for one cluster.
+// clusterDelta lists the changes for one cluster.
 type clusterDelta []unitChange
 
-// add adds some parts of a unit, unless their output is unchanged.
+// add appends a change for each of the given parts of unit whose output differs between was and is.
 func (d *clusterDelta) add(unit intent.Path, parts plan.Parts, was, is unitOutput) {
 	for i, part := range outputParts {
 		if parts.Has(part) && was[i].orNothing().hash != is[i].orNothing().hash {
@@ -72,7 +73,7 @@ func (d clusterDelta) hashAfter(hash setHash) setHash {
 
 // objectChanges returns the objects that differ, by type.
 func (d clusterDelta) objectChanges() (types [resource.TypeCount][]resource.Change) {
-	var old, next []*resource.Resource // of all units, because a shared object can move to another unit
+	var old, next []*resource.Resource // collected across all units, because a shared object can move from one unit to another
 	for _, c := range d {
 		old, next = append(old, c.old.orNothing().objects...), append(next, c.new.orNothing().objects...)
 	}

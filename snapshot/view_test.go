@@ -7,8 +7,8 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// TestViewsAreShared checks that clusters which call the same service have one view, that a change is
-// generated once for all of them, and that one which connects later costs no generation.
+// TestViewsAreShared checks that clusters that call the same service share one view, that a change is generated
+// once for all of them, and that a cluster that connects later causes no additional generation.
 func TestViewsAreShared(t *testing.T) {
 	const shops = 50
 	m, group := fleettest.Fleet(t, 2), fleettest.GroupSpec("shop", 0, 1)

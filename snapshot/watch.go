@@ -10,10 +10,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Watch wakes its owner when the snapshot of one cluster changes. The cache keeps the
-// snapshot current while it has a watch.
+// Watch notifies its owner when a cluster's snapshot changes. The cache keeps the snapshot up to date for as
+// long as the cluster has a watch.
 type Watch struct {
-	C <-chan struct{} // holds at most one wake-up
+	C <-chan struct{} // buffers at most one notification
 
 	cache   *Cache
 	cluster intent.Path
@@ -21,8 +21,8 @@ type Watch struct {
 	pending atomic.Uint64
 }
 
-// Watch starts a watch of a cluster, known or not. Its first Take returns all
-// types. The caller must Stop it.
+// Watch starts watching a cluster, which need not exist yet. The first call to Take returns all types. The
+// caller must call Stop when done.
 func (c *Cache) Watch(cluster intent.Path) *Watch {
 	w := &Watch{cache: c, cluster: cluster, wake: make(chan struct{}, 1)}
 	w.C = w.wake
@@ -41,7 +41,7 @@ func (c *Cache) Watch(cluster intent.Path) *Watch {
 	return w
 }
 
-// Take returns the types that changed since the last Take. Read the snapshot after it,
+// Take returns the types that have changed since the last call to Take. Read the snapshot after calling Take,
 // never before.
 func (w *Watch) Take() resource.TypeMask { return resource.TypeMask(w.pending.Swap(0)) }
 
@@ -66,19 +66,21 @@ func (w *Watch) notify(types resource.TypeMask) {
 	wakeUp(w.wake)
 }
 
-// wakeInBatches lets the owners of some watches run before it wakes more. gRPC yields once before it flushes
-// a small message, and holds a write buffer meanwhile: 10,000 streams that wake at once take 600 MB.
+// wakeInBatches wakes the watches in batches, yielding between batches so that their owners can run. gRPC
+// yields once before it flushes a small message and holds a write buffer in the meantime, so waking 10,000
+// streams at once would use 600 MB.
 func wakeInBatches(watches []*Watch) {
-	const batch, patience = 32, 500 * time.Millisecond // on a busy node, each yield takes long
+	const batch, patience = 32, 500 * time.Millisecond // stop yielding after patience, because each yield is slow on a busy node
 	start := time.Now()
 	for i, w := range watches {
-		if wakeUp(w.wake); i%batch == batch-1 && time.Since(start) < patience {
+		wakeUp(w.wake)
+		if i%batch == batch-1 && time.Since(start) < patience {
 			runtime.Gosched()
 		}
 	}
 }
 
-// wakeUp sends on a channel that holds one wake-up, unless it is full.
+// wakeUp does a non-blocking send on wake, which buffers one notification.
 func wakeUp(wake chan struct{}) {
 	select {
 	case wake <- struct{}{}:
@@ -86,20 +88,19 @@ func wakeUp(wake chan struct{}) {
 	}
 }
 
-// watchEnd is the end of a cluster's last watch.
+// watchEnd records when a cluster's last watch ended.
 type watchEnd struct {
 	cluster intent.Path
 	at      time.Time
 }
 
-// noteUnwatched records that a cluster's last watch ended. The caller holds mu.
+// noteUnwatched records that a cluster's last watch has ended. The caller must hold mu.
 func (c *Cache) noteUnwatched(cluster intent.Path, entry *clusterEntry) {
 	entry.unwatchedSince = time.Now()
 	c.unwatched = append(c.unwatched, watchEnd{cluster, entry.unwatchedSince})
 }
 
-// evictIdle drops the snapshots that nobody has watched for Config.IdleTimeout, and
-// lists their clusters.
+// evictIdle drops the snapshots that have not been watched for Config.IdleTimeout, and returns their clusters.
 func (c *Cache) evictIdle(now time.Time) (gone []intent.Path) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -114,7 +115,7 @@ func (c *Cache) evictIdle(now time.Time) (gone []intent.Path) {
 	return gone
 }
 
-// takeRequested takes watched clusters that still lack a snapshot, at most so many.
+// takeRequested dequeues up to most watched clusters that have no snapshot in have.
 func (c *Cache) takeRequested(most int, have map[intent.Path]*Snapshot) (clusters []intent.Path) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

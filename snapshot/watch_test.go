@@ -7,9 +7,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestOnlyWatchedClustersHaveSnapshots checks that the Cache has a snapshot only while its
-// cluster is, or was just, watched, that the snapshot is current when a watch begins
-// again, and that the summary always has the same versions.
+// TestOnlyWatchedClustersHaveSnapshots checks that the Cache keeps a snapshot only while its cluster is watched
+// or was watched recently, that the snapshot is current when a new watch starts, and that the summary's
+// versions always match the snapshot's.
 func TestOnlyWatchedClustersHaveSnapshots(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	cache := newCache(m)

@@ -8,19 +8,19 @@ import (
 
 // weakMap is a map that does not keep its values alive. Its zero value is empty.
 type weakMap[K comparable, V any] struct {
-	mu    sync.Mutex // guards the rest
+	mu    sync.Mutex // guards the fields below
 	known map[K]weak.Pointer[V]
-	sweep int // at this size, dead pointers are removed
+	sweep int // the size at which dead pointers are next removed
 }
 
-// get returns the value of a key, or nil.
+// get returns the value for key, or nil.
 func (m *weakMap[K, V]) get(key K) *V {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.known[key].Value()
 }
 
-// getOrCreate returns the value of a key. Only one call of create runs at a time.
+// getOrCreate returns the value for key, and calls create if there is none. Calls to create are serialized.
 func (m *weakMap[K, V]) getOrCreate(key K, create func() *V) *V {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -25,13 +25,13 @@ func hubFlags(t testing.TB) []string {
 	return []string{"--xds-cert", cert, "--xds-key", key}
 }
 
-// hubAddr returns the address of a hub by the name in its certificate.
+// hubAddr returns a node's TLS address, using the host name in its certificate.
 func hubAddr(h *meshwright.Node) string {
 	return strings.Replace(h.TLSAddr(), "127.0.0.1", "localhost", 1)
 }
 
-// TestAgentWithoutHub checks that an istiod becomes ready while no hub runs, and that the
-// agent then gets only the changes that it has missed.
+// TestAgentWithoutHub checks that an istiod becomes ready while the hub is down, and that the agent later
+// receives only the changes that it missed.
 func TestAgentWithoutHub(t *testing.T) {
 	t.Parallel()
 	hub := hubFlags(t)
@@ -58,7 +58,7 @@ func TestAgentWithoutHub(t *testing.T) {
 	h.WaitReady(t)
 	back := time.Now()
 	waitForBundle(t, h, i, "edge/shop-1")
-	t.Logf("the edge was in sync %s after the hub was ready", time.Since(back).Round(time.Millisecond))
+	t.Logf("the cluster was in sync %s after the hub was ready", time.Since(back).Round(time.Millisecond))
 	g.stopAndReport(t)
 	received := r.Metric(t, `meshwright_agent_hub_bytes_total{direction="received"}`)
 	if limit := float64(3*len(body) + 4096); received > limit {
@@ -66,9 +66,8 @@ func TestAgentWithoutHub(t *testing.T) {
 	}
 }
 
-// TestAgentFailover kills one hub after the other, beginning with the one that serves the
-// agent, until none is left, and starts them again. The istiod behind the agent never loses
-// an object.
+// TestAgentFailover kills all hub nodes one by one, starting with the node that serves the agent, and then
+// restarts them. The istiod behind the agent must never lose an object.
 func TestAgentFailover(t *testing.T) {
 	t.Parallel()
 	hub := hubFlags(t)
@@ -131,8 +130,8 @@ func TestAgentFailover(t *testing.T) {
 	g.stopAndReport(t)
 }
 
-// TestUnusedObjects gives an istiod an object for another revision, and one whose name is taken
-// in its own cluster. istiod acknowledges both, and the agent finds out that it uses neither.
+// TestUnusedObjects sends istiod an object for another Istio revision, and an object whose name is already
+// taken in the cluster. istiod acknowledges both, and the agent must detect that istiod uses neither.
 func TestUnusedObjects(t *testing.T) {
 	t.Parallel()
 	hub := hubFlags(t)
@@ -157,7 +156,7 @@ func TestUnusedObjects(t *testing.T) {
 	r.WaitReady(t)
 	istiod.Start(t, istiod.Config{
 		HTTPAddr: debugAddr, Revision: "stable",
-		MeshConfig: "configSources: [{address: 'k8s://'}, {address: 'xds://" + r.XDSAddr() + "'}]", // the first one counts
+		MeshConfig: "configSources: [{address: 'k8s://'}, {address: 'xds://" + r.XDSAddr() + "'}]", // the first source takes precedence
 		Objects:    []string{"{apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {namespace: shop, name: own}, spec: {egress: [{hosts: [shop/*]}]}}"},
 	})
 	waitForStates := func(want string) {

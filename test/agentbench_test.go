@@ -18,16 +18,16 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// BenchmarkAgent measures the cost of an agent with 1,000 resources while nothing changes: its
-// memory, and the bytes on the link to its hub in a minute, TLS included. The cluster has a real API
-// server with 500 pods, and a real istiod. The resources go either to that, or to the API server.
+// BenchmarkAgent measures the idle cost of an agent with 1,000 resources: its memory, and the bytes per minute
+// on its connection to the hub, including TLS. The cluster has a real API server with 500 pods, and a real
+// istiod. The resources are delivered either to istiod or to the API server.
 func BenchmarkAgent(b *testing.B) {
 	for _, delivery := range []string{"xds", "bundle"} {
 		b.Run(delivery, func(b *testing.B) { measureAgent(b, delivery) })
 	}
 }
 
-// startPods starts a cluster with 500 pods of 50 Services. No pod runs.
+// startPods starts a cluster with 500 Pod objects that belong to 50 Services. The pods do not run.
 func startPods(b *testing.B) *kubernetes.Cluster {
 	b.Helper()
 	c := kubernetes.Start(b)
@@ -47,7 +47,7 @@ func startPods(b *testing.B) *kubernetes.Cluster {
 	for i := range 500 {
 		app := fmt.Sprint("app-", i%50)
 		if i%50 == 0 {
-			app = "catalog" // of the example
+			app = "catalog" // the example fleet's service
 		}
 		if i < 50 {
 			apply("shop/services/"+app, "apiVersion: v1\nkind: Service\nmetadata: {name: %s}\nspec: {selector: {app: %[1]s}, ports: [{name: http, port: 80}]}", app)
@@ -94,7 +94,7 @@ spec: {hosts: [route-%[1]d.example], http: [{route: [{destination: {host: one.ex
 		}
 		return kiB * 1024 / 1e6
 	}
-	time.Sleep(10 * time.Second) // the first synchronization is over
+	time.Sleep(10 * time.Second) // wait for the initial sync to finish
 	var highest float64
 	for b.Loop() {
 		before := link.bytes.Load()
@@ -111,7 +111,7 @@ spec: {hosts: [route-%[1]d.example], http: [{route: [{destination: {host: one.ex
 	b.ReportMetric(r.Metric(b, `meshwright_agent_resources{cluster="edge/shop-1"}`), "resources")
 }
 
-// countingProxy passes connections on to an address, and counts their bytes.
+// countingProxy forwards connections to an address and counts the bytes transferred.
 type countingProxy struct {
 	addr  string
 	bytes atomic.Int64
@@ -138,7 +138,7 @@ func newCountingProxy(b *testing.B, to string) *countingProxy {
 			}
 			for from, into := range map[net.Conn]net.Conn{client: server, server: client} {
 				go func() {
-					_, _ = io.Copy(into, io.TeeReader(from, p)) // it ends with the connection
+					_, _ = io.Copy(into, io.TeeReader(from, p)) // returns when the connection closes
 					_ = into.Close()
 				}()
 			}

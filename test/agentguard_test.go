@@ -15,9 +15,9 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestAgentKeepsConfiguration empties a cluster with a write, which the agent
-// applies. The hub then loses its disk, and the agent joins the new store. The istiod keeps its
-// configuration, also when an older backup is restored, until an admin accepts.
+// TestAgentKeepsConfiguration first empties a cluster with a regular write, which the agent applies. The hub
+// then loses its disk, and the agent joins the new store. istiod must keep its configuration, even when an
+// older backup is restored, until an admin accepts the update.
 func TestAgentKeepsConfiguration(t *testing.T) {
 	t.Parallel()
 	hub := hubFlags(t)
@@ -30,7 +30,7 @@ func TestAgentKeepsConfiguration(t *testing.T) {
 	i := istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr()})
 	waitForBundle(t, h, i, "edge/shop-1")
 
-	const placement = "{metadata: {name: prod}, spec: {namespace: shop, " + exampleLabels + ", placements: [{app: frontend, clusters: [" + edge2 + "]}]}}"
+	const placement = "{metadata: {name: prod}, spec: {namespace: shop, " + exampleLabels + ", placements: [{app: frontend, clusters: [" + shop2 + "]}]}}"
 	h.Put(t, group, placement)
 	waitForBundle(t, h, i, "edge/shop-1")
 	backup := filepath.Join(t.TempDir(), "backup")
@@ -51,9 +51,9 @@ func TestAgentKeepsConfiguration(t *testing.T) {
 	}
 	h.Launch(t)
 	h.WaitReady(t)
-	waitHeld := func(reason string) {
+	waitUntilPaused := func(reason string) {
 		t.Helper()
-		wait.Until(t, "the hub to say that the update is held back", func() error {
+		wait.Until(t, "the hub to say that updates are paused", func() error {
 			if status := h.Run(t, "", "status", "edge/shop-1"); !strings.Contains(status, reason) {
 				return fmt.Errorf("the status is\n%s", status)
 			}
@@ -65,14 +65,14 @@ func TestAgentKeepsConfiguration(t *testing.T) {
 	}
 	h.Put(t, "/v2/cluster-providers/edge/clusters/shop-1", "{metadata: {name: shop-1}, spec: {}}")
 	testfile.Write(t, token, h.JoinToken(t, "edge/shop-1"))
-	waitHeld("it is from another store")
+	waitUntilPaused("the update is from a different store")
 
 	_, header, _, err := h.Do(t.Context(), "HEAD", "/v2/backup", "", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	h.Run(t, "", "restore", backup, "--confirm", "--store", header.Get("Meshwright-Store"))
-	waitHeld("the store has lost writes that the cluster has")
+	waitUntilPaused("the store has lost writes that the cluster has already applied")
 	h.Run(t, "", "cluster", "accept", "edge/shop-1")
 	waitForBundle(t, h, i, "edge/shop-1")
 }

@@ -12,9 +12,8 @@ import (
 
 const echoHost = "echo.mesh"
 
-// TestExample checks the whole path: it writes intents by REST, a real istiod gets
-// the configuration, and calls follow it. Deleted resources must disappear from
-// istiod.
+// TestExample checks the whole path: intents are written over REST, a real istiod receives the configuration,
+// and calls are routed accordingly. Deleted resources must disappear from istiod.
 func TestExample(t *testing.T) {
 	t.Parallel()
 	h := startExample(t)
@@ -81,7 +80,7 @@ func manifest(kind string, spec map[string]any) string {
 		"metadata": map[string]any{"name": "echo", "namespace": "default"}, "spec": spec,
 	})
 	if err != nil {
-		panic(err) // of values of this file alone
+		panic(err) // only values from this file are marshaled
 	}
 	return string(text)
 }

@@ -17,13 +17,13 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// Most tests begin with the example fleet of deploy/example: the app catalog serves
-// on cluster edge/shop-1, and the app frontend calls it from edge/shop-2. This file
-// has what they add to it, and how they read the result.
+// Most tests start with the example fleet in deploy/example: the app catalog runs on cluster edge/shop-1, and
+// the app frontend calls it from edge/shop-2. This file contains helpers that extend that fleet and read the
+// results.
 
 const exampleFile = "../deploy/example/fleet.yaml"
 
-// Paths of the example.
+// Paths of objects in the example fleet.
 const (
 	groups      = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/"
 	group       = groups + "prod"
@@ -31,16 +31,16 @@ const (
 	catalog     = shopIntents + "/inbound-intents/catalog"
 )
 
-// exampleLabels are the labels of the example's apps, which a replacement of its group must keep.
+// exampleLabels are the labels of the example's apps. A write that replaces the group must keep them.
 const exampleLabels = "appLabels: {catalog: {app: catalog}, frontend: {app: frontend}}"
 
-// References to clusters, as placements have them.
+// Cluster references, as used in placements.
 const (
-	edge1 = "{clusterProvider: edge, cluster: shop-1}"
-	edge2 = "{clusterProvider: edge, cluster: shop-2}"
+	shop1 = "{clusterProvider: edge, cluster: shop-1}"
+	shop2 = "{clusterProvider: edge, cluster: shop-2}"
 )
 
-// Gateways of a cluster's record.
+// Gateways for a cluster record.
 const (
 	eastWestGateway = "{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}"
 	ingressGateway  = "{name: ingressgateway, role: ingress, addresses: [203.0.113.10]}"
@@ -63,15 +63,15 @@ func startExample(t *testing.T) *meshwright.Node {
 	return h
 }
 
-// putCluster replaces the record of cluster edge/shop-N. Its istiod connects to
-// XDSAddr(N+1). The text is the rest of the spec.
+// putCluster replaces the cluster record of edge/shop-N, whose istiod connects to XDSAddr(N+1). spec holds the
+// remaining fields of the record's spec.
 func putCluster(t *testing.T, h *meshwright.Node, n int, spec string) {
 	t.Helper()
 	h.Put(t, fmt.Sprintf("/v2/cluster-providers/edge/clusters/shop-%d", n),
 		fmt.Sprintf("{metadata: {name: shop-%d}, spec: {authorities: [127.0.0.%d], %s}}", n, n+1, spec))
 }
 
-// placeApps adds apps to the example's group, each on some clusters.
+// placeApps adds apps to the example's group. apps maps each app to its cluster references.
 func placeApps(t *testing.T, h *meshwright.Node, apps map[string]string) {
 	t.Helper()
 	body := `
@@ -80,8 +80,8 @@ spec:
   namespace: shop
   ` + exampleLabels + `
   placements:
-    - {app: catalog, clusters: [` + edge1 + `]}
-    - {app: frontend, clusters: [` + edge2 + `]}
+    - {app: catalog, clusters: [` + shop1 + `]}
+    - {app: frontend, clusters: [` + shop2 + `]}
 `
 	for app, clusters := range apps {
 		body += fmt.Sprintf("    - {app: %s, clusters: [%s]}\n", app, clusters)
@@ -120,9 +120,9 @@ func waitForBundle(t *testing.T, h *meshwright.Node, i *istiod.Istiod, cluster s
 	})
 }
 
-// equateJSON equates the different spellings of bundles and istiod. An object that has only
-// defaults has one of them in a bundle, such as the mode DISABLE, and none in istiod's
-// output. A 64-bit number is a text in istiod's.
+// equateJSON treats the JSON encodings used by bundles and by istiod as equal. For an object that has only
+// default values, a bundle spells out one of them, such as the mode DISABLE, while istiod's output has none.
+// istiod also encodes 64-bit numbers as strings.
 var equateJSON = cmp.Options{
 	cmpopts.EquateEmpty(),
 	cmp.FilterValues(func(a, b map[string]any) bool { return len(a)+len(b) == 1 }, cmp.Comparer(func(a, b map[string]any) bool {
@@ -157,8 +157,7 @@ func readConfig(t *testing.T, i *istiod.Istiod) map[string]configObject {
 	return out
 }
 
-// checkShare checks that a server answers this share of many calls, and another one
-// the rest.
+// checkShare checks that server answers the fraction want of many calls, and that other answers the rest.
 func checkShare(client *grpcecho.Client, server, other string, want float64) error {
 	const calls = 400
 	got := client.Calls(calls)

@@ -13,8 +13,7 @@ import (
 	"github.com/meshwright/meshwright/test/proxy"
 )
 
-// TestNodePorts checks that gateways that are reached at node ports listen at the
-// target ports of their Services.
+// TestNodePorts checks that gateways exposed on node ports listen on the target ports of their Services.
 func TestNodePorts(t *testing.T) {
 	t.Parallel()
 	h := startExample(t)

@@ -29,9 +29,9 @@ metadata: {name: frontend}
 spec: {app: frontend, appLabel: app=frontend, namespaces: [], cidrs: []}`)
 }
 
-// TestIPFamilies checks with real istiods that proxies use the IP families of their cluster, and no
-// others: for the virtual addresses at which they listen, and for the gateways that they call. The
-// networks of package mesh have no IPv6 between clusters, so no real call shows this.
+// TestIPFamilies checks with real istiods that proxies use only their cluster's IP families, both for the
+// virtual addresses that they listen on and for the gateways that they call. Real calls cannot test this,
+// because package mesh has no IPv6 between clusters.
 func TestIPFamilies(t *testing.T) {
 	t.Parallel()
 	const (
@@ -45,8 +45,8 @@ func TestIPFamilies(t *testing.T) {
 	}{
 		{"IPv6", "[IPv6]", "fd00::1", "false", []string{v6}, []string{gw6}},
 		{"dual stack", "[IPv4, IPv6]", "10.0.0.1,fd00::1", "true", []string{v4, v6}, []string{gw4, gw6}},
-		// A stock istiod has dual stack off. A dual-stack cluster then needs a record without
-		// ipFamilies, so that each service has one address, which the proxies capture.
+		// Dual stack is disabled in a stock istiod. The record of such a dual-stack cluster must omit
+		// ipFamilies, so that each service has a single address, which the proxies capture.
 		{"not stated", "[]", "10.0.0.1,fd00::1", "false", []string{v4}, []string{gw4}},
 	} {
 		t.Run(test.name, func(t *testing.T) {

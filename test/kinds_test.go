@@ -11,9 +11,8 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestCreateAndDeleteEachKind writes an object of each kind and deletes it again. The
-// result must appear at the istiods that it concerns, and disappear. Nothing else
-// may change.
+// TestCreateAndDeleteEachKind writes an object of each kind and then deletes it. The generated objects must
+// appear in the affected istiods and then disappear. Nothing else may change.
 func TestCreateAndDeleteEachKind(t *testing.T) {
 	t.Parallel()
 	h := startExample(t)
@@ -25,8 +24,8 @@ spec:
   namespace: shop
   `+exampleLabels+`
   placements:
-    - {app: catalog, clusters: [`+edge1+`], selector: {matchLabels: {tier: extra}}}
-    - {app: frontend, clusters: [`+edge2+`]}`)
+    - {app: catalog, clusters: [`+shop1+`], selector: {matchLabels: {tier: extra}}}
+    - {app: frontend, clusters: [`+shop2+`]}`)
 	istiods := map[string]*istiod.Istiod{
 		"edge/shop-1": istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(2)}),
 		"edge/shop-2": istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(3)}),
@@ -35,14 +34,14 @@ spec:
 	resource, body := counterResource(t, 1)
 	for _, test := range []struct {
 		kind, path, body string
-		made             map[string]int // the number of new objects in each cluster that the object concerns
+		made             map[string]int // number of new objects in each affected cluster
 	}{
 		{
 			"cluster", "/v2/cluster-providers/edge/clusters/shop-3",
 			"{metadata: {name: shop-3, labels: {tier: extra}}, spec: {gateways: [{name: ew, role: eastwest, addresses: [192.0.2.30]}]}}",
 			map[string]int{"edge/shop-2": 0}, // The callers get another endpoint.
 		},
-		{"group", groups + "staging", "{metadata: {name: staging}, spec: {namespace: stage, sidecarScope: true, placements: [{app: a, clusters: [" + edge1 + "]}]}}", map[string]int{"edge/shop-1": 1}},
+		{"group", groups + "staging", "{metadata: {name: staging}, spec: {namespace: stage, sidecarScope: true, placements: [{app: a, clusters: [" + shop1 + "]}]}}", map[string]int{"edge/shop-1": 1}},
 		{"inbound", shopIntents + "/inbound-intents/stock", "{metadata: {name: stock}, spec: {app: catalog, appLabel: app=stock, serviceName: stock, port: 5432, protocol: TCP, authorization: open, externalSupport: true, externalName: stock.example.com}}", map[string]int{"edge/shop-1": 4}},
 		{"client", catalog + "/clients/batch", "{metadata: {name: batch}, spec: {app: frontend, appLabel: app=batch, namespaces: [batch], cidrs: []}}", map[string]int{"edge/shop-1": 1, "edge/shop-2": 5}},
 		{"access point", catalog + "/clients/frontend/access-points/never", `{metadata: {name: never}, spec: {action: DENY, url: ["/never"], access: ["*"]}}`, map[string]int{"edge/shop-1": 1}},
@@ -62,7 +61,7 @@ spec:
 			t.Errorf("%s: number of new objects (-want +got):\n%s", test.kind, diff)
 		}
 		h.Delete(t, test.path)
-		// A gateway keeps the subsets of a deleted rule until the callers' cluster has confirmed the deletion.
+		// A gateway keeps a deleted rule's subsets until the callers' cluster has acknowledged the deletion.
 		wait.Until(t, "the versions from before the creation of the "+test.kind, func() error {
 			if diff := cmp.Diff(start, readVersions(t, h, istiods)); diff != "" {
 				return fmt.Errorf("(-before +after):\n%s", diff)
@@ -87,9 +86,8 @@ func readVersions(t *testing.T, h *meshwright.Node, istiods map[string]*istiod.I
 	return out
 }
 
-// TestTwoRevisions checks that two revisions of istiod in one cluster both get the
-// configuration, as during an upgrade. An Istio resource that its author has labeled
-// for one revision goes only to that one.
+// TestTwoRevisions checks that two Istio revisions in one cluster both receive the configuration, as during an
+// upgrade. An IstioResource that is labeled for one revision goes only to that revision.
 func TestTwoRevisions(t *testing.T) {
 	t.Parallel()
 	h := startExample(t)

@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/test/proxy"
 )
 
-// putCanaryRule stores a routing rule that sends a share of all calls to version v1.
+// putCanaryRule stores a routing rule that sends v1 percent of the calls to version v1, and the rest to v2.
 func putCanaryRule(t *testing.T, h *meshwright.Node, service string, v1 int) {
 	t.Helper()
 	h.Put(t, shopIntents+"/inbound-intents/"+service+"/routing-rules/canary", fmt.Sprintf(`
@@ -34,12 +34,12 @@ func addVersions(t *testing.T, h *meshwright.Node, name, protocol string, port i
 	}
 }
 
-// TestProxylessRouting checks that the calls of a proxyless gRPC client follow routing rules by
-// both names of a service, and a change of the rules.
+// TestProxylessRouting checks that a proxyless gRPC client's calls follow the routing rules under both of a
+// service's names, including after the rules change.
 func TestProxylessRouting(t *testing.T) {
 	t.Parallel()
 	h := startExample(t)
-	placeApps(t, h, map[string]string{"checkout": edge1})
+	placeApps(t, h, map[string]string{"checkout": shop1})
 	one := grpcecho.StartServerAt(t, "v1", "127.0.3.1:0")
 	two := grpcecho.StartServerAt(t, "v2", fmt.Sprintf("127.0.3.2:%d", one.Port()))
 	const prices = shopIntents + "/inbound-intents/prices"

@@ -35,14 +35,14 @@ const readbackData = "../clusters/istiod/testdata/"
 
 var record = flag.Bool("record", false, "TestReadBack writes the debug pages of istiod to "+readbackData+", for the tests of package clusters/istiod")
 
-// TestReadBack sends a real istiod some objects that it does not use, and checks that the
-// reader of its debug pages finds out why.
+// TestReadBack sends a real istiod objects that it does not use, and checks that the reader of istiod's debug
+// pages determines why.
 func TestReadBack(t *testing.T) {
 	t.Parallel()
 	snap := istiodtest.ReadSnapshot(t, readbackData+"sent.yaml")
 	source := serveSnapshot(t, snap)
 	i := istiod.Start(t, istiod.Config{
-		MeshConfig: "configSources: [{address: 'k8s://'}, {address: 'xds://" + source + "'}]", // the first one counts
+		MeshConfig: "configSources: [{address: 'k8s://'}, {address: 'xds://" + source + "'}]", // the first source takes precedence
 		Revision:   "stable",
 		Objects: []string{
 			"{apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {namespace: shop, name: shadowed}, spec: {egress: [{hosts: [shop/*]}]}}",
@@ -91,8 +91,8 @@ func savePage(t *testing.T, url, file string) {
 	testfile.Write(t, file, text+"\n")
 }
 
-// snapshotSource is an xDS server with one snapshot that never changes. Unlike Meshwright it
-// also sends objects that Istio refuses.
+// snapshotSource is an xDS server that serves one fixed snapshot. Unlike Meshwright, it also sends objects that
+// Istio rejects.
 type snapshotSource struct {
 	discovery.UnimplementedAggregatedDiscoveryServiceServer
 	snap *snapshot.Snapshot
@@ -106,7 +106,7 @@ func serveSnapshot(t *testing.T, snap *snapshot.Snapshot) (addr string) {
 	}
 	srv := grpc.NewServer()
 	discovery.RegisterAggregatedDiscoveryServiceServer(srv, &snapshotSource{snap: snap})
-	go func() { _ = srv.Serve(lis) }() // istiod notices when it fails
+	go func() { _ = srv.Serve(lis) }() // a failure shows up in istiod
 	t.Cleanup(srv.Stop)
 	return lis.Addr().String()
 }
@@ -136,8 +136,8 @@ func (s *snapshotSource) StreamAggregatedResources(stream discovery.AggregatedDi
 	}
 }
 
-// omitPresence removes the field presence from the rules of a RequestAuthentication. An
-// istiod that does not know the field has the same object as one that never got it.
+// omitPresence removes the presence field from a RequestAuthentication's rules. This simulates an istiod that
+// does not know the field, which ends up with the same object.
 func omitPresence(entry *anypb.Any) error {
 	var object mcp.Resource
 	if err := entry.UnmarshalTo(&object); err != nil {
@@ -159,7 +159,8 @@ func omitPresence(entry *anypb.Any) error {
 	return entry.MarshalFrom(&object)
 }
 
-// connectProxy connects a proxy to istiod, which acknowledges its clusters or not.
+// connectProxy connects a proxy to istiod. The proxy acknowledges its Envoy clusters only if acknowledges is
+// true.
 func connectProxy(t *testing.T, i *istiod.Istiod, pod string, acknowledges bool) {
 	t.Helper()
 	conn, err := grpc.NewClient(i.XDSAddr(), grpc.WithTransportCredentials(insecure.NewCredentials()))

@@ -20,8 +20,8 @@ import (
 
 const frontendClient = catalog + "/clients/frontend"
 
-// TestReplicasBehindAgent has two real istiods of different revisions, of which the second one is wrong in
-// one way after the other.
+// TestReplicasBehindAgent runs two real istiods with different Istio revisions, and misconfigures the second
+// istiod in a series of ways.
 func TestReplicasBehindAgent(t *testing.T) {
 	t.Parallel()
 	const (
@@ -33,11 +33,11 @@ func TestReplicasBehindAgent(t *testing.T) {
 	istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: first, Revision: "stable", Objects: []string{theirs}})
 
 	i := istiod.Start(t, istiod.Config{HTTPAddr: second})
-	waitForShopState(t, h, "Rejected", "the cluster has 2 istiods, of which the agent serves only 1")
+	waitForShopState(t, h, "Rejected", "the cluster has 2 istiods, but the agent serves only 1")
 	i.Kill()
 
 	i = istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: second, Revision: "canary", Objects: []string{theirs, stale}})
-	waitForShopState(t, h, "Unverified", "istiod has 1 surplus object")
+	waitForShopState(t, h, "Unverified", "istiod has 1 extraneous object")
 	if status := h.Run(t, "", "status", "edge/shop-1"); !strings.Contains(status, "stale   the cluster's API server has a copy") || strings.Contains(status, "theirs") {
 		t.Errorf("the status is\n%s", status)
 	}
@@ -46,22 +46,23 @@ func TestReplicasBehindAgent(t *testing.T) {
 	istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: second, Revision: "canary", Objects: []string{theirs}})
 	waitForShopState(t, h, "InSync", "")
 
-	// Behind a plain Service, the agent can't ask each replica.
+	// Behind a plain Service, the agent cannot query each replica individually.
 	hidden := istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), Revision: "canary"})
-	waitForShopState(t, h, "Unverified", "3 istiods are connected to the agent, and --istiod leads to only 2")
-	const accessPoint = frontendClient + "/access-points/read-items" // has objects on shop-1 alone
+	waitForShopState(t, h, "Unverified", "3 istiods are connected to the agent, but --istiod resolves to only 2")
+	const accessPoint = frontendClient + "/access-points/allow-get" // generates objects only on shop-1
 	hidden.Signal(t, syscall.SIGSTOP)
 	h.Run(t, "", "delete", accessPoint)
 	waitForShopState(t, h, "Unverified", "has not acknowledged its")
-	if _, err := h.TryRun(t, "", "wait", "--for=deleted", accessPoint, "--timeout", "1s"); err == nil || !strings.Contains(err.Error(), "still in force") {
+	if _, err := h.TryRun(t, "", "wait", "--for=deleted", accessPoint, "--timeout", "1s"); err == nil || !strings.Contains(err.Error(), "still in effect") {
 		t.Errorf("wait: %v", err)
 	}
 	hidden.Kill()
 	h.Run(t, "", "wait", "--for=deleted", accessPoint, "--timeout", "2m")
 }
 
-// TestReplicasOnSeveralNodes has two real istiods of one cluster on different nodes. One of them hangs
-// while a client is revoked, and the client's own cluster is away. Each node has to say so, also after a restart.
+// TestReplicasOnSeveralNodes connects two real istiods of one cluster to different nodes. One istiod hangs
+// while a client is revoked, and the client's own cluster is offline. Every node must report this, even after a
+// restart.
 func TestReplicasOnSeveralNodes(t *testing.T) {
 	t.Parallel()
 	store := faults.Start(t, 3)
@@ -69,18 +70,19 @@ func TestReplicasOnSeveralNodes(t *testing.T) {
 	h.Run(t, "", "apply", "-f", exampleFile)
 	istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(2)})
 	hanging := istiod.Start(t, istiod.Config{ConfigSource: store.Nodes[1].XDSAddr(2)})
-	caller := &meshwright.Edge{Authority: "shop-2.edge.example", Addrs: []string{h.XDSAddr(1)}}
+	caller := &meshwright.XDSClient{Authority: "shop-2.edge.example", Addrs: []string{h.XDSAddr(1)}}
 	caller.Connect(t)
 	h.Run(t, "", "wait", "--for=in-sync", catalog, "--timeout", "2m")
 	caller.Disconnect()
 	hanging.Signal(t, syscall.SIGSTOP)
 	h.Run(t, "", "delete", "--cascade", frontendClient)
 
-	// agree waits until each node has the same states in the status of the fleet and of the deletion.
+	// agree waits until every node reports the states in want, both in the fleet status and in the deleted
+	// intent's status.
 	agree := func(want map[string]response.State) {
 		t.Helper()
 		enforcing := maps.Clone(want)
-		delete(enforcing, "edge/shop-2") // the caller need not confirm a revocation
+		delete(enforcing, "edge/shop-2") // the caller's cluster need not acknowledge a revocation
 		for n, node := range store.Nodes {
 			wait.Until(t, fmt.Sprint("the status on node ", n), func() error {
 				var fleet response.FleetStatus
@@ -103,7 +105,7 @@ func TestReplicasOnSeveralNodes(t *testing.T) {
 	}
 	behind := map[string]response.State{"edge/shop-1": response.StatePending, "edge/shop-2": response.StateDisconnected}
 	agree(behind)
-	h.Stop(t) // which stores the acknowledgments of the healthy replica
+	h.Stop(t) // stopping persists the healthy replica's acknowledgments
 	h.Launch(t)
 	h.WaitReady(t)
 	agree(behind)

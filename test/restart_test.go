@@ -25,14 +25,13 @@ func counterResource(t testing.TB, n int) (path, body string) {
 	return shopIntents + "/istio-resources/" + name, body
 }
 
-// configWatcher checks again and again that istiod has lost no object, and has no older
-// counter than before.
+// configWatcher repeatedly checks that istiod has not lost an object and that its counter has not decreased.
 type configWatcher struct {
 	istiod *istiod.Istiod
 	stop   context.CancelFunc
 	done   chan struct{}
 
-	mu      sync.Mutex // guards the rest
+	mu      sync.Mutex // guards the fields below
 	looks   int
 	counter float64
 	err     error
@@ -100,8 +99,8 @@ func (g *configWatcher) stopAndReport(t *testing.T) {
 	}
 }
 
-// startWatched starts a node with the example and a counter, an istiod that gets
-// them, and a watcher.
+// startWatched starts a node with the example fleet and a counter resource, an istiod that receives them, and a
+// configWatcher.
 func startWatched(t *testing.T) (*meshwright.Node, *istiod.Istiod, *configWatcher) {
 	h := startExample(t)
 	path, body := counterResource(t, 1)
@@ -137,8 +136,8 @@ func TestRestart(t *testing.T) {
 	g.stopAndReport(t)
 }
 
-// TestRestartOnSlowDisk checks the same with a slow disk: each sync and write takes
-// a third of a second, so that the node listens long before it has loaded its state.
+// TestRestartOnSlowDisk is like TestRestart, but each disk sync and write takes 0.3 seconds, so the node
+// listens long before it has loaded its state.
 func TestRestartOnSlowDisk(t *testing.T) {
 	t.Parallel()
 	strace := meshwright.Strace(t)
@@ -151,8 +150,8 @@ func TestRestartOnSlowDisk(t *testing.T) {
 	g.stopAndReport(t)
 }
 
-// TestKillDuringWrites kills the node again and again during writes. No acknowledged
-// write may be lost, and istiod may never get an older configuration.
+// TestKillDuringWrites repeatedly kills the node during writes. No acknowledged write may be lost, and istiod
+// must never receive an older configuration.
 func TestKillDuringWrites(t *testing.T) {
 	t.Parallel()
 	h, i, g := startWatched(t)
@@ -176,7 +175,7 @@ func TestKillDuringWrites(t *testing.T) {
 		<-timer.C
 		h.Kill()
 		acknowledged = <-writes
-		next++ // the last write may have been carried out
+		next++ // the last write may have been applied
 		h.Launch(t)
 		h.WaitReady(t)
 		if got := counterOf(readBundle(t, h)); got < float64(acknowledged) {
@@ -196,10 +195,9 @@ func readBundle(t *testing.T, h *meshwright.Node) map[string]configObject {
 	return out
 }
 
-// TestPausedNode checks that istiod keeps its configuration while the node is paused,
-// and gets up to date afterwards. TEST_PAUSE sets how long the pause is.
-// More than a minute makes no difference: istiod's keepalive has closed the
-// connection by then.
+// TestPausedNode checks that istiod keeps its configuration while the node is paused, and catches up afterward.
+// TEST_PAUSE sets the length of the pause. Pausing for more than a minute makes no difference, because istiod's
+// keepalive has closed the connection by then.
 func TestPausedNode(t *testing.T) {
 	t.Parallel()
 	silence := time.Minute

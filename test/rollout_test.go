@@ -18,17 +18,18 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// rolloutFleet is three nodes with 22 clusters. shop-1 runs the catalog, and has a real istiod. The others
-// call it: shop-2 has a real istiod behind an agent, and 20 have simulated edges, in three rings.
+// rolloutFleet is a three-node hub with 22 clusters. shop-1 runs the catalog and has a real istiod. The other
+// clusters call the catalog: shop-2 has a real istiod behind an agent, and 20 clusters in three rings have
+// simulated istiods.
 type rolloutFleet struct {
 	*faults.Store
-	node    *meshwright.Node // that gets the requests
-	edges   []*meshwright.Edge
-	istiods map[string]*istiod.Istiod
+	node       *meshwright.Node // the node that receives the requests
+	xdsClients []*meshwright.XDSClient
+	istiods    map[string]*istiod.Istiod
 }
 
 const (
-	reservedPort = 8666 // on sim-07, in ring 1
+	reservedPort = 8666 // rejected by sim-07, which is in ring 1
 	byRing       = `"waves":[{"clusters":["edge/shop-2"],"matchLabels":{"ring":"0"}},{"matchLabels":{"ring":"1"}}]`
 )
 
@@ -37,15 +38,15 @@ func startRolloutFleet(t *testing.T) *rolloutFleet {
 	f := &rolloutFleet{Store: faults.Start(t, 3, func(_ testing.TB, n *meshwright.Node) { n.AddFlags(hub...) })}
 	f.node = f.Nodes[0]
 	for i := range 20 {
-		e := &meshwright.Edge{Authority: fmt.Sprintf("sim-%02d", i), Addrs: []string{f.Nodes[i%3].XDSAddr(1), f.Nodes[(i+1)%3].XDSAddr(1)}}
+		e := &meshwright.XDSClient{Authority: fmt.Sprintf("sim-%02d", i), Addrs: []string{f.Nodes[i%3].XDSAddr(1), f.Nodes[(i+1)%3].XDSAddr(1)}}
 		if i == 7 {
 			e.ReservedPort = reservedPort
 		}
 		f.node.Put(t, "/v2/cluster-providers/edge/clusters/"+e.Authority, fmt.Sprintf("{metadata: {name: %s, labels: {simulated: 'yes', ring: '%d'}}, spec: {authorities: [%[1]s]}}", e.Authority, min(i/5, 2)))
 		e.Connect(t)
-		f.edges = append(f.edges, e)
+		f.xdsClients = append(f.xdsClients, e)
 	}
-	f.node.Put(t, group, "{metadata: {name: prod}, spec: {namespace: shop, "+exampleLabels+", placements: [{app: catalog, clusters: ["+edge1+"]}, {app: frontend, clusters: ["+edge2+"], selector: {matchLabels: {simulated: 'yes'}}}]}}")
+	f.node.Put(t, group, "{metadata: {name: prod}, spec: {namespace: shop, "+exampleLabels+", placements: [{app: catalog, clusters: ["+shop1+"]}, {app: frontend, clusters: ["+shop2+"], selector: {matchLabels: {simulated: 'yes'}}}]}}")
 	debugAddr := process.FreeAddr(t)
 	r := meshwright.NewAgent(t, "--hub", hubAddr(f.Nodes[1])+","+hubAddr(f.Nodes[2]), "--join-token", f.node.JoinToken(t, "edge/shop-2"), "--istiod", "http://"+debugAddr)
 	r.Launch(t)
@@ -73,10 +74,10 @@ func (f *rolloutFleet) hashes(t *testing.T) map[string]any {
 	return f.held(t)
 }
 
-// held returns the hashes that the clusters have now, by their own account.
+// held returns the configuration that each cluster's istiod, real or simulated, currently holds.
 func (f *rolloutFleet) held(t *testing.T) map[string]any {
 	out := map[string]any{}
-	for _, e := range f.edges {
+	for _, e := range f.xdsClients {
 		out[e.Authority] = e.Versions()
 	}
 	for cluster, i := range f.istiods {
@@ -96,7 +97,7 @@ func (f *rolloutFleet) waitForHashes(t *testing.T, want map[string]any) {
 	})
 }
 
-// killLeader kills the leader, and starts it again when another node leads.
+// killLeader kills the leader, and restarts it after another node has been elected.
 func (f *rolloutFleet) killLeader(t *testing.T) {
 	t.Helper()
 	leader := f.Leader(t, 0, 1, 2)
@@ -106,7 +107,7 @@ func (f *rolloutFleet) killLeader(t *testing.T) {
 	f.Nodes[leader].WaitReady(t)
 }
 
-// rollOutServices starts a rollout of new services of the catalog that the frontend calls.
+// rollOutServices starts a rollout that adds services to the catalog app, each with the frontend as a client.
 func (f *rolloutFleet) rollOutServices(t *testing.T, strategy string, port int, names ...string) string {
 	t.Helper()
 	var ops []string
@@ -117,35 +118,35 @@ func (f *rolloutFleet) rollOutServices(t *testing.T, strategy string, port int, 
 	return f.node.StartRollout(t, http.MethodPost, "/v2/transactions", "{operations: ["+strings.Join(ops, ",")+"]}", "{"+strategy+"}")
 }
 
-// gets reports whether a cluster gets objects of an intent.
+// gets reports whether cluster's bundle contains objects for the intent with the given name.
 func (f *rolloutFleet) gets(t *testing.T, cluster, name string) bool {
 	return slices.ContainsFunc(f.node.Bundle(t, "edge/"+cluster), func(o meshwright.Object) bool { return strings.Contains(o.ID(), name) })
 }
 
-// TestRolloutRefused has the second wave refuse. The rollback deletes so much that the agent holds it
-// back at first.
+// TestRolloutRefused makes a cluster in the second wave reject the change. The rollback deletes so many objects
+// that the agent initially pauses the update.
 func TestRolloutRefused(t *testing.T) {
 	t.Parallel()
 	f := startRolloutFleet(t)
 	before := f.hashes(t)
 	rollout := f.rollOutServices(t, byRing, reservedPort, "a", "b", "c", "d", "e", "f")
-	f.node.WaitForRollout(t, rollout, "RolledBack", "edge/sim-07 in wave 2 rejects the change: ServiceEntry: ")
+	f.node.WaitForRollout(t, rollout, "RolledBack", "sim-07 in wave 2 rejected the change: ServiceEntry: ")
 	f.waitForHashes(t, before)
 
-	// A real istiod acknowledges an object of another revision, and drops it.
-	rollout = f.node.StartRollout(t, http.MethodPut, shopIntents+"/istio-resources/other", `{metadata: {name: other}, spec: {clusters: {clusters: [`+edge2+`], selector: {matchLabels: {simulated: 'yes'}}},
+	// A real istiod acknowledges an object for another Istio revision, but drops it.
+	rollout = f.node.StartRollout(t, http.MethodPut, shopIntents+"/istio-resources/other", `{metadata: {name: other}, spec: {clusters: {clusters: [`+shop2+`], selector: {matchLabels: {simulated: 'yes'}}},
   resource: {apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {name: other, labels: {istio.io/rev: canary}}, spec: {egress: [{hosts: [./*]}]}}}}`,
 		`{"waves":[{"matchLabels":{"ring":"0"}},{"clusters":["edge/shop-2"]}]}`)
-	f.node.WaitForRollout(t, rollout, "RolledBack", "edge/shop-2 in wave 2 rejects the change: istiod does not use Sidecar shop/other")
+	f.node.WaitForRollout(t, rollout, "RolledBack", "shop-2 in wave 2 rejected the change: istiod is not using Sidecar shop/other")
 	f.waitForHashes(t, before)
 }
 
-// TestRolloutLeaderKilled kills the leader in each phase, each time while an edge is away.
+// TestRolloutLeaderKilled kills the leader in each rollout phase, each time while a cluster is disconnected.
 func TestRolloutLeaderKilled(t *testing.T) {
 	t.Parallel()
 	f := startRolloutFleet(t)
 	before := f.hashes(t)
-	f.edges[0].Disconnect()
+	f.xdsClients[0].Disconnect()
 	rollout := f.rollOutServices(t, byRing+`,"soak":"1h"`, 80, "reviews")
 	survives := func(phase, text string) {
 		t.Helper()
@@ -153,17 +154,17 @@ func TestRolloutLeaderKilled(t *testing.T) {
 		f.killLeader(t)
 		f.node.WaitForRollout(t, rollout, phase, text)
 	}
-	survives("Progressing", "it waits for edge/sim-00")
-	f.edges[0].Connect(t)
+	survives("Progressing", "waiting for sim-00")
+	f.xdsClients[0].Connect(t)
 	f.hashes(t)
-	f.edges[1].Disconnect()
+	f.xdsClients[1].Disconnect()
 	survives("Soaking", "wave 1")
 	f.node.Run(t, "", "rollout", "pause", rollout)
 	survives("Paused", "")
 	f.node.Run(t, "", "rollout", "abort", rollout)
 	f.node.WaitForRollout(t, rollout, "RollingBack", "")
 	f.killLeader(t)
-	f.edges[1].Connect(t)
+	f.xdsClients[1].Connect(t)
 	f.node.WaitForRollout(t, rollout, "RolledBack", "aborted it")
 	f.waitForHashes(t, before)
 
@@ -172,18 +173,18 @@ func TestRolloutLeaderKilled(t *testing.T) {
 	f.node.Run(t, "", "rollout", "status", "--wait", rollout)
 }
 
-// TestRolloutAmongOthers has a plain write and other rollouts happen during a rollout, and an edge miss
-// all of it.
+// TestRolloutAmongOthers makes a plain write and starts other rollouts during a rollout, while one cluster is
+// disconnected and misses all of them.
 func TestRolloutAmongOthers(t *testing.T) {
 	t.Parallel()
 	f := startRolloutFleet(t)
 	f.hashes(t)
-	f.edges[3].Disconnect()
+	f.xdsClients[3].Disconnect()
 	const strategy = byRing + `,"absent":{"policy":"skip","after":"1s"}`
 	slow := f.rollOutServices(t, strategy+`,"soak":"1h"`, 80, "reviews")
 	f.node.WaitForRollout(t, slow, "Soaking", "wave 1")
 
-	// This write can't replace the rollout, because it doesn't describe the rollout's client.
+	// This write cannot replace the rollout, because it does not include the client that the rollout adds.
 	const otherPort = `{"metadata":{"name":"reviews"},"spec":{"app":"catalog","appLabel":"app=reviews","serviceName":"reviews","port":81,"protocol":"HTTP"}}`
 	status, answer, err := f.node.Send(http.MethodPut, shopIntents+"/inbound-intents/reviews?rollout="+url.QueryEscape("{"+byRing+"}"), otherPort)
 	if status != http.StatusConflict || !strings.Contains(string(answer), "rollout "+path.Base(slow)) {
@@ -196,9 +197,9 @@ func TestRolloutAmongOthers(t *testing.T) {
 			t.Errorf("%s gets reviews, payments and ratings: %v, want %v", cluster, got, want)
 		}
 	}
-	f.edges[3].Connect(t)
+	f.xdsClients[3].Connect(t)
 	if all := f.hashes(t); !cmp.Equal(all["sim-03"], all["sim-04"]) {
-		t.Errorf("the edge that has returned has %v, and its wave %v", all["sim-03"], all["sim-04"])
+		t.Errorf("the reconnected cluster has %v, but the rest of its wave has %v", all["sim-03"], all["sim-04"])
 	}
 	for _, wave := range []string{"wave 1", "wave 2", "wave 3"} {
 		f.node.WaitForRollout(t, slow, "Soaking", wave)

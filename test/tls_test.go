@@ -42,8 +42,8 @@ func TestTLS(t *testing.T) {
 	waitForBundle(t, h, istiod.Start(t, config), "edge/shop-1")
 }
 
-// TestIstiodNeedsPermission checks that a node that asks for credentials serves a stock istiod as soon as
-// the cluster's record allows it.
+// TestIstiodNeedsPermission checks that a node that requires client credentials serves a stock istiod as soon
+// as the cluster record allows unauthenticated clients.
 func TestIstiodNeedsPermission(t *testing.T) {
 	t.Parallel()
 	const name = "shop-1.edge.example"
@@ -53,8 +53,8 @@ func TestIstiodNeedsPermission(t *testing.T) {
 	h.Run(t, "", "apply", "-f", exampleFile)
 	config := istiod.Config{ConfigSource: h.TLSAddr(), TLS: &istiod.TLS{CACert: testfile.Read(t, authority.CAFile), SNI: name}}
 	waiting := istiod.Launch(t, config)
-	wait.ForText(t, wait.Limit, "the cluster's record lacks allowUnauthenticated", h.Logs)
-	waiting.Kill() // it gives up after 20 seconds
+	wait.ForText(t, wait.Limit, "the cluster record does not set allowUnauthenticated", h.Logs)
+	waiting.Kill() // istiod would give up after 20 seconds
 	h.Run(t, strings.ReplaceAll(testfile.Read(t, exampleFile), "\n  authorities:", "\n  allowUnauthenticated: true\n  authorities:"), "apply", "-f", "-")
 	waitForBundle(t, h, istiod.Start(t, config), "edge/shop-1")
 }

@@ -26,7 +26,7 @@ func startShopAgent(t *testing.T, flags ...string) (*meshwright.Node, *meshwrigh
 	return h, r
 }
 
-// waitForShopState waits until shop-1 has a state, and a message with a text.
+// waitForShopState waits until shop-1 is in state and its status message contains text.
 func waitForShopState(t *testing.T, h *meshwright.Node, state, text string) {
 	t.Helper()
 	wait.Within(t, 2*wait.Limit, "the cluster to be "+state, func() error {
@@ -40,8 +40,8 @@ func waitForShopState(t *testing.T, h *meshwright.Node, state, text string) {
 	})
 }
 
-// TestAgentWithoutIstiod checks that nothing succeeds behind an agent whose istiod is missing, and
-// that everything does once a real one runs.
+// TestAgentWithoutIstiod checks that nothing is reported as successful while the agent has no istiod, and that
+// everything succeeds once a real istiod runs.
 func TestAgentWithoutIstiod(t *testing.T) {
 	t.Parallel()
 	debugAddr := process.FreeAddr(t)
@@ -49,7 +49,7 @@ func TestAgentWithoutIstiod(t *testing.T) {
 	path, body := counterResource(t, 1)
 	h.Put(t, path, body)
 	waitForShopState(t, h, "Unverified", noIstiod)
-	if status := h.Run(t, "", "status"); !strings.Contains(status, "edge/shop-1       Unverified") || !strings.Contains(status, noIstiod) {
+	if status := h.Run(t, "", "status"); !strings.Contains(status, "\nshop-1            Unverified") || !strings.Contains(status, noIstiod) {
 		t.Errorf("the status of the fleet is\n%s", status)
 	}
 	if _, err := h.TryRun(t, "", "wait", "--for=in-sync", path, "--timeout", "1s"); err == nil || !strings.Contains(err.Error(), "Unverified") || !strings.Contains(err.Error(), noIstiod) {
@@ -70,29 +70,29 @@ func TestAgentWithoutIstiod(t *testing.T) {
 	waitForShopState(t, h, "InSync", "")
 }
 
-// TestAgentWithoutReadBack checks that an agent without --istiod passes on the acknowledgments of
-// its istiod, and their absence.
+// TestAgentWithoutReadBack checks that an agent without --istiod reports to the hub whether its istiod has
+// acknowledged the configuration.
 func TestAgentWithoutReadBack(t *testing.T) {
 	t.Parallel()
 	const reservedPort = 8666
 	h, r := startShopAgent(t)
-	placeApps(t, h, map[string]string{"checkout": edge1}) // Only a cluster with a client has a ServiceEntry to reject.
+	placeApps(t, h, map[string]string{"checkout": shop1}) // Only a cluster with a client has a ServiceEntry to reject.
 	h.Put(t, catalog+"/clients/checkout", "{metadata: {name: checkout}, spec: {app: checkout, appLabel: app=checkout, namespaces: [], cidrs: []}}")
 	waitForShopState(t, h, "Unverified", noIstiod)
-	edge := &meshwright.Edge{Authority: "agent", Addrs: []string{r.XDSAddr()}, ReservedPort: reservedPort}
-	edge.Connect(t)
+	xdsClient := &meshwright.XDSClient{Authority: "agent", Addrs: []string{r.XDSAddr()}, ReservedPort: reservedPort}
+	xdsClient.Connect(t)
 	waitForShopState(t, h, "InSync", "")
 	h.Put(t, catalog, fmt.Sprintf("{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: %d, protocol: HTTP}}", reservedPort))
 	waitForShopState(t, h, "Unverified", "has rejected its ServiceEntry objects")
-	edge.Disconnect()
+	xdsClient.Disconnect()
 	waitForShopState(t, h, "Unverified", noIstiod)
 }
 
-// TestAgentWithFailingReadBack has an istiod that acknowledges everything, and whose monitoring
-// port is closed.
+// TestAgentWithFailingReadBack uses an istiod that acknowledges everything, but whose monitoring port is
+// closed.
 func TestAgentWithFailingReadBack(t *testing.T) {
 	t.Parallel()
 	h, r := startShopAgent(t, "--istiod", "http://127.0.0.1:1")
-	(&meshwright.Edge{Authority: "agent", Addrs: []string{r.XDSAddr()}}).Connect(t)
+	(&meshwright.XDSClient{Authority: "agent", Addrs: []string{r.XDSAddr()}}).Connect(t)
 	waitForShopState(t, h, "Unverified", "the agent can't read istiod's configuration: istiod at 127.0.0.1:1")
 }

@@ -12,9 +12,8 @@ import (
 	"github.com/meshwright/meshwright/test/proxy"
 )
 
-// TestWeightedCalls checks the calls of a proxyless gRPC client. Each
-// cluster gets its share, however many addresses it has. When a region fails, the
-// next one takes over.
+// TestWeightedCalls checks how a proxyless gRPC client's calls are distributed. Each cluster must receive its
+// share, regardless of how many addresses it has. When a region fails, the next region takes over.
 func TestWeightedCalls(t *testing.T) {
 	t.Parallel()
 	first := grpcecho.StartServerAt(t, "one", "127.0.2.1:0")

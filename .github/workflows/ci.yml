@@ -27,7 +27,7 @@ jobs:
         with:
           init-shell: none
       # The tests create network namespaces and run a kubelet, so they need root.
-      - name: Run the gate
+      - name: Run the presubmit checks
         if: github.event_name == 'push' || github.event_name == 'pull_request'
         run: sudo --preserve-env env "PATH=$PATH" .ci/run
       - name: Run all tests

@@ -1,4 +1,3 @@
-// Package contextupdatepb is the contract by which EMCO's orchestrator calls action
-// controllers: the Go code of contextupdate.proto. After a change of that file, run
-// `make generate`.
+// Package contextupdatepb defines the gRPC API that EMCO's orchestrator uses to call action controllers. It is
+// generated from contextupdate.proto. Run `make generate` after changing that file.
 package contextupdatepb

@@ -12,33 +12,34 @@ import (
 
 const (
 	allowSchema = `{"type": "array", "items": {"type": "string", "pattern": "^([A-Z]+|\\*) \\S+$", "description": "A method, or * for any, and a path."},
-		"description": "The only calls that the client may make, such as GET /items/*. With [] it may make none. Without allow and ALLOW access points, it may make all."}`
-	clientProjectSchema = `{"type": "string", "description": "The project of group. Default: that of the service."}`
-	clientGroupSchema   = `{"type": "string", "description": "The group of the app: NAME, or COMPOSITE-APP/VERSION/NAME. Default: that of the service."}`
+		"description": "The only calls that the client may make, such as GET /items/*. An empty list allows no calls. If allow is omitted and the client has no ALLOW access points, all calls are allowed."}`
+	clientProjectSchema = `{"type": "string", "description": "The project that contains the client's group. Default: the service's project."}`
+	clientGroupSchema   = `{"type": "string", "description": "The app's group: NAME or COMPOSITE-APP/VERSION/NAME. Default: the service's group."}`
 )
 
 func expandClient(d *draft) {
 	d.expandClientGroup()
 	if points, isPresent := d.Spec["accessPoints"]; isPresent && (points == nil || reflect.DeepEqual(points, []any{})) {
-		d.refuse(d.at+"/accessPoints", "must not be empty: write allow: [] to allow no call, or leave it out")
+		d.refuse(d.at+"/accessPoints", "must not be empty: write allow: [] to allow no calls, or omit this field")
 	}
 	calls, isPresent := take(d.Spec, "allow")
 	if !isPresent {
 		return
 	}
 	if calls == nil {
-		d.refuse(d.at+"/allow", "has no value: list the calls, such as [GET /items/*], or write [] to allow none")
+		d.refuse(d.at+"/allow", "has no value: list the allowed calls, such as [GET /items/*], or write [] to allow no calls")
 		return
 	}
 	if access, isPresent := d.Spec["access"]; isPresent && access != intent.AccessListed {
-		d.refuse(d.at+"/access", "contradicts allow, which limits the client to the listed calls: leave one of them out")
+		d.refuse(d.at+"/access", "conflicts with allow, which limits the client to the listed calls: remove one of the two fields")
 	}
-	// The limit must not depend on the access points: there may be none, or they may be stored later.
+	// Set the restriction explicitly instead of inferring it from the access points, because there may be no
+	// access points, or they may be stored later.
 	d.Spec["access"] = intent.AccessListed
 	d.expandAllow(d.list(d.at+"/allow", calls))
 }
 
-// expandAllow adds an access point for each method.
+// expandAllow adds one access point for each HTTP method in calls.
 func (d *draft) expandAllow(calls []any) {
 	points := map[string]*Decoded{}
 	for i, call := range calls {
@@ -47,7 +48,7 @@ func (d *draft) expandAllow(calls []any) {
 		method, path, hasPath := strings.Cut(text, " ")
 		name := allowName(method)
 		if !hasPath || name == "" {
-			d.refuse(at, `must be a method in capitals and a path, such as GET /items/*, or "* /items/*" for any method`)
+			d.refuse(at, `must be an uppercase method and a path, such as GET /items/*, or "* /items/*" for any method`)
 			continue
 		}
 		point := points[method]
@@ -62,29 +63,37 @@ func (d *draft) expandAllow(calls []any) {
 	}
 }
 
-// allowName returns the name of the access point for the calls of one method, or "" if it is no method.
+// allowName returns the name of the access point generated for method, or "" if method is invalid.
 func allowName(method string) string {
 	if method == "*" {
 		return "allow"
 	}
 	name := "allow-" + strings.ToLower(method)
-	if strings.Trim(method, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" || field.CheckName(name) != "" || method == "ANY" || method == "ALL" {
+	isWellFormed := strings.Trim(method, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == "" && field.CheckName(name) == ""
+	if !isWellFormed || method == "ANY" || method == "ALL" {
 		return "" // ANY and ALL would be taken literally
 	}
 	return name
+}
+
+// IsAllowRule reports whether p is an access point that a client's allow list creates for a standard HTTP method. Such
+// an access point has a name like allow-get.
+func IsAllowRule(p intent.Path) bool {
+	methods := []string{"*", "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "CONNECT", "OPTIONS", "TRACE"}
+	return p.Kind() == intent.KindAccessPoint && slices.ContainsFunc(methods, func(method string) bool { return allowName(method) == p.Name() })
 }
 
 func allowSpec(method string, paths []any) map[string]any {
 	return map[string]any{"action": string(intent.Allow), "access": []any{method}, "url": paths}
 }
 
-// expandClientGroup makes a reference of project and group.
+// expandClientGroup converts the project and group shorthands into a group reference.
 func (d *draft) expandClientGroup() {
 	project, hasProject := take(d.Spec, "project")
 	group, hasGroup := take(d.Spec, "group")
 	if !hasGroup {
 		if hasProject {
-			d.refuse(d.at+"/project", "needs group: name the group of the client's app, too")
+			d.refuse(d.at+"/project", "requires group: also specify the group of the client's app")
 		}
 		return
 	}
@@ -121,13 +130,14 @@ func shortenClient(p intent.Path, spec map[string]any) {
 	if spec["accessPoints"] = rest; len(rest) == 0 {
 		delete(spec, "accessPoints")
 	}
-	if len(calls) > 0 || len(rest) == 0 { // an empty allow beside access points would mislead
+	if len(calls) > 0 || len(rest) == 0 { // an empty allow list next to access points would be misleading
 		delete(spec, "access")
 		spec["allow"] = calls
 	}
 }
 
-// allowedCalls returns the entries of allow that give exactly this access point, or nil.
+// allowedCalls returns the allow entries that expand to exactly point, or nil if point cannot be written that
+// way.
 func allowedCalls(point map[string]any) (calls []any) {
 	methods, paths := listOf(point["access"]), listOf(point["url"])
 	if len(methods) != 1 {

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	clustersSchema = `{"type": "array", "description": "Clusters by name.", "items": {"description": "NAME for the provider edge, or PROVIDER/NAME.", "anyOf": [
+	clustersSchema = `{"type": "array", "description": "Clusters by name.", "items": {"description": "PROVIDER/NAME, or just NAME for the default provider (edge).", "anyOf": [
 		{"type": "string"},
 		{"type": "object", "required": ["clusterProvider", "clusterLabel"], "additionalProperties": false, "description": "All clusters of a provider that have one of EMCO's labels.", "properties": {
 			"clusterProvider": {"type": "string", "description": "The name of the provider."},
@@ -17,7 +17,7 @@ const (
 	selectorSchema = `{"type": "object", "minProperties": 1, "additionalProperties": {"type": "string"}, "description": "Selects the clusters that have all of these labels."}`
 )
 
-// expandSelector replaces the names of clusters with references, and labels with a selector.
+// expandSelector converts cluster names into cluster references, and plain labels into a label selector.
 func (d *decoder) expandSelector(at string, fields map[string]any) {
 	clusters := listOf(fields["clusters"])
 	for i, cluster := range clusters {
@@ -26,7 +26,7 @@ func (d *decoder) expandSelector(at string, fields map[string]any) {
 		}
 		names, fault := clusterNameScope.split(cluster)
 		if mapOf(cluster) != nil {
-			fault = "must be written " + clusterNameScope.syntax
+			fault = "must have the form " + clusterNameScope.syntax
 		}
 		if fault != "" {
 			d.refuse(at+"/clusters/"+strconv.Itoa(i), "%s", fault)
@@ -55,7 +55,7 @@ func shortenSelector(fields map[string]any) {
 	}
 }
 
-// expandIstioResource moves clusters and selector into the choice of clusters.
+// expandIstioResource moves the clusters and selector shorthands under the REST field spec.clusters.
 func expandIstioResource(d *draft) {
 	selector := map[string]any{}
 	for _, name := range []string{"clusters", "selector"} {
@@ -76,7 +76,7 @@ func shortenIstioResource(_ intent.Path, spec map[string]any) {
 	}
 }
 
-// shortenGateways removes the fields of a cluster's gateways that the server fills in.
+// shortenGateways removes the gateway fields that have their default values.
 func shortenGateways(_ intent.Path, spec map[string]any) {
 	for _, item := range listOf(spec["gateways"]) {
 		gateway := mapOf(item)
@@ -89,7 +89,8 @@ func shortenGateways(_ intent.Path, spec map[string]any) {
 	}
 }
 
-// withProvider returns PROVIDER/NAME for the name of a cluster, and any other value as it is.
+// withProvider returns value as PROVIDER/NAME if it is a valid cluster name. Any other value is returned
+// unchanged.
 func withProvider(value any) any {
 	if names, fault := clusterNameScope.split(value); fault == "" {
 		return names[0] + "/" + names[1]
@@ -106,7 +107,7 @@ func expandClusterField(fields map[string]any) {
 func expandService(d *draft) {
 	weights := mapOf(mapOf(mapOf(d.Spec["trafficPolicy"])["locality"])["weights"])
 	for _, name := range slices.Collect(maps.Keys(weights)) {
-		if full := textOf(withProvider(name)); weights[full] == nil { // the server refuses a second spelling
+		if full := textOf(withProvider(name)); weights[full] == nil { // the hub rejects a cluster that is listed under both names
 			weights[full], _ = take(weights, name)
 		}
 	}

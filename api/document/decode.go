@@ -12,28 +12,29 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// Decoded is one of the REST objects that a document describes. Its values are not yet checked:
-// that is the job of the server, as for any other body.
+// Decoded is one of the REST objects that a document describes. Its values have not been validated yet: the hub
+// validates them like any other request body.
 type Decoded struct {
 	Path     intent.Path
 	Metadata map[string]any
 	Spec     map[string]any
-	State    any // of an exported object, or nil
+	State    any // the state of an exported object, or nil
 
-	// IsImplied marks a traffic group that the document needs, but does not describe. It is to be
-	// created if it is absent.
+	// IsImplied is true for a traffic group that the document requires but does not describe. The caller should
+	// create the traffic group if it does not exist.
 	IsImplied bool
-	// IsWhole says that the document describes all objects within this one.
+	// IsWhole is true if the document describes all of this object's descendants.
 	IsWhole bool
 
-	// Defaults describes the values that the document has left out, by their JSON pointers into the body.
+	// Defaults describes the default applied to each field that the document omits, keyed by the field's JSON
+	// pointer in the REST body.
 	Defaults map[string]string
 
-	sources map[string]string // JSON pointers into the document, by those into the body
+	sources map[string]string // maps JSON pointers in the REST body to JSON pointers in the document
 }
 
-// Source returns the JSON pointer of the place in the document from which a field of the
-// object's body comes. The pointer "" is the whole object.
+// Source maps pointer, a JSON pointer into the object's REST body, to the JSON pointer of the document field
+// that it came from. The pointer "" refers to the whole object.
 func (d *Decoded) Source(pointer string) string {
 	prefix := pointer
 	for {
@@ -47,9 +48,9 @@ func (d *Decoded) Source(pointer string) string {
 	}
 }
 
-// Decode returns the objects of a document, parents first, or else all violations of the notation.
-// The document is a JSON object, which Decode changes. The fields of the violations are JSON
-// pointers into it.
+// Decode returns the objects that document describes, parents first. document is a decoded JSON object, and
+// Decode modifies it. If the document is malformed, Decode returns no objects and up to [MaxViolations]
+// violations, whose Field is a JSON pointer into document.
 func Decode(document map[string]any) ([]*Decoded, []field.Violation) {
 	var d decoder
 	d.decode(document)
@@ -62,7 +63,7 @@ func Decode(document map[string]any) ([]*Decoded, []field.Violation) {
 // MaxViolations is the number of violations after which the rest of the input is not checked.
 const MaxViolations = 100
 
-// maxEntries limits the clients, access points and routes of one document.
+// maxEntries limits the total number of clients, access points and routes in one document.
 const maxEntries = 20_000
 
 // decoder collects the results for one document.
@@ -71,11 +72,11 @@ type decoder struct {
 	violations []field.Violation
 }
 
-// draft is an object whose spec still has shorthands.
+// draft is an object whose spec still contains shorthands.
 type draft struct {
 	*Decoded
 	*decoder
-	at string // the pointer of its spec in the document
+	at string // JSON pointer to the object's spec in the document
 }
 
 func (d *decoder) refuse(pointer, format string, args ...any) {
@@ -86,7 +87,7 @@ func (d *decoder) refuse(pointer, format string, args ...any) {
 
 func (d *decoder) decode(document map[string]any) {
 	if document["apiVersion"] != APIVersion {
-		d.refuse("/apiVersion", "must be %s. An Istio object goes into spec.resource of an IstioResource", APIVersion)
+		d.refuse("/apiVersion", "must be %s. To apply an Istio object, put it in spec.resource of an IstioResource", APIVersion)
 		return
 	}
 	form := findForm(func(f Form) bool { return f.Name == document["kind"] })
@@ -133,7 +134,7 @@ func (d *decoder) decode(document map[string]any) {
 	}
 }
 
-// joinSet gives an object the label of its document's set, unless it has one of its own.
+// joinSet labels the object as a member of its document's apply set, unless it already has an apply set label.
 func (d *Decoded) joinSet(set any) {
 	if d.Metadata["labels"] == nil {
 		d.Metadata["labels"] = map[string]any{}
@@ -154,7 +155,8 @@ func PathOf(document map[string]any) intent.Path {
 	return new(decoder).takePath(form, maps.Clone(mapOf(document["metadata"])))
 }
 
-// takePath removes the scopes from metadata and returns their path, or "" if one is wrong.
+// takePath removes the scope fields from metadata and returns the path that they specify, or "" if any of them
+// is invalid.
 func (d *decoder) takePath(form *Form, metadata map[string]any) intent.Path {
 	known := slices.Clone(MetadataFields)
 	for _, s := range form.Scopes {
@@ -181,13 +183,13 @@ func (d *decoder) takePath(form *Form, metadata map[string]any) intent.Path {
 	return fillTemplate(form.Kind, names)
 }
 
-// add adds an object, and those that its spec lists.
+// add adds o and the child objects listed in its spec.
 func (d *decoder) add(form *Form, o *Decoded, at string) {
 	d.objects = append(d.objects, o)
 	o.Metadata["name"], o.Defaults = o.Path.Name(), map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(form.Replaced)) {
 		if _, isPresent := take(o.Spec, name); isPresent {
-			d.refuse(at+"/"+name, "is not a field of a document: write %s", form.Replaced[name])
+			d.refuse(at+"/"+name, "is not allowed in a document: use %s instead", form.Replaced[name])
 		}
 	}
 	d.checkFields(at, o.Spec, form.SpecFields())
@@ -214,7 +216,7 @@ func (d *decoder) add(form *Form, o *Decoded, at string) {
 	}
 }
 
-// addEntry adds the object that an entry of a list describes. A client may be only a name.
+// addEntry adds the object that a list entry describes. A client entry may be just a name.
 func (d *decoder) addEntry(form *Form, parent intent.Path, entry any, at string) {
 	if name, isName := entry.(string); isName && form.Kind == intent.KindClient {
 		entry = map[string]any{"name": name}
@@ -240,7 +242,8 @@ func (d *decoder) addEntry(form *Form, parent intent.Path, entry any, at string)
 	d.add(form, o, at)
 }
 
-// newEntry returns an object below a parent, whose fields are side by side at a pointer.
+// newEntry returns a child of parent for the list entry at the JSON pointer at. The entry holds both the
+// metadata and the spec fields.
 func newEntry(kind intent.Kind, parent intent.Path, name, at string) *Decoded {
 	return &Decoded{
 		Path:     fillTemplate(kind, append(namesOf(parent), name)),
@@ -249,7 +252,7 @@ func newEntry(kind intent.Kind, parent intent.Path, name, at string) *Decoded {
 	}
 }
 
-// object returns the fields of a value that must be an object, or absent.
+// object returns value as a map. It records a violation if value is neither an object nor nil.
 func (d *decoder) object(at string, value any) map[string]any {
 	if fields, ok := value.(map[string]any); ok {
 		return fields
@@ -260,7 +263,7 @@ func (d *decoder) object(at string, value any) map[string]any {
 	return map[string]any{}
 }
 
-// list returns the items of a value that must be a list.
+// list returns value as a slice. It records a violation if value is not a list.
 func (d *decoder) list(at string, value any) []any {
 	items, ok := value.([]any)
 	if !ok {
@@ -269,7 +272,7 @@ func (d *decoder) list(at string, value any) []any {
 	return items
 }
 
-// checkFields refuses unknown fields.
+// checkFields records a violation for each field that is not in known.
 func (d *decoder) checkFields(at string, fields map[string]any, known []string) {
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		if !slices.Contains(known, name) && len(d.violations) < MaxViolations {
@@ -278,13 +281,13 @@ func (d *decoder) checkFields(at string, fields map[string]any, known []string) 
 	}
 }
 
-// suggestField returns the end of the message about an unknown field.
+// suggestField returns the hint that is appended to the message about an unknown field.
 func suggestField(name string, known []string) string {
 	if similar := FindSimilar(name, known); len(similar) > 0 {
 		return ": did you mean " + similar[0] + "?"
 	}
 	if len(known) == 0 {
-		return ": there are none"
+		return ": this object has no fields"
 	}
-	return ": the fields are " + strings.Join(slices.Compact(slices.Sorted(slices.Values(known))), ", ")
+	return ": valid fields are " + strings.Join(slices.Compact(slices.Sorted(slices.Values(known))), ", ")
 }

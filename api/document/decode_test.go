@@ -13,7 +13,7 @@ import (
 )
 
 func TestDecodeRefuses(t *testing.T) {
-	const call = `must be a method in capitals and a path, such as GET /items/*, or "* /items/*" for any method`
+	const call = `must be an uppercase method and a path, such as GET /items/*, or "* /items/*" for any method`
 	client := func(spec string) string { return "kind: Client, metadata: {name: c, service: s}, spec: {" + spec + "}" }
 	groupSpec := func(spec string) string { return "kind: Group, metadata: {name: g}, spec: {" + spec + "}" }
 	group := func(placement string) string {
@@ -21,34 +21,34 @@ func TestDecodeRefuses(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"kind: Service":                                                "/metadata/name must not be empty",
-		"kind: Service, metadata: {name: 7}":                           "/metadata/name must be text: put it in quotes",
+		"kind: Service, metadata: {name: 7}":                           "/metadata/name must be a string: put it in quotes",
 		"kind: Service, metadata: {name: s, project: }":                "/metadata/project must not be empty",
-		"kind: Service, metadata: {name: s, group: store/prod}":        "/metadata/group must be written NAME or COMPOSITE-APP/VERSION/NAME",
+		"kind: Service, metadata: {name: s, group: store/prod}":        "/metadata/group must have the form NAME or COMPOSITE-APP/VERSION/NAME",
 		"kind: Service, metadata: {name: s, projekt: p}":               "/metadata/projekt is not a known field: did you mean project?",
-		"kind: Cluster, metadata: {name: c, project: p}":               "/metadata/project is not a known field: the fields are description, labels, name, userData1, userData2",
+		"kind: Cluster, metadata: {name: c, project: p}":               "/metadata/project is not a known field: valid fields are description, labels, name, userData1, userData2",
 		"kind: Service, metadata: {name: s}, specs: {}":                "/specs is not a known field: did you mean spec?",
 		"kind: Service, metadata: {name: s}, spec: []":                 "/spec must be an object",
 		"kind: Service, metadata: {name: s}, spec: {clients: c}":       "/spec/clients must be a list",
 		"kind: Service, metadata: {name: s}, spec: {routes: [r]}":      "/spec/routes/0 must be an object with a name",
 		"kind: Service, metadata: {name: s}, spec: {clients: [{}]}":    "/spec/clients/0/name must not be empty",
 		"kind: Client, metadata: {name: c}":                            "/metadata/service must not be empty",
-		groupSpec("serviceAccounts: {a: b}"):                           "/spec/serviceAccounts is not a field of a document: write apps: {APP: {serviceAccount: NAME}}",
+		groupSpec("serviceAccounts: {a: b}"):                           "/spec/serviceAccounts is not allowed in a document: use apps: {APP: {serviceAccount: NAME}} instead",
 		groupSpec("apps: [a]"):                                         "/spec/apps must be an object",
 		groupSpec("apps: {a: {label: {k: v}}}"):                        "/spec/apps/a/label is not a known field: did you mean labels?",
 		client("alow: [GET /]"):                                        "/spec/alow is not a known field: did you mean allow?",
-		client("allow: "):                                              "/spec/allow has no value: list the calls, such as [GET /items/*], or write [] to allow none",
+		client("allow: "):                                              "/spec/allow has no value: list the allowed calls, such as [GET /items/*], or write [] to allow no calls",
 		client("allow: GET /"):                                         "/spec/allow must be a list",
 		client("allow: [GET]"):                                         "/spec/allow/0 " + call,
 		client("allow: [/items]"):                                      "/spec/allow/0 " + call,
 		client("allow: [GET /, ANY /]"):                                "/spec/allow/1 " + call,
 		client("allow: [null]"):                                        "/spec/allow/0 " + call,
-		client("allow: [GET /], access: all"):                          "/spec/access contradicts allow, which limits the client to the listed calls: leave one of them out",
-		client("accessPoints: []"):                                     "/spec/accessPoints must not be empty: write allow: [] to allow no call, or leave it out",
-		client("accessPoints: "):                                       "/spec/accessPoints must not be empty: write allow: [] to allow no call, or leave it out",
-		client("project: p"):                                           "/spec/project needs group: name the group of the client's app, too",
-		group("apps: [a, b]}, {apps: [b]"):                             "/spec/placements/1/apps/0 b is already in placements[0]: an app has one placement, with all of its clusters",
+		client("allow: [GET /], access: all"):                          "/spec/access conflicts with allow, which limits the client to the listed calls: remove one of the two fields",
+		client("accessPoints: []"):                                     "/spec/accessPoints must not be empty: write allow: [] to allow no calls, or omit this field",
+		client("accessPoints: "):                                       "/spec/accessPoints must not be empty: write allow: [] to allow no calls, or omit this field",
+		client("project: p"):                                           "/spec/project requires group: also specify the group of the client's app",
+		group("apps: [a, b]}, {apps: [b]"):                             "/spec/placements/1/apps/0 b is already in placements[0]: an app can have only one placement, which must include all of its clusters",
 		group("clusters: [a]"):                                         "/spec/placements/0/apps must list at least one app, such as [catalog]",
-		group("apps: [a], clusters: [a/b/c]"):                          "/spec/placements/0/clusters/0 must be written NAME or PROVIDER/NAME",
+		group("apps: [a], clusters: [a/b/c]"):                          "/spec/placements/0/clusters/0 must have the form NAME or PROVIDER/NAME",
 		group("apps: [a], selector: {matchLabels: {tier: shop}}"):      "/spec/placements/0/selector/matchLabels is not needed: write the labels directly, as in selector: {tier: shop}",
 		"kind: IstioResource, metadata: {name: r}, spec: {cluster: a}": "/spec/cluster is not a known field: did you mean clusters?",
 	} {
@@ -58,8 +58,8 @@ func TestDecodeRefuses(t *testing.T) {
 	}
 }
 
-// FuzzDecode checks that no text crashes the decoder, and that the objects of a valid document can be written
-// and read again.
+// FuzzDecode checks that no input crashes the decoder, and that the objects of a valid document survive an
+// encode and decode round trip.
 func FuzzDecode(f *testing.F) {
 	for text := range strings.SplitSeq(testfile.Read(f, "testdata/short.yaml"), "---\n") {
 		f.Add(text)

@@ -24,13 +24,13 @@
 //	  routes:
 //	  - {name: patient, timeout: 30s}
 //
-// The metadata determines the path of an object, without a server. A field that a [Form] does not
-// mention has its REST name and value, so a new field of a spec needs no change here.
+// An object's path is derived from its metadata, without contacting the hub. Fields that a [Form]
+// does not mention keep their REST names and values, so a new spec field needs no change here.
 //
-// A Service has its clients and routes in lists, and a client its access points. An entry of such
-// a list has the fields of metadata and spec side by side. It may also be a document of its own: a
-// Client, a Route or an AccessPoint. A Service or Client describes all that is within it, so
-// applying it deletes the rest.
+// A Service lists its clients and routes inline, and a client lists its access points. Each list
+// entry combines the metadata and spec fields in one object. An entry can also be written as a
+// separate Client, Route or AccessPoint document. A Service or Client document describes all of its
+// children, so applying it deletes any child that it does not list.
 //
-// [Decode] and [Encode] are inverse: every stored object has a document that gives it back exactly.
+// [Decode] is the inverse of [Encode]: every stored object survives the round trip unchanged.
 package document

@@ -9,15 +9,15 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Object is a stored object that is to be written.
+// Object is a stored object to be encoded as a document.
 type Object struct {
 	Path     intent.Path
-	Metadata intent.Metadata     // only the fields that users write count
+	Metadata intent.Metadata     // only user-writable fields are encoded
 	Spec     any                 // an [intent.Spec], or its JSON value
-	State    *intent.ObjectState // only for an export
+	State    *intent.ObjectState // set only for exports
 }
 
-// FromStored returns stored objects for [Encode] and [Marshal]. It does not hide private keys.
+// FromStored converts stored objects into input for [Encode] and [Marshal]. It does not redact private keys.
 func FromStored(objects ...*intent.Object) []Object {
 	out := make([]Object, len(objects))
 	for i, o := range objects {
@@ -26,15 +26,16 @@ func FromStored(objects ...*intent.Object) []Object {
 	return out
 }
 
-// Encode returns the documents of objects as JSON values, in the order of the objects. An object
-// goes into the document of its parent, if that is among them. The document of a service or client
-// claims to be complete, so all objects within it must be given.
+// Encode returns the documents for objects as JSON values, in input order. A client, access point or route is
+// nested in its parent's document if the parent is also in objects and belongs to the same apply set. A service
+// or client document is treated as complete when applied, so objects must include all of its descendants.
+// Encode returns an error for kinds that have no document form.
 func Encode(objects []Object) ([]map[string]any, error) {
 	e := encoder{children: map[intent.Path][]*Object{}}
 	byPath, hasChildren := map[intent.Path]*Object{}, map[intent.Path]bool{}
 	for i, o := range objects {
 		if FormOf(o.Path.Kind()) == nil {
-			return nil, fmt.Errorf("%s is written by the server only, and has no document", Name(o.Path))
+			return nil, fmt.Errorf("%s is managed by the hub and has no document form", Name(o.Path))
 		}
 		byPath[o.Path], hasChildren[o.Path.Parent()] = &objects[i], true
 	}
@@ -44,7 +45,7 @@ func Encode(objects []Object) ([]map[string]any, error) {
 		case parent != nil && FormOf(o.Path.Kind()).List != "" && isInSameSet(parent, &o):
 			e.children[parent.Path] = append(e.children[parent.Path], &objects[i])
 		case o.Path.Kind() == intent.KindTrafficGroup && hasChildren[o.Path] && o.State == nil && len(userMetadata(o.Metadata)) == 0:
-			// The documents of its children imply it.
+			// Omit the traffic group: its children's documents imply it.
 		default:
 			tops = append(tops, &objects[i])
 		}
@@ -59,8 +60,8 @@ func Encode(objects []Object) ([]map[string]any, error) {
 	return documents, nil
 }
 
-// EncodeOne returns the document of the first object, with the other objects as its entries. Unlike [Encode], it does
-// not show that an entry belongs to another set than its document.
+// EncodeOne returns the document for objects[0], with the remaining objects nested as list entries. Unlike
+// [Encode], it nests an entry even if the entry belongs to a different apply set, so that information is lost.
 func EncodeOne(objects []Object) (map[string]any, error) {
 	e := encoder{children: map[intent.Path][]*Object{}}
 	for i, o := range objects {
@@ -77,7 +78,7 @@ func isInSameSet(a, b *Object) bool {
 
 // encoder writes documents.
 type encoder struct {
-	children map[intent.Path][]*Object // the entries of each object's lists
+	children map[intent.Path][]*Object // nested list entries, keyed by parent path
 }
 
 func (e *encoder) encode(o *Object) (map[string]any, error) {
@@ -106,7 +107,7 @@ func (e *encoder) encode(o *Object) (map[string]any, error) {
 	return document, nil
 }
 
-// collectStates adds the states of the objects below a path, by their paths from the top.
+// collectStates adds the state of each descendant of p to into, keyed by the descendant's path relative to top.
 func (e *encoder) collectStates(top, p intent.Path, into map[string]*intent.ObjectState) {
 	for _, child := range e.children[p] {
 		if child.State != nil {
@@ -166,7 +167,7 @@ func userMetadata(m intent.Metadata) map[string]any {
 	return fields
 }
 
-// serverDefaults returns the fields of a spec after the server has filled in its defaults.
+// serverDefaults fills in the defaults of spec as the hub would, and returns the result as a JSON object.
 func serverDefaults(spec intent.Spec) map[string]any {
 	(&intent.Object{Spec: spec}).Normalize()
 	fields, _ := toMap(spec) // a spec without raw JSON always encodes

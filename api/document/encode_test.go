@@ -24,7 +24,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot"
 )
 
-// parse returns the writes that the documents of a text stand for, as the server would decode them.
+// parse returns the write operations for the documents in text, as the hub would decode them.
 func parse(text string) (ops []intent.Op, err error) {
 	nodes, err := manifest.SplitYAML([]byte(text))
 	if err != nil {
@@ -62,7 +62,7 @@ func parse(text string) (ops []intent.Op, err error) {
 	return ops, nil
 }
 
-// apply returns an empty store after the documents of a text.
+// apply applies the documents in text to an empty store and returns the resulting state.
 func apply(t *testing.T, text string) *state.State {
 	t.Helper()
 	ops, err := parse(text)
@@ -99,7 +99,8 @@ func toJSON(t *testing.T, value any) string {
 	return string(text)
 }
 
-// checkRoundTrip exports a State into an empty one, which must get the same objects.
+// checkRoundTrip exports st, applies the export to an empty State, and checks that both contain the same
+// objects. It returns the copy.
 func checkRoundTrip(t *testing.T, st *state.State) *state.State {
 	t.Helper()
 	copied := apply(t, marshal(t, export(st)))
@@ -109,7 +110,7 @@ func checkRoundTrip(t *testing.T, st *state.State) *state.State {
 	return copied
 }
 
-// bundles returns the objects of all clusters.
+// bundles returns the generated objects of each cluster.
 func bundles(t *testing.T, st *state.State) map[intent.Path][]string {
 	t.Helper()
 	cache, out := snapshot.New(snapshot.DefaultConfig()), map[intent.Path][]string{}
@@ -126,7 +127,7 @@ func TestGoldenInputsAreLossless(t *testing.T) {
 		t.Run(filepath.Base(filepath.Dir(in)), func(t *testing.T) {
 			st := fleettest.ReadFleet(t, in)
 			copied := checkRoundTrip(t, st)
-			for o := range st.List(intent.KindDrainingRoute, "") { // they serve the callers of one store, and are not exported
+			for o := range st.List(intent.KindDrainingRoute, "") { // draining routes only serve this store's callers, so they are not exported
 				st = fleettest.MustTransact(t, st, fleettest.Epoch, fleettest.RemoveOp(o.Path))
 			}
 			if diff := cmp.Diff(bundles(t, st), bundles(t, copied)); diff != "" {
@@ -136,8 +137,8 @@ func TestGoldenInputsAreLossless(t *testing.T) {
 	}
 }
 
-// TestEncode writes the documents of testdata/short.yaml again, which has every shorthand and its
-// exceptions in the form that Marshal gives them. testdata/short.objects has their objects.
+// TestEncode decodes and re-encodes testdata/short.yaml, which contains every shorthand and its exceptions in
+// the form that Marshal produces. The expected objects are in testdata/short.objects.
 func TestEncode(t *testing.T) {
 	st := apply(t, testfile.Read(t, "testdata/short.yaml"))
 	checkRoundTrip(t, st)
@@ -156,7 +157,8 @@ func TestEncode(t *testing.T) {
 	}
 }
 
-// TestFormsCoverKinds fails for a new kind without a form, and for a new field whose name is taken in the short form.
+// TestFormsCoverKinds fails if a kind has no document form, or if a field's name collides with a name that the
+// short form uses.
 func TestFormsCoverKinds(t *testing.T) {
 	for _, kind := range intent.Kinds {
 		form := document.FormOf(kind)
@@ -184,14 +186,14 @@ func TestFormsCoverKinds(t *testing.T) {
 	}
 }
 
-// FuzzFleets exports random fleets, whose objects have any text in their metadata.
+// FuzzFleets exports random fleets whose objects have arbitrary text in their metadata.
 func FuzzFleets(f *testing.F) {
 	for i, text := range []string{"", "yes", " a\n\tb \n", "a\n---\nb\n", "<<", "1e3", "2026-01-01", "~", "a: b #c", "* /x", "\u2028\x00\ufeff", "a, b]"} {
 		f.Add(uint64(i), text)
 	}
 	f.Fuzz(func(t *testing.T, seed uint64, text string) {
 		if !utf8.ValidString(text) || len(text) > 4096 {
-			return // the server stores no such text
+			return // the hub does not store such text
 		}
 		roll := fleettest.SeededDice(seed)
 		st := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: 4, Groups: 2, PerGroup: 2, Namespaces: 2}, fleettest.NewTally()).Store.State()
@@ -204,7 +206,7 @@ func FuzzFleets(f *testing.F) {
 			case 1:
 				o.Metadata.UserData1, o.Metadata.UserData2 = text, "x"
 			case 2, 3:
-				if o.Kind() != intent.KindCluster { // its labels select it
+				if o.Kind() != intent.KindCluster { // selectors depend on a cluster's labels
 					o.Metadata.Labels = map[string]string{intent.SetLabel: []string{"a", "a", "b", ""}[roll("set", 4)]}
 				}
 			}

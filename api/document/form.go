@@ -11,45 +11,45 @@ import (
 // APIVersion is the apiVersion of all documents.
 const APIVersion = "meshwright.io/v1"
 
-// Form says how the documents of one kind differ from the REST bodies of its objects.
+// Form describes how the documents of one kind differ from the corresponding REST bodies.
 type Form struct {
-	Name string      // the kind of the documents
-	Kind intent.Kind // of the objects
+	Name string      // the document kind
+	Kind intent.Kind // the REST object kind
 
-	// Scopes are the fields of metadata that determine the path, in its order. The last is name.
+	// Scopes are the metadata fields that determine the object's path, in path order. The last scope is name.
 	Scopes []Scope
-	// List is the field of the parent's spec that lists objects of this kind, or "".
+	// List is the field in the parent's spec that lists objects of this kind, or "" if they cannot be nested.
 	List string
-	// Defaults are in the order in which they are filled in.
+	// Defaults are the defaults for omitted spec fields, in the order in which they are applied.
 	Defaults []Default
-	// Shorthands are the fields of spec that REST lacks, or has in another shape.
+	// Shorthands are the spec fields that the REST body lacks or represents differently.
 	Shorthands []Shorthand
-	// Replaced maps the fields of REST that a document must not contain to what it contains instead.
+	// Replaced maps each REST field that is not allowed in a document to the syntax that replaces it.
 	Replaced map[string]string
 
-	expand  func(*draft)                             // replaces the shorthands with REST's fields
-	shorten func(p intent.Path, spec map[string]any) // is its inverse
+	expand  func(*draft)                             // replaces the shorthands with REST fields
+	shorten func(p intent.Path, spec map[string]any) // the inverse of expand
 }
 
-// Scope is a field of metadata that gives one or more segments of a path.
+// Scope is a metadata field that supplies one or more path segments.
 type Scope struct {
 	Field       string
 	Default     string // "" if the field is required
 	Description string
 
-	prefix []string // the segments before a value without slashes
-	syntax string   // for errors
+	prefix []string // default leading segments for a value without slashes
+	syntax string   // expected syntax, for error messages
 }
 
-// Default is the value of a field of spec that a document leaves out.
+// Default is the value used for a spec field that a document omits.
 type Default struct {
 	Field       string
-	Description string // of the value
+	Description string // describes the default value
 
-	value func(p intent.Path, spec map[string]any) any // nil for none
+	value func(p intent.Path, spec map[string]any) any // returns nil if no default applies
 }
 
-// Shorthand is a field of spec with a notation of its own.
+// Shorthand is a spec field with a document-specific syntax.
 type Shorthand struct {
 	Field  string
 	Schema string // JSON Schema, in JSON
@@ -57,14 +57,14 @@ type Shorthand struct {
 
 var (
 	projectScope      = Scope{Field: "project", Default: DefaultName, Description: "The project."}
-	groupScope        = Scope{Field: "group", Default: DefaultName, Description: "The group: NAME, or COMPOSITE-APP/VERSION/NAME for one of EMCO.", prefix: []string{DefaultName, DefaultVersion}, syntax: "NAME or COMPOSITE-APP/VERSION/NAME"}
-	trafficGroupScope = Scope{Field: "trafficGroup", Default: DefaultName, Description: "The traffic group, a named set of intents within the group. It is created if it is absent."}
+	groupScope        = Scope{Field: "group", Default: DefaultName, Description: "The name of the group. For a group that came from EMCO, write COMPOSITE-APP/VERSION/NAME.", prefix: []string{DefaultName, DefaultVersion}, syntax: "NAME or COMPOSITE-APP/VERSION/NAME"}
+	trafficGroupScope = Scope{Field: "trafficGroup", Default: DefaultName, Description: "The traffic group, a named set of intents within the group. It is created if it does not exist."}
 	serviceScope      = Scope{Field: "service", Description: "The name of the service."}
 	clientScope       = Scope{Field: "client", Description: "The name of the client."}
 	generatorScope    = Scope{Field: "generator", Description: "The name of the generator."}
 	nameScope         = Scope{Field: "name", Description: "The name of the object."}
 	groupNameScope    = Scope{Field: "name", Description: groupScope.Description, prefix: groupScope.prefix, syntax: groupScope.syntax}
-	clusterNameScope  = Scope{Field: "name", Description: "The cluster: NAME for the provider edge, or PROVIDER/NAME.", prefix: []string{DefaultProvider}, syntax: "NAME or PROVIDER/NAME"}
+	clusterNameScope  = Scope{Field: "name", Description: "The name of the cluster. To use a provider other than the default (edge), write PROVIDER/NAME.", prefix: []string{intent.DefaultProvider}, syntax: "NAME or PROVIDER/NAME"}
 )
 
 func inTrafficGroup(scopes ...Scope) []Scope {
@@ -73,9 +73,9 @@ func inTrafficGroup(scopes ...Scope) []Scope {
 
 func objectName(p intent.Path, _ map[string]any) any { return p.Name() }
 
-var appDefault = Default{"app", "the name", objectName}
+var appDefault = Default{"app", "the object's name", objectName}
 
-// Forms has a form for each kind that can be exported. Callers must not change it.
+// Forms contains the form of each kind that can be exported. Callers must not modify it.
 var Forms = []Form{
 	{Name: "Cluster", Kind: intent.KindCluster, Scopes: []Scope{clusterNameScope}, shorten: shortenGateways},
 	{Name: "Project", Kind: intent.KindProject, Scopes: []Scope{nameScope}, expand: expandProject},
@@ -97,8 +97,9 @@ var Forms = []Form{
 		Name: "Service", Kind: intent.KindService, Scopes: inTrafficGroup(nameScope),
 		Defaults: []Default{
 			appDefault,
-			{"serviceName", "the name", objectName},
-			// See inferProtocols. Encode always writes the protocol, so editing the rules of its output can't change it.
+			{"serviceName", "the object's name", objectName},
+			// See inferProtocols. Encode always writes the protocol, so editing the rules in an exported
+			// document can't change the protocol.
 			{"protocol", protocolDefault, func(intent.Path, map[string]any) any { return nil }},
 		},
 		expand: expandService,
@@ -117,7 +118,7 @@ var Forms = []Form{
 	{
 		Name: "ExternalService", Kind: intent.KindExternalService, Scopes: inTrafficGroup(nameScope),
 		Defaults: []Default{
-			{"externalServiceName", "the name", objectName},
+			{"externalServiceName", "the object's name", objectName},
 			{"protocol", "HTTPS for port 443, HTTP for port 80 with resolution NONE, and otherwise TCP", externalProtocol},
 		},
 	},
@@ -132,7 +133,7 @@ var Forms = []Form{
 	{Name: "AgentAuthority", Kind: intent.KindAgentCA},
 }
 
-// FormOf returns the form of a kind's objects, or nil if it has none.
+// FormOf returns the form for kind, or nil if kind has no document form.
 func FormOf(kind intent.Kind) *Form {
 	return findForm(func(f Form) bool { return f.Kind == kind })
 }
@@ -144,7 +145,7 @@ func findForm(matches func(Form) bool) *Form {
 	return nil
 }
 
-// Children returns the forms whose objects are listed in the spec of this one.
+// Children returns the forms whose objects can be nested in the spec of f.
 func (f *Form) Children() (out []*Form) {
 	for i, child := range Forms {
 		if child.List != "" && child.Kind.Parent() == f.Kind {
@@ -154,11 +155,11 @@ func (f *Form) Children() (out []*Form) {
 	return out
 }
 
-// MetadataFields are the fields of metadata that users write, besides the scopes. An entry of
-// a list has them, and name, beside the fields of its spec.
+// MetadataFields are the user-writable metadata fields other than the scopes. In a list entry, these fields and
+// name appear next to the spec fields.
 var MetadataFields = []string{"description", "labels", "userData1", "userData2"}
 
-// SpecFields returns the fields that a spec may have.
+// SpecFields returns the names of the fields that are allowed in the document's spec.
 func (f *Form) SpecFields() []string {
 	out := fieldNames(reflect.TypeOf(intent.NewSpec(f.Kind)).Elem())
 	out = slices.DeleteFunc(out, func(name string) bool { return f.Replaced[name] != "" })
@@ -171,7 +172,7 @@ func (f *Form) SpecFields() []string {
 	return out
 }
 
-// fieldNames returns the names that the fields of a struct have in JSON.
+// fieldNames returns the JSON field names of the struct type t.
 func fieldNames(t reflect.Type) (out []string) {
 	for field := range t.Fields() {
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")

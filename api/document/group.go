@@ -15,22 +15,23 @@ import (
 const (
 	placementsSchema = `{"type": "array", "description": "The clusters on which the apps run.", "items": {
 		"type": "object", "required": ["apps"], "additionalProperties": false, "description": "Apps that run on the same clusters.", "properties": {
-			"apps": {"type": "array", "minItems": 1, "items": {"type": "string"}, "description": "The names of the apps. An app is in one placement only."},
+			"apps": {"type": "array", "minItems": 1, "items": {"type": "string"}, "description": "The names of the apps. An app can appear in only one placement."},
 			"clusters": ` + clustersSchema + `,
 			"selector": ` + selectorSchema + `}}}`
-	appsSchema = `{"type": "object", "description": "The pods of each app, by the name of the app.", "additionalProperties": {
+	appsSchema = `{"type": "object", "description": "The pods of each app, keyed by app name.", "additionalProperties": {
 		"type": "object", "additionalProperties": false, "description": "The pods of one app.", "properties": {
 		"labels": {"type": "object", "minProperties": 1, "additionalProperties": {"type": "string"},
 			"description": "Labels that together select all pods of the app and no others. A service requires them, unless it has an appLabel."},
 		"serviceAccount": {"type": "string",
-			"description": "The service account of the pods, which is their identity. Default: the name of the app. With * any account of the namespace counts as the app."}}}}`
+			"description": "The service account of the pods, which is their identity. Default: the name of the app. Use * to treat every service account in the namespace as the app."}}}}`
 )
 
-// anyAccount stands for an app without a known service account. A document has to say so, because
-// every pod of the namespace can then call as the app.
+// anyAccount marks an app whose service account is unknown. A document must specify it explicitly, because
+// every pod in the namespace can then make calls as the app.
 const anyAccount = "*"
 
-// PlacementFields returns the fields that a placement has as in REST, besides those in its shorthand's schema.
+// PlacementFields returns the placement fields that are the same in documents and in REST. It excludes the
+// fields in the placements shorthand's schema.
 func PlacementFields() (out []string) {
 	for _, name := range fieldNames(reflect.TypeFor[intent.Placement]()) {
 		if name != "app" && name != "clusters" && name != "selector" {
@@ -40,11 +41,11 @@ func PlacementFields() (out []string) {
 	return out
 }
 
-// expandGroup gives each app a placement and a service account of its own.
+// expandGroup expands a group's shorthands into one placement and one service account per app.
 func expandGroup(d *draft) {
 	accounts := d.expandApps()
 	var placements []any
-	entryOf := map[string]int{} // by app
+	entryOf := map[string]int{} // placement index, keyed by app name
 	if entries, isPresent := take(d.Spec, "placements"); isPresent {
 		for i, entry := range d.list(d.at+"/placements", entries) {
 			at := d.at + "/placements/" + strconv.Itoa(i)
@@ -64,11 +65,11 @@ func expandGroup(d *draft) {
 					continue
 				}
 				if first, isPlaced := entryOf[names[0]]; isPlaced {
-					d.refuse(source, "%s is already in placements[%d]: an app has one placement, with all of its clusters", app, first)
+					d.refuse(source, "%s is already in placements[%d]: an app can have only one placement, which must include all of its clusters", app, first)
 				}
 				entryOf[names[0]] = i
 				if len(d.violations) > 0 {
-					continue // don't copy any number of unknown fields for each app
+					continue // avoid copying an unbounded number of unknown fields for each app
 				}
 				placement := maps.Clone(fields)
 				placement["app"] = app
@@ -89,14 +90,14 @@ func expandGroup(d *draft) {
 	d.expandGroupClients()
 }
 
-// expandApps moves the labels of the apps to appLabels, and returns the service accounts of the apps.
+// expandApps moves the apps' labels to appLabels and returns their service accounts, keyed by app name.
 func (d *draft) expandApps() (accounts map[string]any) {
 	listed, _ := take(d.Spec, "apps")
 	apps := d.object(d.at+"/apps", listed)
 	accounts, labels := map[string]any{}, map[string]any{}
 	for _, name := range slices.Sorted(maps.Keys(apps)) {
 		if fault := field.CheckName(name); fault != "" {
-			d.refuse(d.at+"/apps", "the name of an app: %s", fault)
+			d.refuse(d.at+"/apps", "invalid app name: %s", fault)
 			continue
 		}
 		at := d.at + "/apps/" + name
@@ -118,7 +119,8 @@ func (d *draft) expandApps() (accounts map[string]any) {
 	return accounts
 }
 
-// shortenGroup joins adjacent placements that differ only in their app, which keeps their order.
+// shortenGroup merges placements that differ only in their app. It merges only adjacent placements, to preserve
+// their order.
 func shortenGroup(_ intent.Path, spec map[string]any) {
 	isPlaced := map[string]bool{}
 	var entries []any

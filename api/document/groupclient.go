@@ -3,14 +3,14 @@ package document
 import "strconv"
 
 const groupClientsSchema = `{"type": "array",
-	"description": "Apps of the group that are clients of all its services, including later ones. A service's own client of the same name takes precedence.",
+	"description": "Apps in the group that are clients of every service in the group, including services added later. A client with the same name on a service takes precedence.",
 	"items": {"anyOf": [{"type": "string", "description": "An app that may make every call."}, {
-		"type": "object", "required": ["name"], "additionalProperties": false, "description": "An app and its calls.", "properties": {
+		"type": "object", "required": ["name"], "additionalProperties": false, "description": "An app and the calls that it may make.", "properties": {
 			"name": {"type": "string", "description": "The name of the app."},
 			"allow": {"type": "array", "minItems": 1, "items": {"type": "string"},
 				"description": "The only calls that the app may make, such as GET /metrics. It is then a client of HTTP services only."}}}]}}`
 
-// expandGroupClients replaces the clients that are only a name with objects.
+// expandGroupClients converts clients that are written as plain names into objects.
 func (d *draft) expandGroupClients() {
 	clients := listOf(d.Spec["clients"])
 	for i, client := range clients {
@@ -19,7 +19,7 @@ func (d *draft) expandGroupClients() {
 		if name, isName := client.(string); isName {
 			clients[i] = map[string]any{"name": name}
 		} else if calls, isPresent := mapOf(client)["allow"]; isPresent && calls == nil {
-			d.refuse(at+"/allow", "has no value: list the calls, such as [GET /metrics]")
+			d.refuse(at+"/allow", "has no value: list the allowed calls, such as [GET /metrics]")
 		}
 	}
 }

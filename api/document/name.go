@@ -9,14 +9,13 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// The names that documents and the command line may leave out.
+// Defaults for the names that may be omitted in documents and on the command line.
 const (
-	DefaultName     = "default" // of the project, the composite app, the group and the traffic group
-	DefaultVersion  = "v1"      // of the composite app
-	DefaultProvider = "edge"
+	DefaultName    = "default" // for projects, composite apps, groups and traffic groups
+	DefaultVersion = "v1"      // for composite apps
 )
 
-// The path of an intent has these names, and then those of the service and of the objects within it.
+// Positions of the names in an intent's path. The names of the service and its descendants start at ownIndex.
 const (
 	projectIndex = iota
 	compositeAppIndex
@@ -26,21 +25,38 @@ const (
 	ownIndex
 )
 
-// Name returns the kind and the full name of an object, such as "service shop/prod/catalog". The
-// command line accepts it as arguments. A path that is not that of an object is returned as it is.
+// Name returns the kind and full name of the object at p, such as "service shop/prod/catalog". The CLI accepts
+// the result as arguments. Name uses only terms that the object's author has written: it omits the default provider,
+// and calls an access point that comes from an allow list a "rule". If p is not a valid object path, it is returned unchanged.
 func Name(p intent.Path) string {
 	if _, _, err := intent.ParsePath(string(p)); err != nil {
 		return string(p)
 	}
-	return strings.TrimSpace(NounOf(p.Kind()).Singular + " " + FullName(p))
+	noun, name := NounOf(p.Kind()).Singular, FullName(p)
+	if isNamedAfterCluster(p.Kind()) {
+		name = intent.FormatClusters(name)
+	} else if IsAllowRule(p) {
+		noun = RuleNoun
+	}
+	return strings.TrimSpace(noun + " " + name)
 }
 
-// Mention returns the [Name] of an object as an argument for [intent.Errorf] or [field.Violations.Add],
-// which record that the message names the object.
+func isNamedAfterCluster(kind intent.Kind) bool {
+	return kind == intent.KindCluster || kind == intent.KindAgent
+}
+
+// IsImplicit reports whether p is a default traffic group. The hub creates these as needed, so most users have never
+// written one, and lists of changes omit them.
+func IsImplicit(p intent.Path) bool {
+	return p.Kind() == intent.KindTrafficGroup && p.Name() == DefaultName
+}
+
+// Mention returns the object's [Name] as an argument for [intent.Errorf] or [field.Violations.Add], which
+// record that the message refers to the object.
 func Mention(p intent.Path) field.Mention { return field.Mention{Path: string(p), Name: Name(p)} }
 
-// DescribeError returns the message of an error. If the error is the rejection of an object, the
-// message begins with the [Name] of that object.
+// DescribeError returns the message of err. If err is an [intent.Error] about a specific object, the message is
+// prefixed with that object's [Name].
 func DescribeError(err error) string {
 	if rejection, ok := errors.AsType[*intent.Error](err); ok && rejection.Path != "" {
 		return Name(rejection.Path) + ": " + err.Error()
@@ -57,7 +73,8 @@ func URLPath(operation string, p intent.Path) string {
 	return "/v2/" + operation + "/" + NounOf(p.Kind()).Plural + "/" + FullName(p)
 }
 
-// ParseQualifiedName returns the path for a [QualifiedName] or a REST path. The object need not exist.
+// ParseQualifiedName parses a [QualifiedName] or a REST path. It returns an error if the kind is unknown or the
+// name is malformed. The object need not exist.
 func ParseQualifiedName(text string) (intent.Path, error) {
 	if word, name, _ := strings.Cut(text, "/"); word != "" {
 		noun, err := ParseNoun(word)
@@ -70,12 +87,13 @@ func ParseQualifiedName(text string) (intent.Path, error) {
 	return p, err
 }
 
-// FullName returns the name that tells an object from all others of its kind. That of an intent is
+// FullName returns the name that uniquely identifies an object within its kind. An intent's full name has the
+// form
 //
 //	PROJECT[/COMPOSITE-APP/VERSION]/GROUP[/TRAFFIC-GROUP]/SERVICE/CLIENT/ACCESS-POINT
 //
-// as far as its kind goes. A part in brackets is left out if it has the default. The number of
-// names says which parts there are.
+// and ends at the segment for its kind. A bracketed part is omitted if it has the default value. The number of
+// segments determines which parts are present.
 func FullName(p intent.Path) string {
 	names := namesOf(p)
 	if len(names) > ownIndex && names[trafficGroupIndex] == DefaultName {
@@ -87,14 +105,15 @@ func FullName(p intent.Path) string {
 	return strings.Join(names, "/")
 }
 
-// Spellings returns the names by which users may call an object, the usual one first: catalog/frontend,
-// prod/catalog/frontend, shop/prod/catalog/frontend, and frontend. Only the full name is sure to be unique.
+// Spellings returns the names that users may use to refer to an object, starting with the most common:
+// catalog/frontend, prod/catalog/frontend, shop/prod/catalog/frontend, and frontend. Only the full name is
+// guaranteed to be unique.
 func Spellings(p intent.Path) []string {
 	names, full := namesOf(p), FullName(p)
 	switch kind := p.Kind(); {
 	case kind == intent.KindGroup:
 		return []string{p.Name(), full, strings.Join(names[compositeAppIndex:], "/")}
-	case kind == intent.KindLogicalCloud, kind == intent.KindCluster && names[0] == DefaultProvider:
+	case kind == intent.KindLogicalCloud, kind == intent.KindCluster && names[0] == intent.DefaultProvider:
 		return []string{p.Name(), full}
 	case p.Group() == "":
 		return []string{full}
@@ -108,7 +127,7 @@ func Spellings(p intent.Path) []string {
 	return all
 }
 
-// templates has the segments of each kind's path.
+// templates holds each kind's path template, split into segments.
 var templates = func() map[intent.Kind][]string {
 	all := map[intent.Kind][]string{}
 	for _, kind := range intent.AllKinds {
@@ -117,7 +136,7 @@ var templates = func() map[intent.Kind][]string {
 	return all
 }()
 
-// namesOf returns the segments of an object's path that users choose.
+// namesOf returns the user-chosen segments of p.
 func namesOf(p intent.Path) (names []string) {
 	segments := strings.Split(string(p), "/")
 	for i, t := range templates[p.Kind()] {
@@ -128,11 +147,15 @@ func namesOf(p intent.Path) (names []string) {
 	return names
 }
 
-// parseFullName is the inverse of [FullName]. It returns "" for any other number of names.
+// parseFullName is the inverse of [FullName]. It returns "" if the number of names is invalid for kind.
 func parseFullName(kind intent.Kind, names []string) intent.Path {
 	want := strings.Count(kind.Template(), "{")
+	if len(names) == 1 && isNamedAfterCluster(kind) {
+		names = []string{intent.DefaultProvider, names[0]}
+	}
 	missing := want - len(names)
-	if want > groupIndex && (missing == 2 || missing == 3 && want > ownIndex) {
+	omitsCompositeApp := missing == 2 || missing == 3 && want > ownIndex
+	if want > groupIndex && omitsCompositeApp {
 		names = slices.Concat(names[:compositeAppIndex], []string{DefaultName, DefaultVersion}, names[compositeAppIndex:])
 	}
 	if want > ownIndex && len(names) == want-1 {

@@ -24,7 +24,8 @@ func TestName(t *testing.T) {
 		emcoGroup + "/traffic-group-intents/default/outbound-intents/pay":                      "externalservice shop/store/v1/prod/pay",
 		emcoGroup + "/traffic-group-intents/web/inbound-intents/catalog/routing-rules/canary":  "route shop/store/v1/prod/web/catalog/canary",
 		shortGroup + "/traffic-group-intents/default/inbound-intents/catalog/clients/frontend": "client shop/prod/catalog/frontend",
-		"/v2/cluster-providers/edge/clusters/shop-1":                                           "cluster edge/shop-1",
+		"/v2/cluster-providers/edge/clusters/shop-1":                                           "cluster shop-1",
+		"/v2/cluster-providers/acme/clusters/shop-1":                                           "cluster acme/shop-1",
 		"/v2/rollouts/7":      "rollout 7",
 		"/v2/agent-authority": "agentauthority",
 		"/v2/leases/x":        "/v2/leases/x",
@@ -35,8 +36,8 @@ func TestName(t *testing.T) {
 	}
 }
 
-// TestNamesLeadBack gives each name of each kind's path each of the defaults. The printed name must lead to that
-// path, and no other spelling to another path.
+// TestNamesLeadBack substitutes each default name for each name in each kind's path. The printed name must
+// resolve to the original path, and no other spelling may resolve to a different path.
 func TestNamesLeadBack(t *testing.T) {
 	var check func(kind intent.Kind, template string)
 	check = func(kind intent.Kind, template string) {

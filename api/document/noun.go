@@ -8,18 +8,21 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Noun is the word for a kind on the command line.
+// Noun holds the command-line names of a kind.
 type Noun struct {
 	Kind             intent.Kind
 	Singular, Plural string
 	Aliases          []string
 }
 
-// Nouns has the words for the kinds that users write, the most common first.
+// RuleNoun is the word for an access point that was created from an entry in a client's allow list.
+const RuleNoun = "rule"
+
+// Nouns lists the nouns of the user-writable kinds, most common first.
 var Nouns = []Noun{
 	{intent.KindService, "service", "services", []string{"svc", "inbound", "inbounds"}},
 	{intent.KindClient, "client", "clients", nil},
-	{intent.KindAccessPoint, "accesspoint", "accesspoints", nil},
+	{intent.KindAccessPoint, "accesspoint", "accesspoints", []string{RuleNoun, RuleNoun + "s"}},
 	{intent.KindRoutingRule, "route", "routes", nil},
 	{intent.KindExternalService, "externalservice", "externalservices", []string{"outbound", "outbounds"}},
 	{intent.KindIstioResource, "istioresource", "istioresources", nil},
@@ -32,7 +35,8 @@ var Nouns = []Noun{
 	{intent.KindGenerator, "generator", "generators", nil},
 }
 
-// NounOf returns the words for a kind. A kind that only Meshwright writes has its own name in lower case.
+// NounOf returns the noun for kind. For a kind that only Meshwright writes, the noun is the lowercased kind
+// name.
 func NounOf(kind intent.Kind) Noun {
 	for _, n := range Nouns {
 		if n.Kind == kind {
@@ -43,8 +47,9 @@ func NounOf(kind intent.Kind) Noun {
 	return Noun{Kind: kind, Singular: word, Plural: word + "s"}
 }
 
-// ParseNoun returns the kind that a word names: its singular, its plural, an alias, or its name in the REST
-// API. Case and hyphens do not count. The error suggests a word.
+// ParseNoun returns the noun that matches word, which may be a singular, a plural, an alias or a REST kind
+// name. Case and hyphens are ignored. If word is unknown, the error suggests a similar noun or lists the valid
+// kinds.
 func ParseNoun(word string) (Noun, error) {
 	plain := strings.ToLower(strings.ReplaceAll(word, "-", ""))
 	for _, kind := range intent.AllKinds {
@@ -58,7 +63,7 @@ func ParseNoun(word string) (Noun, error) {
 		singulars, plurals = append(singulars, n.Singular), append(plurals, n.Plural)
 	}
 	if similar := FindSimilar(plain, slices.Concat(singulars, plurals)); len(similar) > 0 {
-		return Noun{}, fmt.Errorf("%q is no kind: did you mean %s?", word, similar[0])
+		return Noun{}, fmt.Errorf("unknown kind %q: did you mean %s?", word, similar[0])
 	}
-	return Noun{}, fmt.Errorf("%q is no kind: the kinds are %s", word, strings.Join(singulars, ", "))
+	return Noun{}, fmt.Errorf("unknown kind %q: valid kinds are %s", word, strings.Join(singulars, ", "))
 }

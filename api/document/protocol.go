@@ -11,12 +11,12 @@ import (
 	"github.com/meshwright/meshwright/api/intent/routing"
 )
 
-const protocolDefault = "TCP, or HTTP if the document has rules that need it"
+const protocolDefault = "TCP, or HTTP if the document has rules that require HTTP"
 
 // inferProtocols fills in the protocols that a Service omits. It rejects the document if either choice would be a guess:
 // a path rule does not protect a TCP port, and a database does not work on an HTTP port.
 func (d *decoder) inferProtocols(service *Decoded, within []*Decoded) {
-	ports := map[string]map[string]any{"/spec/protocol": service.Spec} // by the pointer of their protocol
+	ports := map[string]map[string]any{"/spec/protocol": service.Spec} // keyed by the JSON pointer of the port's protocol field
 	for i, port := range listOf(service.Spec["ports"]) {
 		ports["/spec/ports/"+strconv.Itoa(i)+"/protocol"] = mapOf(port)
 	}
@@ -30,11 +30,11 @@ func (d *decoder) inferProtocols(service *Decoded, within []*Decoded) {
 		service.Defaults[at] = protocolDefault
 		switch {
 		case needsHTTP && len(ports) > 1:
-			d.refuse(at, "is required, because the service has several ports and rules that need HTTP: write HTTP, GRPC or TCP, for example")
+			d.refuse(at, "is required because the service has several ports and rules that require HTTP: specify a protocol such as HTTP, GRPC or TCP")
 		case needsHTTP:
 			port["protocol"] = "HTTP"
 		case service.Spec["externalSupport"] == true:
-			d.refuse(at, "is required with externalSupport, because gateways expose each protocol differently: write HTTP, TLS or TCP, for example")
+			d.refuse(at, "is required with externalSupport because gateways expose each protocol differently: specify a protocol such as HTTP, TLS or TCP")
 		default:
 			port["protocol"] = "TCP"
 		}

@@ -24,8 +24,8 @@ func TestServiceProtocols(t *testing.T) {
 		{"externalSupport: true, external: {pathPrefix: /api}", "HTTP"},
 		{"trafficPolicy: {loadBalancing: {consistentHash: {httpHeader: user}}}", "HTTP"},
 		{"trafficPolicy: {circuitBreaking: {http2MaxRequests: 5}}", "HTTP"},
-		{"externalSupport: true", "invalid: /spec/protocol is required with externalSupport, because gateways expose each protocol differently: write HTTP, TLS or TCP, for example"},
-		{"protocol: HTTP, ports: [{port: 81}], " + paths, "invalid: /spec/ports/0/protocol is required, because the service has several ports and rules that need HTTP: write HTTP, GRPC or TCP, for example"},
+		{"externalSupport: true", "invalid: /spec/protocol is required with externalSupport because gateways expose each protocol differently: specify a protocol such as HTTP, TLS or TCP"},
+		{"protocol: HTTP, ports: [{port: 81}], " + paths, "invalid: /spec/ports/0/protocol is required because the service has several ports and rules that require HTTP: specify a protocol such as HTTP, GRPC or TCP"},
 	} {
 		var got []string
 		ops, err := parse("{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s}, spec: {port: 80, " + test.spec + "}}")

@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Reference names an object as users do. Unless it has the full name, several objects may match it.
+// Reference is a user-supplied name for an object. It may match several objects unless it uses the full name.
 type Reference struct {
 	Kind    intent.Kind
 	Name    string // one of the object's Spellings
@@ -17,19 +17,20 @@ type Reference struct {
 	Group   string // prod or store/v1/prod; "" for any
 }
 
-// String returns the reference as a message has it.
+// String formats the reference for use in messages.
 func (r Reference) String() string {
 	text := strings.TrimSpace(NounOf(r.Kind).Singular + " " + r.Name)
 	if r.Group != "" {
-		text += " in the group " + r.Group
+		text += " in group " + r.Group
 	}
 	if r.Project != "" {
-		text += " in the project " + r.Project
+		text += " in project " + r.Project
 	}
 	return text
 }
 
-// Path returns the path of the object if the reference has its full name, and "" if it takes a search to find it.
+// Path returns the object's path if the reference uses the full name, or "" if the object must be found by
+// searching. It returns an error if the name is malformed or conflicts with r.Project or r.Group.
 func (r Reference) Path() (intent.Path, error) {
 	var names []string
 	if r.Name != "" || strings.Contains(r.Kind.Template(), "{") { // a singleton needs no name
@@ -37,23 +38,21 @@ func (r Reference) Path() (intent.Path, error) {
 	}
 	for _, name := range names {
 		if fault := field.CheckName(name); fault != "" {
-			return "", fmt.Errorf("the name of the %s: %s", NounOf(r.Kind).Singular, fault)
+			return "", fmt.Errorf("invalid %s name: %s", NounOf(r.Kind).Singular, fault)
 		}
-	}
-	if len(names) == 1 && (r.Kind == intent.KindCluster || r.Kind == intent.KindAgent) {
-		names = []string{DefaultProvider, names[0]}
 	}
 	p := parseFullName(r.Kind, names)
 	switch {
 	case p == "" && len(names) > strings.Count(r.Kind.Template(), "{"):
-		return "", fmt.Errorf("%q has too many parts for the name of a %s", r.Name, NounOf(r.Kind).Singular)
+		return "", fmt.Errorf("%q has too many parts to be a valid %s name", r.Name, NounOf(r.Kind).Singular)
 	case p != "" && !r.IsInScope(p):
-		return "", fmt.Errorf("there can be no %s: the name says otherwise", r)
+		return "", fmt.Errorf("invalid reference to %s: the name specifies a different project or group", r)
 	}
 	return p, nil
 }
 
-// IsInScope reports whether an object is in the reference's project and group, as far as its kind has them.
+// IsInScope reports whether p is in the reference's project and group. The project or group is ignored if p's
+// kind does not belong to one.
 func (r Reference) IsInScope(p intent.Path) bool {
 	if project := p.Project(); r.Project != "" && project != "" && project.Name() != r.Project {
 		return false
@@ -62,7 +61,7 @@ func (r Reference) IsInScope(p intent.Path) bool {
 	return r.Group == "" || group == "" || slices.Contains(Spellings(group), r.Group)
 }
 
-// Matches reports whether the reference may mean an object of its kind.
+// Matches reports whether the reference could refer to p, which must be of the reference's kind.
 func (r Reference) Matches(p intent.Path) bool {
 	return strings.HasSuffix(r.Name, p.Name()) && slices.Contains(Spellings(p), r.Name) && r.IsInScope(p)
 }

@@ -8,19 +8,19 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// split returns the segments of a path that a value of the scope stands for, or the value's fault.
+// split returns the path segments that value stands for. If value is invalid, fault describes the problem.
 func (s Scope) split(value any) (segments []string, fault string) {
 	text, isText := value.(string)
 	switch {
 	case value == nil:
 		return nil, "must not be empty"
 	case !isText:
-		return nil, "must be text: put it in quotes"
+		return nil, "must be a string: put it in quotes"
 	case s.prefix == nil || !strings.Contains(text, "/"):
 		segments = append(slices.Clone(s.prefix), text)
 	default:
 		if segments = strings.Split(text, "/"); len(segments) != len(s.prefix)+1 {
-			return nil, "must be written " + s.syntax
+			return nil, "must have the form " + s.syntax
 		}
 	}
 	for _, segment := range segments {
@@ -39,7 +39,7 @@ func (s Scope) join(segments ...string) string {
 	return strings.Join(segments, "/")
 }
 
-// fillTemplate returns the path of a kind that has these names. It is the inverse of namesOf.
+// fillTemplate substitutes names into the path template of kind. It is the inverse of namesOf.
 func fillTemplate(kind intent.Kind, names []string) intent.Path {
 	segments := slices.Clone(templates[kind])
 	for i, segment := range segments {
@@ -50,7 +50,7 @@ func fillTemplate(kind intent.Kind, names []string) intent.Path {
 	return intent.Path(strings.Join(segments, "/"))
 }
 
-// addScopes adds the fields to metadata that determine a path.
+// addScopes adds the scope fields that identify p to metadata, omitting those that have their default values.
 func (f *Form) addScopes(metadata map[string]any, p intent.Path) {
 	names := namesOf(p)
 	for _, s := range f.Scopes {

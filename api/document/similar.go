@@ -1,10 +1,10 @@
 package document
 
-// maxMisspelling is the number of letters in which a long name may differ from the one that was meant.
+// maxMisspelling is the maximum edit distance at which a long name is considered a misspelling.
 const maxMisspelling = 3
 
-// FindSimilar returns the known names that differ least from a misspelled one, in their order. It
-// returns none if all differ by more than a slip.
+// FindSimilar returns the names in known with the smallest edit distance to name, in their original order. It
+// returns nil if no name is close enough for name to be a typo.
 func FindSimilar(name string, known []string) (similar []string) {
 	least := min(1+len(name)/6, maxMisspelling)
 	for _, k := range known {
@@ -21,7 +21,8 @@ func FindSimilar(name string, known []string) (similar []string) {
 	return similar
 }
 
-// editDistance counts the insertions, deletions, replacements and swaps of neighbors that turn a into b.
+// editDistance returns the number of insertions, deletions, substitutions and adjacent transpositions that turn
+// a into b.
 func editDistance(a, b string) int {
 	older, previous, row := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
 	for j := range row {

@@ -7,7 +7,7 @@ import (
 	"reflect"
 )
 
-// toMap returns a copy of a value's JSON object. Numbers keep their digits.
+// toMap converts value to a new JSON object. Numbers are kept as [json.Number] to preserve their precision.
 func toMap(value any) (map[string]any, error) {
 	text, err := json.Marshal(value)
 	if err != nil {
@@ -25,7 +25,7 @@ func toMap(value any) (map[string]any, error) {
 	return out, nil
 }
 
-// fromMap converts a JSON object to a struct. It skips values of the wrong type, which the server rejects later.
+// fromMap converts a JSON object to a struct. It skips values of the wrong type, which the hub rejects later.
 func fromMap[T any](fields map[string]any) *T {
 	out := new(T)
 	if text, err := json.Marshal(fields); err == nil {
@@ -34,10 +34,10 @@ func fromMap[T any](fields map[string]any) *T {
 	return out
 }
 
-// textOf returns a string as it is, and the digits of a number.
+// textOf formats a string or number as a string.
 func textOf(value any) string { return fmt.Sprint(value) }
 
-// take removes a field, and returns its value.
+// take removes the named field from fields and returns its value.
 func take(fields map[string]any, name string) (value any, isPresent bool) {
 	value, isPresent = fields[name]
 	delete(fields, name)
@@ -53,13 +53,13 @@ func dropEqual(fields, defaults map[string]any) {
 	}
 }
 
-// listOf returns the items of a list, and none for any other value.
+// listOf returns value as a slice, or nil if it is not a list.
 func listOf(value any) []any {
 	list, _ := value.([]any)
 	return list
 }
 
-// mapOf returns the fields of an object, and none for any other value.
+// mapOf returns value as a map, or nil if it is not an object.
 func mapOf(value any) map[string]any {
 	fields, _ := value.(map[string]any)
 	return fields

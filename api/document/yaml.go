@@ -24,13 +24,14 @@ func Marshal(objects []Object) ([]byte, error) {
 	return WriteYAML(documents...)
 }
 
-// MarshalNames returns a YAML stream of documents that only name objects, which is enough to delete them.
+// MarshalNames returns a YAML stream of documents that contain only the kind and name of each object, which is
+// enough to delete the objects. It returns an error for kinds that have no document form.
 func MarshalNames(paths []intent.Path) ([]byte, error) {
 	var documents []map[string]any
 	for _, p := range paths {
 		form, metadata := FormOf(p.Kind()), map[string]any{}
 		if form == nil {
-			return nil, fmt.Errorf("%s is written by the server only", Name(p))
+			return nil, fmt.Errorf("%s is managed by the hub and has no document form", Name(p))
 		}
 		form.addScopes(metadata, p)
 		documents = append(documents, map[string]any{"apiVersion": APIVersion, "kind": form.Name, "metadata": metadata})
@@ -38,7 +39,8 @@ func MarshalNames(paths []intent.Path) ([]byte, error) {
 	return WriteYAML(documents...)
 }
 
-// WriteYAML returns documents of [Encode] as a YAML stream, with their fields in reading order.
+// WriteYAML formats documents returned by [Encode] as a YAML stream, with their fields in conventional reading
+// order.
 func WriteYAML(documents ...map[string]any) ([]byte, error) {
 	var out bytes.Buffer
 	for i, document := range documents {
@@ -52,7 +54,7 @@ func WriteYAML(documents ...map[string]any) ([]byte, error) {
 		node.Style = 0
 		for j := 0; j < len(node.Content); j += 2 {
 			if node.Content[j].Value == "spec" {
-				node.Content[j+1].Style = 0 // a line for each field keeps a diff small
+				node.Content[j+1].Style = 0 // one field per line keeps diffs small
 			}
 		}
 		if err := cmp.Or(encoder.Encode(node), encoder.Close()); err != nil {
@@ -62,7 +64,7 @@ func WriteYAML(documents ...map[string]any) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// The fields that come first and last. The others are between them, by alphabet.
+// The fields that are written first and last. All other fields go between them, in alphabetical order.
 var (
 	firstFields = []string{"apiVersion", "kind", "name", "metadata", "project", "group", "trafficGroup", "service", "client", "description", "labels", "app", "apps", "port", "protocol", "action"}
 	lastFields  = []string{"spec", "resource", "allow", "accessPoints", "clients", "routes", "state"}
@@ -75,13 +77,13 @@ func fieldRank(name string) int {
 	return slices.Index(lastFields, name) + 1
 }
 
-// maxFlowWidth is the most characters that a list or object has on one line.
+// maxFlowWidth is the maximum width, in characters, of a list or object that is written on one line.
 const maxFlowWidth = 80
 
 var (
-	// oldBoolean matches the words that YAML 1.1 does not read as strings, and the key that merges.
+	// oldBoolean matches the words that YAML 1.1 parses as booleans, and the merge key "<<".
 	oldBoolean = regexp.MustCompile(`^(?i:y|n|yes|no|on|off|<<)$`)
-	// plainLines matches text that a literal block keeps exactly, such as PEM.
+	// plainLines matches text that a literal block preserves exactly, such as PEM.
 	plainLines = regexp.MustCompile(`^([!-~]([ -~]*[!-~])?\n)+$`)
 	plainLine  = regexp.MustCompile(`^[ -~]*$`)
 )
@@ -119,7 +121,7 @@ func yamlNode(value any) *yaml.Node {
 	return node
 }
 
-// fitsOneLine reports whether a list or object is short, and has only scalars.
+// fitsOneLine reports whether a list or object is short and contains only scalars.
 func fitsOneLine(node *yaml.Node) bool {
 	width := 0
 	for _, child := range node.Content {
@@ -133,6 +135,6 @@ func fitsOneLine(node *yaml.Node) bool {
 
 // File is a stream of YAML or JSON documents.
 type File struct {
-	Name string // for messages; it may be empty
+	Name string // used in messages; may be empty
 	Data []byte
 }

@@ -1,3 +1,3 @@
-// Package generatorpb is the contract with external generators: the Go code of
-// generator.proto. After a change of that file, run `make generate`.
+// Package generatorpb defines the gRPC API between the hub and external generators. It is generated from
+// generator.proto. Run `make generate` after changing that file.
 package generatorpb

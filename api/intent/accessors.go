@@ -1,6 +1,7 @@
 package intent
 
-// Each accessor panics if the object has another kind. Use a type switch on Spec when the kind is unknown.
+// Each accessor panics if the object is of a different kind. Use a type switch on Spec when the kind is
+// unknown.
 
 // ClusterSpec returns the spec of a cluster.
 func (o *Object) ClusterSpec() *ClusterSpec { return o.Spec.(*ClusterSpec) }

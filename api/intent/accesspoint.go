@@ -8,33 +8,32 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Action is the decision of an access point for the calls that match it.
+// Action specifies whether an access point allows or denies the calls that match it.
 type Action string
 
-// The actions.
+// Valid values of [Action].
 const (
 	Allow Action = "ALLOW"
 	Deny  Action = "DENY"
 )
 
-// AccessPointSpec allows or denies some calls of a client.
+// AccessPointSpec is a rule that allows or denies the matching calls from a client.
 type AccessPointSpec struct {
 	Action Action      `json:"action"`
-	URL    []string    `json:"url"`             // paths
-	Access []string    `json:"access"`          // methods, or *
-	Ports  []int       `json:"ports,omitempty"` // of the workload
+	URL    []string    `json:"url"`             // request paths
+	Access []string    `json:"access"`          // HTTP methods, or * for all
+	Ports  []int       `json:"ports,omitempty"` // workload ports
 	Users  []User      `json:"users,omitempty" max:"64"`
 	When   []Condition `json:"when,omitempty"`
 }
 
-// User is an end user, identified by a token from Issuer. If there are
-// Subjects, the token must be for one of them. For each of the Claims it must
-// have one of the values. If an access point has several users, a call must
-// match one of them.
+// User matches end users by a JWT from Issuer. If Subjects is set, the token's subject must be in the list. For
+// each entry in Claims, the token's claim must have one of the listed values. If an access point lists several
+// users, a call must match at least one of them.
 type User struct {
 	Issuer   string              `json:"issuer"`
 	Subjects []string            `json:"subjects,omitempty"`
-	Claims   map[string][]string `json:"claims,omitempty"` // by name, or by [name][name] for a claim within another
+	Claims   map[string][]string `json:"claims,omitempty"` // keyed by claim name, or by [outer][inner] for a nested claim
 }
 
 // Condition is one of Istio's authorization conditions:
@@ -87,7 +86,7 @@ func (u *User) validate(v *field.Violations) {
 		at := v.In("claims").In(name)
 		at.Check(field.CheckClaimName(name))
 		if len(u.Claims[name]) == 0 {
-			at.Add("must hold at least one value")
+			at.Add("must contain at least one value")
 		}
 		at.EachNotEmpty(u.Claims[name])
 	}
@@ -96,14 +95,14 @@ func (u *User) validate(v *field.Violations) {
 func (c *Condition) validate(v *field.Violations) {
 	v.In("key").Check(field.CheckConditionKey(c.Key))
 	if len(c.Values) == 0 && len(c.NotValues) == 0 {
-		v.Add("give values, notValues or both")
+		v.Add("must specify values, notValues or both")
 	}
 	v.In("values").EachNotEmpty(c.Values)
 	v.In("notValues").EachNotEmpty(c.NotValues)
 }
 
-// NeedsHTTP reports whether the condition is about an HTTP request, so that a
-// proxy can't evaluate it on a TCP port.
+// NeedsHTTP reports whether the condition matches on HTTP request attributes, which a proxy can't evaluate on a
+// TCP port.
 func (c *Condition) NeedsHTTP() bool { return strings.HasPrefix(c.Key, "request.") }
 
 // NeedsHTTP reports whether the access point has end users or conditions that a

@@ -8,15 +8,15 @@ import (
 
 // AgentSpec is the agent record of a cluster: its join tokens, revocations and acceptance.
 type AgentSpec struct {
-	JoinTokens            []JoinToken `json:"joinTokens,omitempty"`           // the oldest first
-	CertificatesValidFrom time.Time   `json:"certificatesValidFrom,omitzero"` // those that were issued earlier are revoked
+	JoinTokens            []JoinToken `json:"joinTokens,omitempty"`           // oldest first
+	CertificatesValidFrom time.Time   `json:"certificatesValidFrom,omitzero"` // certificates issued before this time are revoked
 	Accepted              Acceptance  `json:"accepted,omitzero"`
 }
 
-// JoinToken is a token with which one agent can join. An admin's approval is one without a
-// hash, which is used up for the approved key.
+// JoinToken is a single-use token that lets an agent join. An admin's approval is stored as a token that has no
+// hash and is already marked as used by the approved key.
 type JoinToken struct {
-	Hash      string    `json:"hash,omitempty"` // SHA-256 of the token's public key; nobody can read the token itself
+	Hash      string    `json:"hash,omitempty"` // SHA-256 of the token's public key; the token itself is not stored
 	ExpiresAt time.Time `json:"expiresAt"`
 	UsedAt    time.Time `json:"usedAt,omitzero"`
 	UsedBy    string    `json:"usedBy,omitempty"` // the fingerprint of the agent's public key

@@ -18,8 +18,8 @@ const AgentCAPath Path = "/v2/agent-authority"
 
 // AgentCASpec is the CA that issues the certificates of agents.
 type AgentCASpec struct {
-	Certificate string `json:"certificate" max:"65536"` // PEM; those of earlier CAs may follow
-	PrivateKey  string `json:"privateKey" max:"65536"`  // PEM, of the first certificate; those of the others may follow
+	Certificate string `json:"certificate" max:"65536"` // PEM; may be followed by the certificates of earlier CAs
+	PrivateKey  string `json:"privateKey" max:"65536"`  // PEM key of the first certificate; may be followed by the other certificates' keys
 }
 
 func (a *AgentCASpec) normalize() {}
@@ -30,11 +30,13 @@ func (a *AgentCASpec) validate(v *field.Violations) {
 	}
 }
 
-// Parse returns the certificates and the key. The errors reveal nothing of the key.
+// Parse returns the CA certificates and the first certificate's private key. It returns an error if the PEM
+// data is invalid, the key is not a matching ECDSA P-256 key, or a certificate is not a CA. Errors never
+// contain key material.
 func (a *AgentCASpec) Parse() ([]*x509.Certificate, *ecdsa.PrivateKey, error) {
 	pair, err := tls.X509KeyPair([]byte(a.Certificate), []byte(a.PrivateKey))
 	if err != nil { // the error may quote the key
-		return nil, nil, errors.New("the first certificate and the private key can't be read, or do not belong together")
+		return nil, nil, errors.New("the first certificate and the private key cannot be parsed or do not match")
 	}
 	key, ok := pair.PrivateKey.(*ecdsa.PrivateKey)
 	if !ok || key.Curve != elliptic.P256() {
@@ -44,17 +46,17 @@ func (a *AgentCASpec) Parse() ([]*x509.Certificate, *ecdsa.PrivateKey, error) {
 	for i, der := range pair.Certificate {
 		c, err := x509.ParseCertificate(der)
 		if err != nil {
-			return nil, nil, fmt.Errorf("certificate %d can't be read", i)
+			return nil, nil, fmt.Errorf("certificate %d cannot be parsed", i)
 		}
 		if !c.IsCA || c.KeyUsage != 0 && c.KeyUsage&x509.KeyUsageCertSign == 0 {
-			return nil, nil, fmt.Errorf("certificate %d is not that of an authority: it may not sign certificates", i)
+			return nil, nil, fmt.Errorf("certificate %d is not a CA certificate: it is not allowed to sign certificates", i)
 		}
 		certificates = append(certificates, c)
 	}
 	return certificates, key, nil
 }
 
-// Keys returns all private keys that can be read.
+// Keys returns all private keys that can be parsed.
 func (a *AgentCASpec) Keys() (keys []*ecdsa.PrivateKey) {
 	for _, k := range parseKeys(a.PrivateKey) {
 		keys = append(keys, k.key)
@@ -62,9 +64,9 @@ func (a *AgentCASpec) Keys() (keys []*ecdsa.PrivateKey) {
 	return keys
 }
 
-// WithKeysOf returns the CA with the key of each of its certificates that it or an earlier
-// one has, and with no other key. A hub identifies itself with these keys to the agents that were
-// away during a rotation.
+// WithKeysOf returns the CA with only the private keys that match its certificates, taken from a or from
+// earlier. The hub uses the older keys to authenticate itself to agents that were offline during a CA rotation.
+// If a cannot be parsed, it is returned unchanged.
 func (a *AgentCASpec) WithKeysOf(earlier *AgentCASpec) *AgentCASpec {
 	certificates, _, err := a.Parse()
 	if err != nil {
@@ -78,12 +80,12 @@ func (a *AgentCASpec) WithKeysOf(earlier *AgentCASpec) *AgentCASpec {
 	}
 	next := &AgentCASpec{Certificate: a.Certificate, PrivateKey: text}
 	if slices.EqualFunc(a.Keys(), next.Keys(), func(a, b *ecdsa.PrivateKey) bool { return a.Equal(b) }) {
-		return a // with its own spelling
+		return a // preserve the original PEM formatting
 	}
 	return next
 }
 
-// pemKey is a private key, with the block from which it was read.
+// pemKey is a private key and the PEM block that it was parsed from.
 type pemKey struct {
 	key   *ecdsa.PrivateKey
 	block *pem.Block

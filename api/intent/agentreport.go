@@ -2,39 +2,38 @@ package intent
 
 // AgentReport is the status of a cluster's istiods, as its agent reports it.
 type AgentReport struct {
-	Digest string `json:"digest,omitempty"` // by which the agent repeats the report; a status leaves it out
+	Digest string `json:"digest,omitempty"` // lets the agent repeat the report by reference; omitted from status responses
 
-	Version  string         `json:"version"`            // of the agent's program
-	Istiods  []Istiod       `json:"istiods"`            // that the agent could ask
-	Objects  int            `json:"objects"`            // that they were sent
-	Used     int            `json:"used"`               // by all istiods
-	Unused   []UnusedObject `json:"unused"`             // the first of them, at most MaxFailures
-	HeldBack string         `json:"heldBack,omitempty"` // why the agent keeps an older configuration
-	Hold     *Hold          `json:"hold,omitempty"`     // nil unless the update waits for an admin
+	Version      string         `json:"version"`                // the agent's version
+	Istiods      []Istiod       `json:"istiods"`                // the istiods that the agent could query
+	Objects      int            `json:"objects"`                // number of objects sent to the istiods
+	Used         int            `json:"used"`                   // number of objects that every istiod uses
+	Unused       []UnusedObject `json:"unused"`                 // the first MaxFailures unused objects
+	PauseReason  string         `json:"pauseReason,omitempty"`  // why the agent keeps an older configuration
+	PausedUpdate *PausedUpdate  `json:"pausedUpdate,omitempty"` // nil unless the update waits for an admin
 
-	Surplus        int            `json:"surplus,omitempty"`        // objects of Meshwright that an istiod has, and the configuration does not
-	SurplusObjects []FailedObject `json:"surplusObjects,omitempty"` // the first of them, at most MaxFailures
+	Extraneous        int            `json:"extraneous,omitempty"`        // number of extraneous Meshwright objects: in an istiod but not in the configuration
+	ExtraneousObjects []FailedObject `json:"extraneousObjects,omitempty"` // the first MaxFailures extraneous objects
 
 	AckError  string `json:"ackError,omitempty"`  // why the istiods have not acknowledged the configuration to the agent
 	ReadError string `json:"readError,omitempty"` // why the agent could not read an istiod's configuration
 
-	Refusal          string `json:"refusal,omitempty"`          // why the hub refuses its stream, although it accepts its certificate
-	ClockSkewSeconds int64  `json:"clockSkewSeconds,omitempty"` // the agent's clock minus the hub's, in whole minutes
-	OnlyRelays       bool   `json:"onlyRelays,omitempty"`       // the agent has no permissions in the cluster's API server
+	Refusal          string `json:"refusal,omitempty"`          // why the hub refuses the agent's stream despite accepting its certificate
+	ClockSkewSeconds int64  `json:"clockSkewSeconds,omitempty"` // agent clock minus hub clock, in seconds, as a multiple of 60
+	OnlyRelays       bool   `json:"onlyRelays,omitempty"`       // the agent has no permissions on the cluster's API server
 
-	DataPlane DataPlane `json:"dataPlane,omitempty"` // by the proxies that are connected; "" if there are none
+	DataPlane DataPlane `json:"dataPlane,omitempty"` // inferred from the connected proxies; "" if none are connected
 }
 
-// Istiod is an istiod as an agent sees it.
+// Istiod is the status of one istiod, as observed by the agent.
 type Istiod struct {
 	Name          string `json:"name"`
-	Version       string `json:"version"` // its release
+	Version       string `json:"version"` // the Istio release
 	Proxies       int    `json:"proxies"`
-	SyncedProxies int    `json:"syncedProxies"` // have the newest configuration of this istiod
+	SyncedProxies int    `json:"syncedProxies"` // number of proxies that have this istiod's latest configuration
 }
 
-// UnusedObject is an object that an istiod does not use as it was sent. The
-// message says why.
+// UnusedObject is an object that an istiod does not use exactly as it was sent. Its message explains why.
 type UnusedObject struct {
 	FailedObject
 	State UnusedState `json:"state"`
@@ -43,14 +42,14 @@ type UnusedObject struct {
 // UnusedState says why an istiod does not use an object.
 type UnusedState string
 
-// The states.
+// Valid values of [UnusedState].
 const (
-	Dropped  UnusedState = "Dropped"  // it ignores the object, or a part of it
-	Shadowed UnusedState = "Shadowed" // it uses an object of the same name from another source
+	Dropped  UnusedState = "Dropped"  // istiod ignores all or part of the object
+	Shadowed UnusedState = "Shadowed" // istiod uses an object with the same name from another source
 )
 
-// UnusedCount counts the objects that an istiod does not use. Without an istiod
-// nothing is known.
+// UnusedCount returns the number of objects that at least one istiod does not use. It returns 0 if r is nil or
+// lists no istiods, because the number is then unknown.
 func (r *AgentReport) UnusedCount() int {
 	if r == nil || len(r.Istiods) == 0 {
 		return 0
@@ -58,12 +57,16 @@ func (r *AgentReport) UnusedCount() int {
 	return r.Objects - r.Used
 }
 
-// IsExact reports whether each istiod has exactly the configuration that the report is about.
+// IsExact reports whether every istiod has exactly the reported configuration. It returns false if r is nil.
 func (r *AgentReport) IsExact() bool {
-	return r != nil && r.AckError == "" && r.ReadError == "" && r.UnusedCount() == 0 && r.Surplus == 0
+	if r == nil {
+		return false
+	}
+	isVerified := r.AckError == "" && r.ReadError == ""
+	return isVerified && r.UnusedCount() == 0 && r.Extraneous == 0
 }
 
-// Failures returns the first objects that an istiod does not use. The report may be nil.
+// Failures returns the unused objects listed in the report. r may be nil.
 func (r *AgentReport) Failures() (out []FailedObject) {
 	if r != nil {
 		for _, u := range r.Unused {

@@ -6,7 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Certificates are PEM in base64, or the name of a secret that exists already.
+// Certificates holds either inline certificates, as base64-encoded PEM, or the name of an existing Secret.
 type Certificates struct {
 	ServiceCertificate string `json:"serviceCertificate,omitempty" max:"65536"`
 	ServicePrivateKey  string `json:"servicePrivateKey,omitempty" max:"65536"`
@@ -18,21 +18,20 @@ func (c *Certificates) validate(v *field.Violations) {
 	c.validateAs(v, "serviceCertificate", "servicePrivateKey")
 }
 
-// validateAs is like validate, but the certificate and key have other field names
-// in the spec.
+// validateAs is like validate, but reports the certificate and key under the given field names.
 func (c *Certificates) validateAs(v *field.Violations, certificate, key string) {
 	inline := c.ServiceCertificate != "" || c.ServicePrivateKey != "" || c.CACertificate != ""
 	if c.CredentialName != "" {
 		v.In("credentialName").Check(field.CheckDNSName(c.CredentialName))
 	}
 	if strings.HasPrefix(c.CredentialName, GeneratedPrefix) { // the secret may belong to another intent
-		v.In("credentialName").Add("%q begins with %q, which is kept for generated secrets: choose another name", field.Clip(c.CredentialName), GeneratedPrefix)
+		v.In("credentialName").Add("%q begins with %q, which is reserved for generated secrets: choose another name", field.Clip(c.CredentialName), GeneratedPrefix)
 	}
 	if c.CredentialName != "" && inline {
-		v.Add("give either credentialName or certificates, not both")
+		v.Add("specify either credentialName or inline certificates, not both")
 	}
 	if (c.ServiceCertificate == "") != (c.ServicePrivateKey == "") {
-		v.Add("%s and %s belong together: one of them is missing", certificate, key)
+		v.Add("%s and %s must be specified together", certificate, key)
 	}
 	v.In(certificate).Check(field.CheckPEM(c.ServiceCertificate, "CERTIFICATE"))
 	v.In(key).Check(field.CheckPEM(c.ServicePrivateKey, "PRIVATE KEY"))
@@ -43,7 +42,8 @@ func (c *Certificates) validateAs(v *field.Violations, certificate, key string) 
 // validateServer validates certificates that a gateway presents to its clients.
 func (c *Certificates) validateServer(v *field.Violations) {
 	c.validate(v)
-	if c.CACertificate != "" && c.ServiceCertificate == "" && c.ServicePrivateKey == "" && c.CredentialName == "" {
-		v.Add("caCertificate verifies clients' certificates, and the gateway needs its own: give serviceCertificate and servicePrivateKey, too")
+	hasServerCertificate := c.ServiceCertificate != "" || c.ServicePrivateKey != "" || c.CredentialName != ""
+	if c.CACertificate != "" && !hasServerCertificate {
+		v.Add("caCertificate only verifies client certificates, and the gateway also needs its own certificate: specify serviceCertificate and servicePrivateKey")
 	}
 }

@@ -1,6 +1,6 @@
 package intent
 
-// A certificate and key made only for these tests, in base64 of PEM.
+// A certificate and key generated only for these tests, as base64-encoded PEM.
 const (
 	testCert = "LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0tCk1JSUJORENCNTZBREFnRUNBaFIxU0tsY29VR09QdSs3MmYvVGUwRlJhaUxPZURB" +
 		"RkJnTXJaWEF3RHpFTk1Bc0cKQTFVRUF3d0VkR1Z6ZERBZ0Z3MHlOakV4TWpFeU1qQXhNak5hR0E4eU1USTJNVEF5T0RJeU1ERXlN" +

@@ -7,26 +7,26 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// ClientSpec is an app that calls an inbound service.
+// ClientSpec describes an app that calls a service.
 type ClientSpec struct {
 	App            string    `json:"app"`
-	AppLabel       string    `json:"appLabel,omitempty"` // key=value; overrides the labels of the app
+	AppLabel       string    `json:"appLabel,omitempty"` // key=value; overrides the app's labels
 	ServiceName    string    `json:"serviceName,omitempty"`
 	Namespaces     []string  `json:"namespaces" max:"64"` // required, but may be empty
 	CIDRs          []string  `json:"cidrs"`               // required, but may be empty
-	Plaintext      bool      `json:"plaintext,omitempty"` // it calls the pods from its CIDRs, without a sidecar
+	Plaintext      bool      `json:"plaintext,omitempty"` // the client calls the service's pods from its CIDRs, without a sidecar
 	ServiceAccount string    `json:"serviceAccount,omitempty"`
-	Access         string    `json:"access,omitempty"` // all or listed; the default depends on its access points
-	Group          *GroupRef `json:"group,omitempty"`  // of the app, if it is another group than the service's
+	Access         string    `json:"access,omitempty"` // AccessAll or AccessListed; the default depends on the client's access points
+	Group          *GroupRef `json:"group,omitempty"`  // the app's group, if different from the service's group
 }
 
-// The values of ClientSpec.Access. DENY access points apply with both.
+// Valid values of ClientSpec.Access. DENY access points apply in both cases.
 const (
 	AccessAll    = "all"    // the client may make every call
-	AccessListed = "listed" // it may make only the calls of its ALLOW access points
+	AccessListed = "listed" // the client may make only the calls that match its ALLOW access points
 )
 
-// GroupRef names a deployment intent group.
+// GroupRef identifies a group (in EMCO's terms, a deployment intent group).
 type GroupRef struct {
 	Project      string `json:"project"`
 	CompositeApp string `json:"compositeApp"`
@@ -41,7 +41,7 @@ func (r GroupRef) Path() Path {
 }
 
 func (c *ClientSpec) normalize() {
-	// EMCO's clients expect lists in responses, and not null.
+	// EMCO's API clients expect empty lists in responses, not null.
 	if c.Namespaces == nil {
 		c.Namespaces = []string{}
 	}
@@ -65,7 +65,7 @@ func (c *ClientSpec) validate(v *field.Violations) {
 		v.In("cidrs").At(i).Check(checkCIDR(s))
 	}
 	if c.Plaintext && len(c.CIDRs) == 0 {
-		v.In("plaintext").Add("requires cidrs: a caller without a sidecar is recognized only by its address")
+		v.In("plaintext").Add("requires cidrs: a caller without a sidecar can be identified only by its address")
 	}
 	if c.ServiceAccount != "" {
 		v.In("serviceAccount").Check(field.CheckDNSName(c.ServiceAccount))
@@ -91,7 +91,7 @@ func checkCIDR(s string) string {
 	return ""
 }
 
-// ClientGroup returns the group to which a client's app belongs.
+// ClientGroup returns the path of the group that the client's app belongs to.
 func ClientGroup(client *Object) Path {
 	if g := client.ClientSpec().Group; g != nil {
 		return g.Path()

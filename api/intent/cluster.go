@@ -11,17 +11,17 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Delivery tells through which channels a cluster receives its objects.
+// Delivery specifies the channels through which a cluster receives its objects.
 type Delivery string
 
-// The channels.
+// Valid values of [Delivery].
 const (
 	DeliverXDS    Delivery = "xds"
 	DeliverBundle Delivery = "bundle"
 	DeliverBoth   Delivery = "both"
 )
 
-// ClusterSpec is a member cluster, as its operator describes it.
+// ClusterSpec is the spec of a cluster record: a cluster as its operator describes it.
 type ClusterSpec struct {
 	Network       string        `json:"network,omitempty"`
 	Region        string        `json:"region,omitempty"`
@@ -31,25 +31,25 @@ type ClusterSpec struct {
 	ClusterDomain string        `json:"clusterDomain,omitempty"` // default cluster.local
 	Istio         *IstioInstall `json:"istio,omitempty"`
 	Gateways      []Gateway     `json:"gateways,omitempty"`
-	Authorities   []string      `json:"authorities,omitempty"` // host names at which this cluster's istiod connects to Meshwright
+	Authorities   []string      `json:"authorities,omitempty"` // host names that this cluster's istiod uses to connect to Meshwright
 	DNS           *DNSZone      `json:"dns,omitempty"`
-	IPFamilies    []IPFamily    `json:"ipFamilies,omitempty"` // of its pods; default: those of its gateways' addresses
+	IPFamilies    []IPFamily    `json:"ipFamilies,omitempty"` // the pods' IP families; defaults to the families of the gateway addresses
 	Delivery      Delivery      `json:"delivery,omitempty"`   // default both
 	DataPlane     DataPlane     `json:"dataPlane,omitempty"`  // default sidecar
 
-	// Planned keeps calls from other clusters and from outside away from the cluster. It still receives its
-	// configuration and may call others, so that it can be tested before it opens.
+	// Planned keeps traffic from other clusters and from outside the mesh away from the cluster. The cluster
+	// still receives its configuration and may call other clusters, so that it can be tested before it opens.
 	Planned bool `json:"planned,omitempty"`
 
-	// AllowUnauthenticated serves the cluster to xDS clients without a credential, such as a stock
-	// istiod, until an agent of it has joined.
+	// AllowUnauthenticated serves the cluster's configuration to xDS clients that have no credential, such as a
+	// stock istiod, until an agent has joined for the cluster.
 	AllowUnauthenticated bool `json:"allowUnauthenticated,omitempty"`
 }
 
-// IPFamily is a version of the Internet Protocol, as Kubernetes names it.
+// IPFamily is an IP version, spelled as in Kubernetes.
 type IPFamily string
 
-// The families.
+// Valid values of [IPFamily].
 const (
 	IPv4 IPFamily = "IPv4"
 	IPv6 IPFamily = "IPv6"
@@ -65,20 +65,21 @@ type IstioInstall struct {
 	PathNormalization string `json:"pathNormalization,omitempty"`
 }
 
-// MinorRelease returns the minor release of Istio: 29 for version 1.29.6. It is false if
-// the version is not stated.
+// MinorRelease returns Istio's minor release number, such as 29 for version 1.29.6. isStated is false if i is
+// nil or has no version. A version that cannot be parsed, or whose major number is above 1, yields
+// [math.MaxInt].
 func (i *IstioInstall) MinorRelease() (minor int, isStated bool) {
 	if i == nil || i.Version == "" {
 		return 0, false
 	}
 	var major int
 	if _, err := fmt.Sscanf(i.Version, "%d.%d", &major, &minor); err != nil || major > 1 {
-		return math.MaxInt, true // newer than every release that we know
+		return math.MaxInt, true // newer than every known release
 	}
 	return minor, true
 }
 
-// DecodeAndMergeSlashes is the path normalization that waypoints need to enforce rules on paths.
+// DecodeAndMergeSlashes is the path normalization that waypoints require to enforce path rules.
 const DecodeAndMergeSlashes = "DECODE_AND_MERGE_SLASHES"
 
 // PathNormalization returns the path normalization of the cluster's mesh, or "" for Istio's default.
@@ -92,7 +93,7 @@ func (c *ClusterSpec) PathNormalization() string {
 	return ""
 }
 
-// Gateway returns the cluster's first gateway with a role, or nil.
+// Gateway returns the cluster's first gateway with the given role, or nil.
 func (c *ClusterSpec) Gateway(role GatewayRole) *Gateway {
 	for i := range c.Gateways {
 		if c.Gateways[i].Role == role {
@@ -185,20 +186,19 @@ func (c *ClusterSpec) validateGateways(v *field.Violations) {
 		g, at := &c.Gateways[i], v.At(i)
 		g.validate(at)
 		if first, ok := names[g.Name]; ok {
-			at.In("name").Add("%q is the name of gateway %d already", g.Name, first)
+			at.In("name").Add("%q is already the name of gateway %d", g.Name, first)
 		} else {
 			names[g.Name] = i
 		}
 		if first, ok := roles[g.Role]; ok && g.Role == EastWest {
-			at.In("role").Add("gateway %d is the cluster's %s gateway already: give that one all addresses", first, g.Role)
+			at.In("role").Add("gateway %d is already the cluster's %s gateway: list all addresses on that gateway", first, g.Role)
 		} else {
 			roles[g.Role] = i
 		}
 	}
 }
 
-// GatewaysOf returns the cluster's gateways with a role, in the order of the
-// record.
+// GatewaysOf returns the cluster's gateways with the given role, in the order in which they are listed.
 func (c *ClusterSpec) GatewaysOf(role GatewayRole) []*Gateway {
 	var out []*Gateway
 	for i := range c.Gateways {
@@ -214,8 +214,8 @@ func ClusterPath(provider, cluster string) Path {
 	return Path("/v2/cluster-providers/" + provider + "/clusters/" + cluster)
 }
 
-// ClusterName returns the name of the cluster at p as users write it,
-// provider/cluster, or "" if p is not the path of a cluster.
+// ClusterName returns the name of the cluster at p in the form provider/cluster, or "" if p is not a cluster
+// path.
 func (p Path) ClusterName() string {
 	if p.Kind() != KindCluster {
 		return ""
@@ -223,8 +223,32 @@ func (p Path) ClusterName() string {
 	return p.Segment(2) + "/" + p.Segment(4)
 }
 
-// ParseClusterName returns the path of a cluster that is written
-// provider/cluster, or "" if s has another form.
+// DefaultProvider is the provider of a cluster whose name is written without one.
+const DefaultProvider = "edge"
+
+// ShortClusterName is like [Path.ClusterName], but omits the default provider. Use it in text for people. Stored
+// objects, credentials and the fields of API responses always contain the full name.
+func (p Path) ShortClusterName() string { return FormatClusters(p.ClusterName()) }
+
+// FormatClusters formats cluster names for people: it omits the default provider, and separates the names with
+// commas, as in "shop-1, acme/depot". The name of a cluster group is left unchanged.
+func FormatClusters(names ...string) string {
+	short := make([]string, len(names))
+	for i, name := range names {
+		short[i] = strings.TrimPrefix(name, DefaultProvider+"/")
+	}
+	return strings.Join(short, ", ")
+}
+
+// FullClusterName adds the default provider to a cluster name that has none, and returns any other name unchanged.
+func FullClusterName(name string) string {
+	if name == "" || strings.Contains(name, "/") {
+		return name
+	}
+	return DefaultProvider + "/" + name
+}
+
+// ParseClusterName returns the path of the cluster named s, or "" if s does not have the form provider/cluster.
 func ParseClusterName(s string) Path {
 	provider, cluster, ok := strings.Cut(s, "/")
 	if !ok || field.CheckName(provider) != "" || field.CheckName(cluster) != "" {

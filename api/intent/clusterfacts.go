@@ -10,26 +10,27 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// These are the limits of the facts of one cluster.
+// Limits on the facts of one cluster.
 const (
-	MaxFactsBytes    = 256 << 10 // as JSON
-	MaxFactWorkloads = 1000      // and namespaces
-	MaxFactValues    = 64        // in each other list
+	MaxFactsBytes    = 256 << 10 // size of the JSON encoding
+	MaxFactWorkloads = 1000      // also limits the number of namespaces
+	MaxFactValues    = 64        // entries in any other list
 )
 
-// ClusterFacts are an agent's observations of its cluster. Nothing is generated from them.
+// ClusterFacts are an agent's observations of its cluster. No configuration is generated from them.
 //
-// They name a pod only if its proxy has a problem, and their lists are sorted and free of duplicates.
-// The facts therefore stay the same while healthy pods come and go.
+// Facts name a pod only if its proxy has a problem, and all lists are sorted and free of duplicates. The facts
+// therefore do not change when healthy pods are created or deleted.
 type ClusterFacts struct {
-	Meshes     []MeshFacts      `json:"meshes,omitempty"`     // of the istiods that have answered
-	Kubernetes *KubernetesFacts `json:"kubernetes,omitempty"` // nil: unknown
+	Meshes     []MeshFacts      `json:"meshes,omitempty"`     // from the istiods that responded
+	Kubernetes *KubernetesFacts `json:"kubernetes,omitempty"` // nil if unknown
 	MeshCA     *MeshCAFacts     `json:"meshCA,omitempty"`     // nil unless the hub issues the cluster's CA
 	Errors     []string         `json:"errors,omitempty"`     // why some facts are missing
-	IsRetrying bool             `json:"isRetrying,omitempty"` // they went missing only recently, and are worth waiting for
+	IsRetrying bool             `json:"isRetrying,omitempty"` // the missing facts failed only recently and are worth waiting for
 }
 
-// MeshCAFacts describe the CA that the agent has stored in the Secret cacerts. Only Message is set if there is none.
+// MeshCAFacts describe the CA that the agent has stored in the cacerts Secret. If no CA is stored, only Message
+// is set.
 type MeshCAFacts struct {
 	Version   string    `json:"version,omitempty"` // identifies the hub's settings for the CA
 	IssuedAt  time.Time `json:"issuedAt,omitzero"`
@@ -37,28 +38,28 @@ type MeshCAFacts struct {
 	Message   string    `json:"message,omitempty"` // why the agent can't install or renew the CA
 }
 
-// UsesMeshCA reports whether each istiod signs with the CA that the agent has stored. istiod reveals only
-// the expiry of its CA, which differs with each renewal.
+// UsesMeshCA reports whether every istiod signs with the CA that the agent has stored. It compares expiry
+// times, because istiod exposes nothing else about its CA and the expiry changes with each renewal.
 func (f *ClusterFacts) UsesMeshCA() bool {
 	return f.MeshCA != nil && !slices.ContainsFunc(f.Meshes, func(m MeshFacts) bool { return !m.CAExpiry.Equal(f.MeshCA.ExpiresAt) })
 }
 
-// MeshFacts are the release and the mesh configuration of an istiod.
+// MeshFacts describe an istiod's release and mesh configuration.
 type MeshFacts struct {
 	Release            string   `json:"release,omitempty"`
 	HasXDSSource       bool     `json:"hasXdsSource,omitempty"`
 	TrustDomain        string   `json:"trustDomain,omitempty"`
 	TrustDomainAliases []string `json:"trustDomainAliases,omitempty"`
-	OtherTrustDomains  []string `json:"otherTrustDomains,omitempty"` // of caCertificates
-	OtherRoots         []string `json:"otherRoots,omitempty"`        // the fingerprints of caCertificates
+	OtherTrustDomains  []string `json:"otherTrustDomains,omitempty"` // trust domains listed in caCertificates
+	OtherRoots         []string `json:"otherRoots,omitempty"`        // fingerprints of the certificates in caCertificates
 	RootNamespace      string   `json:"rootNamespace,omitempty"`
 	DNSCapture         bool     `json:"dnsCapture,omitempty"`
 	DualStack          bool     `json:"dualStack,omitempty"`
-	PushesRoots        bool     `json:"pushesRoots,omitempty"` // proxies receive a new root at once, instead of with their next certificate
+	PushesRoots        bool     `json:"pushesRoots,omitempty"` // proxies receive a new root immediately instead of with their next certificate
 	DNSRefreshRate     string   `json:"dnsRefreshRate,omitempty"`
 	PathNormalization  string   `json:"pathNormalization,omitempty"`
 
-	// CAExpiry is when the certificate with which istiod signs expires. It is zero if istiod is not the CA.
+	// CAExpiry is when istiod's signing certificate expires. It is zero if istiod is not the CA.
 	CAExpiry time.Time `json:"caExpiry,omitzero"`
 }
 
@@ -66,13 +67,13 @@ type MeshFacts struct {
 type KubernetesFacts struct {
 	Istiods    []IstiodFacts    `json:"istiods,omitempty"`
 	Roots      []string         `json:"roots,omitempty"`      // the SHA-256 fingerprints of the mesh's root certificates
-	Network    string           `json:"network,omitempty"`    // in the label of istiod's namespace
-	Localities []Locality       `json:"localities,omitempty"` // of the nodes
-	Namespaces []NamespaceFacts `json:"namespaces,omitempty"` // of the workloads, if they exist
+	Network    string           `json:"network,omitempty"`    // from the label on istiod's namespace
+	Localities []Locality       `json:"localities,omitempty"` // localities of the Kubernetes nodes
+	Namespaces []NamespaceFacts `json:"namespaces,omitempty"` // the workloads' namespaces, if they exist
 	Workloads  []WorkloadFacts  `json:"workloads,omitempty"`
 }
 
-// IstiodFacts are the settings in the pod of an istiod.
+// IstiodFacts are the settings read from an istiod pod.
 type IstiodFacts struct {
 	Namespace             string `json:"namespace,omitempty"`
 	Revision              string `json:"revision,omitempty"`
@@ -81,30 +82,30 @@ type IstiodFacts struct {
 	AcceptsAnyTrustDomain bool   `json:"acceptsAnyTrustDomain,omitempty"`
 }
 
-// Locality is the region and the zone of a node.
+// Locality is the region and zone of a Kubernetes node.
 type Locality struct {
 	Region string `json:"region,omitempty"`
 	Zone   string `json:"zone,omitempty"`
 }
 
-// NamespaceFacts are the labels with which a namespace adds its pods to the mesh.
+// NamespaceFacts describe a namespace, including the labels that add its pods to the mesh.
 type NamespaceFacts struct {
 	Name      string `json:"name,omitempty"`
-	Injection string `json:"injection,omitempty"` // istio-injection
-	Revision  string `json:"revision,omitempty"`  // istio.io/rev
+	Injection string `json:"injection,omitempty"` // value of the istio-injection label
+	Revision  string `json:"revision,omitempty"`  // value of the istio.io/rev label
 
 	// OtherServices names the Services that belong to no workload, and that Meshwright did not create.
 	OtherServices []string `json:"otherServices,omitempty"`
 }
 
-// A Workload names the pods of a service, a client or a gateway. The hub tells an agent which
-// workloads to observe.
+// A Workload identifies the pods of a service, a client or a gateway. The hub tells each agent which workloads
+// to observe.
 type Workload struct {
 	Namespace string `json:"namespace,omitempty"`
-	Selector  string `json:"selector,omitempty"` // key=value, separated by commas
+	Selector  string `json:"selector,omitempty"` // comma-separated key=value pairs
 	Service   string `json:"service,omitempty"`  // "" for a client
 	IsGateway bool   `json:"isGateway,omitempty"`
-	Hosts     string `json:"hosts,omitempty"` // the DNS names of a gateway in the cluster's record, separated by commas
+	Hosts     string `json:"hosts,omitempty"` // a gateway's DNS names from the cluster record, comma-separated
 }
 
 // WorkloadFacts describe the pods and the Service of a workload.
@@ -112,13 +113,14 @@ type WorkloadFacts struct {
 	Workload    Workload      `json:"workload,omitzero"`
 	Pods        []PodFacts    `json:"pods,omitempty"`
 	HasReadyPod bool          `json:"hasReadyPod,omitempty"`
-	Service     *ServiceFacts `json:"service,omitempty"` // nil: there is none
+	Service     *ServiceFacts `json:"service,omitempty"` // nil if the Service does not exist
 
-	// IsStarting is true if no pod is ready yet, but one was created recently and has not failed.
+	// IsStarting is true if no pod is ready yet, but a recently created pod has not failed.
 	IsStarting bool `json:"isStarting,omitempty"`
 	// Proxies has at most one entry for each kind of problem.
 	Proxies []ProxyProblem `json:"proxies,omitempty"`
-	// ForeignPolicies apply to the pods of a service or a gateway, and don't come from Meshwright.
+	// ForeignPolicies are the policies that apply to a service's or gateway's pods but were not created by
+	// Meshwright.
 	ForeignPolicies []PolicyFacts `json:"foreignPolicies,omitempty"`
 }
 
@@ -132,13 +134,14 @@ type ProxyProblem struct {
 // ProxyState is a kind of [ProxyProblem].
 type ProxyState string
 
-// The agent reports a proxy as absent, stale or rejecting only after a grace period.
+// Valid values of [ProxyState]. The agent reports a proxy as absent, stale or rejecting only after a grace
+// period.
 const (
-	ProxyPending   ProxyState = "Pending"   // it has not acknowledged the latest change, and the grace period is not over
-	ProxyAbsent    ProxyState = "Absent"    // it is connected to no istiod
-	ProxyStale     ProxyState = "Stale"     // it does not acknowledge istiod's updates
-	ProxyRejecting ProxyState = "Rejecting" // it has rejected an update
-	ProxyOldRoot   ProxyState = "OldRoot"   // its certificate is from a root CA that the mesh no longer trusts
+	ProxyPending   ProxyState = "Pending"   // the proxy has not acknowledged the latest change, but is within the grace period
+	ProxyAbsent    ProxyState = "Absent"    // the proxy is not connected to any istiod
+	ProxyStale     ProxyState = "Stale"     // the proxy does not acknowledge istiod's updates
+	ProxyRejecting ProxyState = "Rejecting" // the proxy has rejected an update
+	ProxyOldRoot   ProxyState = "OldRoot"   // the proxy's certificate is from a root CA that the mesh no longer trusts
 )
 
 // PolicyFacts describe an AuthorizationPolicy that is enforced, a RequestAuthentication, or a
@@ -147,54 +150,57 @@ type PolicyFacts struct {
 	Kind      string `json:"kind"`
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`
-	Action    string `json:"action,omitempty"`   // of an AuthorizationPolicy: ALLOW, DENY or CUSTOM
+	Action    string `json:"action,omitempty"`   // for an AuthorizationPolicy: ALLOW, DENY or CUSTOM
 	HasRules  bool   `json:"hasRules,omitempty"` // an AuthorizationPolicy without rules matches no request
 }
 
-// PodFacts describe one or more like pods.
+// PodFacts describe one or more pods that share the same properties.
 type PodFacts struct {
 	ServiceAccount    string    `json:"serviceAccount,omitempty"`
-	DataPlane         DataPlane `json:"dataPlane,omitempty"` // "": the pods are not in the mesh
+	DataPlane         DataPlane `json:"dataPlane,omitempty"` // "" if the pods are not in the mesh
 	DNSCapture        bool      `json:"dnsCapture,omitempty"`
-	AcceptsHBONE      bool      `json:"acceptsHbone,omitempty"`      // their sidecars accept tunnels from ztunnel and waypoints
-	HasInjectionLabel bool      `json:"hasInjectionLabel,omitempty"` // the pods ask for a sidecar themselves
+	AcceptsHBONE      bool      `json:"acceptsHbone,omitempty"`      // the pods' sidecars accept tunnels from ztunnel and waypoints
+	HasInjectionLabel bool      `json:"hasInjectionLabel,omitempty"` // the pods request a sidecar with their own label
 	UsesHostNetwork   bool      `json:"usesHostNetwork,omitempty"`
 }
 
 // ServiceFacts describe a Kubernetes Service.
 type ServiceFacts struct {
 	Ports         []PortFacts `json:"ports,omitempty"`
-	MissesPods    bool        `json:"missesPods,omitempty"`    // it selects none of the workload's pods
-	HasOtherPods  bool        `json:"hasOtherPods,omitempty"`  // it selects pods that are not the workload's
-	Addresses     []string    `json:"addresses,omitempty"`     // a gateway's load balancer, its external IPs, and the Hosts that resolve to it
-	NodeAddresses []string    `json:"nodeAddresses,omitempty"` // for a gateway of the type NodePort
+	MissesPods    bool        `json:"missesPods,omitempty"`    // the Service selects none of the workload's pods
+	HasOtherPods  bool        `json:"hasOtherPods,omitempty"`  // the Service selects pods outside the workload
+	Addresses     []string    `json:"addresses,omitempty"`     // a gateway's load balancer addresses, external IPs, and the Hosts that resolve to the gateway
+	NodeAddresses []string    `json:"nodeAddresses,omitempty"` // only for a NodePort gateway
 	IsHeadless    bool        `json:"isHeadless,omitempty"`
 
-	// UnresolvedHosts are the Hosts of a gateway that the agent could not compare with its addresses.
+	// UnresolvedHosts are the gateway's Hosts that the agent could not check against the gateway's addresses.
 	UnresolvedHosts []string `json:"unresolvedHosts,omitempty"`
-	// HasUnselectedPods is true if a pod has the workload's labels, but no Service of a workload with these labels selects it.
+	// HasUnselectedPods is true if a pod has the workload's labels but is not selected by the Service of any
+	// workload with those labels.
 	HasUnselectedPods bool `json:"hasUnselectedPods,omitempty"`
-	// Overlaps lists the selectors of the other services in the namespace for which a pod of this Service is such a pod.
+	// Overlaps lists the selectors of the other services in the namespace for which one of this Service's pods
+	// counts as an unselected pod. See HasUnselectedPods.
 	Overlaps []string `json:"overlaps,omitempty"`
 }
 
 // PortFacts describe a TCP port of a Service.
 type PortFacts struct {
 	Port          int      `json:"port,omitempty"`
-	NodePort      int      `json:"nodePort,omitempty"`      // only of a gateway
-	TargetPorts   []int    `json:"targetPorts,omitempty"`   // a name may stand for another number in each pod, or for none: 0
-	Protocol      Protocol `json:"protocol,omitempty"`      // as Istio reads it from the name or appProtocol
+	NodePort      int      `json:"nodePort,omitempty"`      // only for gateways
+	TargetPorts   []int    `json:"targetPorts,omitempty"`   // a named port may resolve to a different number in each pod; 0 if it does not resolve
+	Protocol      Protocol `json:"protocol,omitempty"`      // as Istio infers it from the port name or appProtocol
 	BypassesProxy bool     `json:"bypassesProxy,omitempty"` // a pod's annotations exclude the target port from its sidecar
 }
 
-// IsKnown reports whether a service port may have the protocol.
+// IsKnown reports whether p is a valid protocol for a service port.
 func (p Protocol) IsKnown() bool { return checkProtocol(p) == "" }
 
-// DecodeClusterFacts decodes the JSON that an agent has sent, checks its limits, and sanitizes it. It
-// ignores unknown fields, because the agent may be newer than its hub.
+// DecodeClusterFacts decodes and sanitizes the JSON facts that an agent has sent. It returns an error if the
+// JSON is invalid or exceeds [MaxFactsBytes], [MaxFactWorkloads] or [MaxFactValues]. Unknown fields are
+// ignored, because the agent may be newer than the hub.
 func DecodeClusterFacts(text []byte) (*ClusterFacts, error) {
 	if len(text) > MaxFactsBytes {
-		return nil, fmt.Errorf("the facts have %d bytes, and the limit is %d", len(text), MaxFactsBytes)
+		return nil, fmt.Errorf("the facts are %d bytes, which exceeds the limit of %d", len(text), MaxFactsBytes)
 	}
 	f := &ClusterFacts{}
 	if err := json.Unmarshal(text, f); err != nil {
@@ -206,7 +212,7 @@ func DecodeClusterFacts(text []byte) (*ClusterFacts, error) {
 	}
 	if k := f.Kubernetes; k != nil {
 		if max(len(k.Workloads), len(k.Namespaces)) > MaxFactWorkloads {
-			return nil, fmt.Errorf("the facts have more than %d workloads or namespaces", MaxFactWorkloads)
+			return nil, fmt.Errorf("the facts contain more than %d workloads or namespaces", MaxFactWorkloads)
 		}
 		lengths = append(lengths, len(k.Istiods), len(k.Roots), len(k.Localities))
 		for _, n := range k.Namespaces {
@@ -223,7 +229,7 @@ func DecodeClusterFacts(text []byte) (*ClusterFacts, error) {
 		}
 	}
 	if slices.Max(lengths) > MaxFactValues {
-		return nil, fmt.Errorf("a list of the facts has more than %d entries", MaxFactValues)
+		return nil, fmt.Errorf("a list in the facts has more than %d entries", MaxFactValues)
 	}
 	f.sanitize()
 	return f, nil
@@ -239,7 +245,8 @@ func (f *ClusterFacts) sanitize() {
 	sanitizeAllNames(reflect.ValueOf(f.Kubernetes))
 }
 
-// sanitizeAllNames treats every string in a value as a name, except for messages, so that a new fact can't be overlooked.
+// sanitizeAllNames sanitizes every string in v as a name, except for Message fields. It uses reflection so that
+// a newly added fact can't be missed.
 func sanitizeAllNames(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.String:

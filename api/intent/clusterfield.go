@@ -10,11 +10,11 @@ import (
 	"strings"
 )
 
-// ClusterFields are the names of the fields of a cluster's record, with istio.version for a field of istio.
-// They come from the type, so installers can't change a new field by default.
+// ClusterFields are the field names of a cluster record. Fields nested under istio have dotted names, such as
+// istio.version. The list is derived from the type, so by default installers can't change a newly added field.
 var ClusterFields = slices.Sorted(maps.Keys(fieldsOf(&ClusterSpec{Istio: &IstioInstall{}})))
 
-// fieldsOf returns the settable fields of a record by name. Its Istio must not be nil.
+// fieldsOf returns the settable fields of c, keyed by name. c.Istio must not be nil.
 func fieldsOf(c *ClusterSpec) map[string]reflect.Value {
 	out := map[string]reflect.Value{}
 	for prefix, v := range map[string]reflect.Value{"": reflect.ValueOf(c).Elem(), "istio.": reflect.ValueOf(c.Istio).Elem()} {
@@ -27,7 +27,8 @@ func fieldsOf(c *ClusterSpec) map[string]reflect.Value {
 	return out
 }
 
-// WithFields returns a copy of the record that has some [ClusterFields] of another one.
+// WithFields returns a copy of c in which the named fields are taken from other. Each name must be one of
+// [ClusterFields].
 func (c *ClusterSpec) WithFields(other *ClusterSpec, names []string) *ClusterSpec {
 	out := c.withOwnIstio()
 	to, from := fieldsOf(out), fieldsOf(other.withOwnIstio())
@@ -50,8 +51,9 @@ func (c *ClusterSpec) withOwnIstio() *ClusterSpec {
 	return &out
 }
 
-// FieldDigest returns a hash of the value of one of the [ClusterFields].
+// FieldDigest returns the hex-encoded SHA-256 hash of the named field's value. name must be one of
+// [ClusterFields].
 func (c *ClusterSpec) FieldDigest(name string) string {
-	text, _ := json.Marshal(new(ClusterSpec).WithFields(c, []string{name})) //nolint:errchkjson // A record has only texts and numbers.
+	text, _ := json.Marshal(new(ClusterSpec).WithFields(c, []string{name})) //nolint:errchkjson // A cluster record always encodes.
 	return fmt.Sprintf("%x", sha256.Sum256(text))
 }

@@ -6,24 +6,24 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// ClusterRef names a cluster, or all clusters of a provider that have a label. Such a
-// label has no value: that is how EMCO labels clusters.
+// ClusterRef refers to one cluster, or to all of a provider's clusters that have a label. The label has no
+// value, following EMCO's convention for cluster labels.
 type ClusterRef struct {
 	ClusterProvider string `json:"clusterProvider"`
 	Cluster         string `json:"cluster,omitempty"`
-	ClusterLabel    string `json:"clusterLabel,omitempty"` // instead of Cluster
+	ClusterLabel    string `json:"clusterLabel,omitempty"` // mutually exclusive with Cluster
 }
 
-// Path returns the path of the cluster. There is none for a label.
+// Path returns the path of the referenced cluster. It is not meaningful for a reference by label.
 func (r ClusterRef) Path() Path { return ClusterPath(r.ClusterProvider, r.Cluster) }
 
-// Selector matches the clusters whose metadata.labels have all of MatchLabels.
+// Selector matches the clusters whose metadata.labels include all of MatchLabels.
 type Selector struct {
 	MatchLabels map[string]string `json:"matchLabels"`
 }
 
-// Matches reports whether labels has all labels of the selector. An empty
-// selector matches nothing.
+// Matches reports whether labels includes all of the selector's labels. A nil or empty selector matches
+// nothing.
 func (s *Selector) Matches(labels map[string]string) bool {
 	if s == nil || len(s.MatchLabels) == 0 {
 		return false
@@ -44,7 +44,7 @@ func validateClusterRefs(v *field.Violations, refs []ClusterRef) {
 		case r.ClusterLabel == "":
 			v.At(i).In("cluster").Check(field.CheckName(r.Cluster))
 		case r.Cluster != "":
-			v.At(i).Add("give either cluster or clusterLabel, not both")
+			v.At(i).Add("specify either cluster or clusterLabel, not both")
 		default:
 			v.At(i).In("clusterLabel").Check(field.CheckLabelKey(r.ClusterLabel))
 		}
@@ -61,18 +61,18 @@ func (s *Selector) validate(v *field.Violations) {
 		return
 	}
 	if len(s.MatchLabels) == 0 {
-		v.In("matchLabels").Add("must hold at least one label: an empty selector would mean every cluster")
+		v.In("matchLabels").Add("must contain at least one label: an empty selector would match every cluster")
 	}
 	v.In("matchLabels").CheckLabels(s.MatchLabels)
 }
 
-// ClusterSelector chooses clusters by name, by label, or both.
+// ClusterSelector selects clusters by name, by label, or both.
 type ClusterSelector struct {
 	Clusters []ClusterRef `json:"clusters,omitempty" max:"10000"`
 	Selector *Selector    `json:"selector,omitempty"`
 }
 
-// Includes reports whether the selector names a cluster or selects it by label. No selector includes a
+// Includes reports whether the selector matches cluster by name or by label. It always returns false for a
 // quarantined or retired cluster.
 func (c ClusterSelector) Includes(cluster *Object) bool {
 	if cluster.IsShutOut() {
@@ -85,19 +85,21 @@ func (c ClusterSelector) Includes(cluster *Object) bool {
 	return slices.Contains(c.Clusters, ref) || c.MatchesLabels(cluster.Metadata.Labels, ref.ClusterProvider)
 }
 
-// SelectsByLabel reports whether the clusters of the selector depend on their labels.
+// SelectsByLabel reports whether the set of selected clusters depends on cluster labels.
 func (c ClusterSelector) SelectsByLabel() bool {
 	return c.Selector != nil || slices.ContainsFunc(c.Clusters, func(r ClusterRef) bool { return r.ClusterLabel != "" })
 }
 
-// MatchesLabels reports whether the labels of a provider's cluster are chosen. The provider ""
-// stands for any.
+// MatchesLabels reports whether the selector matches a cluster with the given labels and provider. An empty
+// provider matches any provider.
 func (c ClusterSelector) MatchesLabels(labels map[string]string, provider string) bool {
 	return c.Selector.Matches(labels) || slices.ContainsFunc(c.Clusters, func(r ClusterRef) bool {
 		value, isLabeled := labels[r.ClusterLabel]
-		return r.ClusterLabel != "" && isLabeled && value == "" && (provider == "" || provider == r.ClusterProvider)
+		matchesLabel := r.ClusterLabel != "" && isLabeled && value == ""
+		matchesProvider := provider == "" || provider == r.ClusterProvider
+		return matchesLabel && matchesProvider
 	})
 }
 
-// IsSingle reports whether the selector has one cluster at most, whatever clusters there are.
+// IsSingle reports whether the selector can match at most one cluster, regardless of which clusters exist.
 func (c ClusterSelector) IsSingle() bool { return len(c.Clusters) <= 1 && !c.SelectsByLabel() }

@@ -18,7 +18,8 @@ type ClusterStatus struct {
 	// Types holds the last version of each resource type that the cluster acknowledged over xDS.
 	Types map[string]Acknowledgment `json:"types,omitempty"`
 
-	// Snapshot is the last snapshot that all istiods had exactly. Its version is the hash of all xDS objects.
+	// Snapshot is the last snapshot that every istiod matched exactly. Its version is the hash of all xDS
+	// objects.
 	Snapshot *Acknowledgment `json:"snapshot,omitempty"`
 
 	Installer *InstallerStatus `json:"installer,omitempty"`
@@ -37,13 +38,13 @@ type Acknowledgment struct {
 type InstallerStatus struct {
 	Acknowledgment
 	Failed   int            `json:"failed,omitempty"`   // the number of objects that an installer could not apply
-	Failures []FailedObject `json:"failures,omitempty"` // the first of them, at most MaxFailures
-	Repairs  []Repair       `json:"repairs,omitempty"`  // the latest ones, at most MaxRepairs
+	Failures []FailedObject `json:"failures,omitempty"` // the first MaxFailures failed objects
+	Repairs  []Repair       `json:"repairs,omitempty"`  // the latest MaxRepairs repairs
 
-	// An agent reports on a bundle as an installer does.
+	// The following fields are set when an agent, rather than an installer, reports on the bundle.
 	IsFromAgent bool   `json:"fromAgent,omitempty"`
-	Error       string `json:"error,omitempty"`  // why it can't apply any object now
-	Digest      string `json:"digest,omitempty"` // by which it repeats the report
+	Error       string `json:"error,omitempty"`  // why the agent currently can't apply any object
+	Digest      string `json:"digest,omitempty"` // lets the agent repeat the report by reference
 }
 
 // AgentStatus is an agent's report about a snapshot. Its version is the hash of all xDS objects.
@@ -58,7 +59,7 @@ type FactsStatus struct {
 	At     time.Time     `json:"at"`
 	Facts  *ClusterFacts `json:"facts,omitempty"` // nil if the agent has none
 
-	// KnownAddresses are the gateway addresses in the cluster's record that earlier facts have confirmed.
+	// KnownAddresses are the gateway addresses in the cluster record that earlier facts have verified.
 	KnownAddresses []string `json:"knownAddresses,omitempty"`
 }
 
@@ -76,7 +77,8 @@ func (s ClusterStatus) LatestRevision() Revision {
 	return latest
 }
 
-// With returns a copy of s in which the reports of update replace the reports of the same kind, whatever their age.
+// With returns a copy of s in which each report in update replaces the report of the same kind, regardless of
+// which is newer.
 func (s ClusterStatus) With(update ClusterStatus) ClusterStatus {
 	if len(update.Types) > 0 {
 		types := map[string]Acknowledgment{}
@@ -90,7 +92,8 @@ func (s ClusterStatus) With(update ClusterStatus) ClusterStatus {
 	}
 }
 
-// MapAcknowledgments returns s with a shallow copy of each report, in which f has replaced the acknowledgment.
+// MapAcknowledgments returns a copy of s in which each report's acknowledgment is replaced by the result of f.
+// The reports are copied shallowly.
 func (s ClusterStatus) MapAcknowledgments(f func(Acknowledgment) Acknowledgment) ClusterStatus {
 	s.Types = maps.Clone(s.Types)
 	for name, a := range s.Types {
@@ -112,33 +115,34 @@ func (s ClusterStatus) MapAcknowledgments(f func(Acknowledgment) Acknowledgment)
 // BundleKind is the kind of a [FailedObject] that stands for the whole bundle.
 const BundleKind = "Bundle"
 
-// FailedObject is an object of a bundle that could not be applied.
+// FailedObject is an object in a bundle that could not be applied.
 type FailedObject struct {
 	Kind      string `json:"kind"`
 	Namespace string `json:"namespace,omitempty"`
 	Name      string `json:"name"`
 	Message   string `json:"message,omitempty"`
-	IsPending bool   `json:"pending,omitempty"` // the object only waits for its waypoint
+	IsPending bool   `json:"pending,omitempty"` // the object is only waiting for its waypoint
 }
 
-// Repair is an object of a bundle that somebody had changed or deleted in the cluster, and that was
-// restored. The message says how it was changed.
+// Repair is a bundle object that was restored after someone changed or deleted it in the cluster. Its message
+// describes the change.
 type Repair struct {
 	FailedObject
-	At time.Time `json:"at"` // by the cluster's clock
+	At time.Time `json:"at"` // according to the cluster's clock
 }
 
-// MaxRepairs limits the repairs that the store keeps of one report.
+// MaxRepairs is the maximum number of repairs stored per report.
 const MaxRepairs = 10
 
-// MaxFailures limits the objects that the store keeps of one report.
+// MaxFailures is the maximum number of objects stored in each list of a report.
 const MaxFailures = 20
 
-// maxFailureText limits each text of a failed object. Names of Kubernetes fit.
+// maxFailureText is the maximum length in bytes of each string in a failed object. It is long enough for any
+// Kubernetes name.
 const maxFailureText = 300
 
-// Sanitize shortens a report to the limits of the store, and makes its names and texts safe to print.
-// [DecodeClusterFacts] does so for the facts.
+// Sanitize truncates the report to the store's limits and makes its strings safe to print. [DecodeClusterFacts]
+// does the same for facts.
 func (a *InstallerStatus) Sanitize() {
 	a.Failures = slices.Clone(a.Failures[:min(len(a.Failures), MaxFailures)])
 	for i := range a.Failures {
@@ -164,20 +168,20 @@ func (a *AgentStatus) Sanitize() {
 	for i := range r.Unused {
 		r.Unused[i].Sanitize()
 	}
-	r.SurplusObjects = slices.Clone(r.SurplusObjects[:min(len(r.SurplusObjects), MaxFailures)])
-	for i := range r.SurplusObjects {
-		r.SurplusObjects[i].Sanitize()
+	r.ExtraneousObjects = slices.Clone(r.ExtraneousObjects[:min(len(r.ExtraneousObjects), MaxFailures)])
+	for i := range r.ExtraneousObjects {
+		r.ExtraneousObjects[i].Sanitize()
 	}
 	r.Istiods = slices.Clone(r.Istiods[:min(len(r.Istiods), MaxFailures)])
 	for i := range r.Istiods {
 		sanitizeNames(&r.Istiods[i].Name, &r.Istiods[i].Version)
 	}
-	sanitizeTexts(&r.Digest, &r.Version, &r.HeldBack, &r.Refusal, &r.AckError, &r.ReadError)
-	r.Hold = r.Hold.sanitized()
+	sanitizeTexts(&r.Digest, &r.Version, &r.PauseReason, &r.Refusal, &r.AckError, &r.ReadError)
+	r.PausedUpdate = r.PausedUpdate.sanitized()
 	a.Report = &r
 }
 
-// Sanitize shortens the names and the message to the limit of the store, and makes them safe to print.
+// Sanitize truncates the names and the message to the store's limit and makes them safe to print.
 func (f *FailedObject) Sanitize() {
 	sanitizeNames(&f.Kind, &f.Namespace, &f.Name)
 	sanitizeTexts(&f.Message)
@@ -191,7 +195,7 @@ func sanitizeNames(names ...*string) {
 
 func sanitizeTexts(texts ...*string) {
 	for _, text := range texts {
-		*text = truncateText(field.SanitizeText(truncateText(*text))) // joining lines makes a text longer
+		*text = truncateText(field.SanitizeText(truncateText(*text))) // truncate again, because joining lines can make the text longer
 	}
 }
 

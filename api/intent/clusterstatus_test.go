@@ -14,9 +14,9 @@ func TestSanitizeReport(t *testing.T) {
 		return ClusterStatus{
 			Installer: &InstallerStatus{Acknowledgment: Acknowledgment{Version: name}, Digest: text, Error: text, Failures: []FailedObject{object}, Repairs: []Repair{{FailedObject: object}}},
 			Agent: &AgentStatus{Acknowledgment{Version: name}, &AgentReport{
-				Digest: text, Version: text, HeldBack: text, AckError: text, ReadError: text, Refusal: text,
-				Istiods: []Istiod{{Name: name, Version: name}}, Unused: []UnusedObject{{FailedObject: object}}, SurplusObjects: []FailedObject{object},
-				Hold: &Hold{Timeline: name, Objects: []HeldObject{{Kind: name, Namespace: name, Name: name}}},
+				Digest: text, Version: text, PauseReason: text, AckError: text, ReadError: text, Refusal: text,
+				Istiods: []Istiod{{Name: name, Version: name}}, Unused: []UnusedObject{{FailedObject: object}}, ExtraneousObjects: []FailedObject{object},
+				PausedUpdate: &PausedUpdate{Timeline: name, Objects: []PausedObject{{Kind: name, Namespace: name, Name: name}}},
 			}},
 		}
 	}

@@ -4,14 +4,14 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// DataPlane says which proxies handle the calls of an app's pods.
+// DataPlane specifies which proxies handle the traffic of an app's pods.
 type DataPlane string
 
-// The data planes.
+// Valid values of [DataPlane].
 const (
 	Sidecar DataPlane = "sidecar"
 	Ambient DataPlane = "ambient" // ztunnel, and a waypoint where an intent needs one
-	Mixed   DataPlane = "mixed"   // each pod has either, as during a migration
+	Mixed   DataPlane = "mixed"   // each pod uses either sidecar or ambient mode, as during a migration
 )
 
 // HasSidecars reports whether some pods may have a sidecar.

@@ -4,19 +4,17 @@ import (
 	"strings"
 )
 
-// DNSZone is where the names of the cluster's externally reachable services are
-// published.
+// DNSZone is the zone in which the names of the cluster's externally reachable services are published.
 type DNSZone struct {
 	Provider string `json:"provider,omitempty"`
 	Zone     string `json:"zone,omitempty"`
 }
 
-// ProviderRFC2136 is the DNS provider of zones whose name server the server itself
-// updates, with the messages of RFC 2136. For all other providers, the cluster's
-// external-dns publishes the names.
+// ProviderRFC2136 is the DNS provider for zones that the hub updates itself, using RFC 2136 dynamic updates.
+// For all other providers, the cluster's external-dns publishes the names.
 const ProviderRFC2136 = "rfc2136"
 
-// IsRFC2136 reports whether the server itself updates the zone's name server.
+// IsRFC2136 reports whether the hub itself updates the zone's name server.
 func (z *DNSZone) IsRFC2136() bool { return z.Provider == ProviderRFC2136 }
 
 // Contains reports whether a host belongs to the zone. A zone without a name

@@ -8,26 +8,28 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// DrainingRouteLimit is the longest time for which a draining route waits for a cluster. It covers a weekend.
+// DrainingRouteLimit is the maximum time that a draining route waits for a cluster. It is long enough to cover
+// a weekend.
 const DrainingRouteLimit = 72 * time.Hour
 
-// DrainingRouteSpec holds the routes to some pods that a write has removed, and that callers on other
-// clusters use until their clusters have the write. East-west gateways keep these routes meanwhile.
-// It has no client and no policy: access always follows from the current intents.
-// Only Meshwright writes it.
+// DrainingRouteSpec holds the routes to an app's pods that a write has removed. Callers in other clusters keep
+// using these routes until their clusters receive the write, so east-west gateways keep serving them until
+// then. A draining route contains no clients or policies: the current intents always determine access. Only
+// Meshwright writes this kind.
 type DrainingRouteSpec struct {
 	Pods     AppPods           `json:"pods"`
 	Services []RetainedService `json:"services,omitempty"`
 
-	// Servers has the clusters that the app has left. If there are Callers, it has all that they could call.
+	// Servers lists the clusters that no longer run the app. If Callers is not empty, it lists all clusters
+	// that the callers could call.
 	Servers []Path `json:"servers,omitempty"`
-	// Callers has the clusters that called the Servers, and now run the app themselves.
+	// Callers lists the clusters that used to call Servers and now run the app themselves.
 	Callers []Path `json:"callers,omitempty"`
 
-	Rollout Path `json:"rollout,omitempty"` // the wait begins when this rollout has ended
+	Rollout Path `json:"rollout,omitempty"` // the wait starts when this rollout ends
 }
 
-// AppPods identifies the pods that the services of one app select by the same labels.
+// AppPods identifies a set of pods that an app's services select with the same labels.
 type AppPods struct {
 	Group     Path   `json:"group"`
 	App       string `json:"app"`
@@ -35,27 +37,28 @@ type AppPods struct {
 	AppLabel  string `json:"appLabel"` // see [FormatLabels]
 }
 
-// RetainedService has the parts of a server name (SNI) that a service has lost.
+// RetainedService holds the parts of a TLS server name (SNI) that a service no longer uses.
 type RetainedService struct {
-	Name    string   `json:"name"`           // its current serviceName
-	Host    string   `json:"host,omitempty"` // the host by which gateways knew it before
+	Name    string   `json:"name"`           // the service's current serviceName
+	Host    string   `json:"host,omitempty"` // the host that gateways previously used for the service
 	Subsets []Subset `json:"subsets,omitempty"`
 }
 
 func (*DrainingRouteSpec) normalize() {}
 
-func (*DrainingRouteSpec) validate(*field.Violations) {} // no client can write one
+func (*DrainingRouteSpec) validate(*field.Violations) {} // API clients cannot write this kind
 
-// Key returns a text that is equal for equal pods. No field can contain a space.
+// Key returns a string that uniquely identifies p. Spaces are safe as separators because no field can contain
+// one.
 func (p AppPods) Key() string {
 	return string(p.Group) + " " + p.App + " " + p.Namespace + " " + p.AppLabel
 }
 
-// DrainingRoutesPath is the collection of all draining routes. It has no route.
+// DrainingRoutesPath is the collection of all draining routes. The REST API does not serve this path.
 const DrainingRoutesPath Path = "/v2/retentions"
 
-// DrainingRoutePath returns the path of the draining route that the write of a revision makes for some pods.
-// One write may make another for each rollout.
+// DrainingRoutePath returns the path of the draining route r, created by the write at revision. A single write
+// may create a separate draining route for each rollout.
 func DrainingRoutePath(revision Revision, r *DrainingRouteSpec) Path {
 	sum := sha256.Sum256([]byte(r.Pods.Key() + " " + string(r.Rollout)))
 	return DrainingRoutesPath + Path("/"+revision.String()+"-"+hex.EncodeToString(sum[:8]))

@@ -10,8 +10,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// DecodeObject decodes the metadata and spec of the object at a path. The path
-// determines the type of the spec.
+// DecodeObject decodes the JSON metadata and spec of the object at p. The path determines the type of the spec.
+// If p is not an object path, DecodeObject returns an [Error] of kind [Malformed].
 func DecodeObject(p Path, data []byte) (*Object, error) {
 	return DecodeObjectWith(p, data, json.Unmarshal)
 }
@@ -20,7 +20,7 @@ func DecodeObject(p Path, data []byte) (*Object, error) {
 func DecodeObjectWith(p Path, data []byte, decode func([]byte, any) error) (*Object, error) {
 	spec := NewSpec(p.Kind())
 	if spec == nil {
-		return nil, Errorf(Malformed, "%q is not the path of an object", field.Clip(string(p)))
+		return nil, Errorf(Malformed, "%q is not an object path", field.Clip(string(p)))
 	}
 	o := Object{Path: p, Spec: spec}
 	if err := decode(data, &o); err != nil {
@@ -32,16 +32,16 @@ func DecodeObjectWith(p Path, data []byte, decode func([]byte, any) error) (*Obj
 	return &o, nil
 }
 
-// CBOREncoding writes objects and operations in the form that a store keeps: CBOR (RFC 8949)
-// with the names of the json tags. It takes a fifth of JSON's time to decode.
+// CBOREncoding encodes objects and operations in the store's format: CBOR (RFC 8949), with field names taken
+// from the json tags. It decodes five times as fast as JSON.
 var CBOREncoding = must(cbor.EncOptions{
-	Sort:      cbor.SortBytewiseLexical, // equal values must have equal bytes
-	Time:      cbor.TimeRFC3339NanoUTC,  // to the nanosecond
+	Sort:      cbor.SortBytewiseLexical, // equal values must encode to identical bytes
+	Time:      cbor.TimeRFC3339NanoUTC,  // nanosecond precision
 	OmitEmpty: cbor.OmitEmptyGoValue,    // as encoding/json does
 }.EncMode())
 
-// CBORDecoding reads the output of [CBOREncoding] and refuses unknown fields. It accepts any
-// size and text, because everything that was written must be readable again.
+// CBORDecoding decodes the output of [CBOREncoding] and rejects unknown fields. It accepts collections of any
+// size and invalid UTF-8, because everything that was written must remain readable.
 var CBORDecoding = must(cbor.DecOptions{
 	ExtraReturnErrors: cbor.ExtraDecErrorUnknownField,
 	FieldNameMatching: cbor.FieldNameMatchingCaseSensitive,
@@ -52,7 +52,7 @@ var CBORDecoding = must(cbor.DecOptions{
 
 func must[T any](mode T, err error) T {
 	if err != nil {
-		panic(err) // the options contradict each other, which every start would show
+		panic(err) // the options conflict; this would fail on every startup
 	}
 	return mode
 }

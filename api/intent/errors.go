@@ -8,44 +8,43 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// The errors of a command that is neither applied nor refused.
+// Errors for a command that was neither applied nor rejected.
 var (
 	// ErrUnavailable means that the command was not applied and never will be. It
 	// is safe to propose it again.
 	ErrUnavailable = errors.New("the store is unavailable: nothing was changed, try again")
 
-	// ErrDiskFull is like ErrUnavailable, but lasts until the disk has space again.
-	ErrDiskFull = errors.New("the disk with this node's data is full: make room there, and writes go on by themselves")
+	// ErrDiskFull is like ErrUnavailable, but persists until disk space is freed.
+	ErrDiskFull = errors.New("this node's data disk is full: free up space, and writes will resume automatically")
 
-	// ErrUnknownOutcome means that the command reached the log, but it is unknown
-	// whether it was applied or will be. Read before trying again, or try again
-	// with a condition or an idempotency key.
-	ErrUnknownOutcome = errors.New("outcome unknown: the change may have been applied or not, read before trying again")
+	// ErrUnknownOutcome means that the command reached the log, but may or may not be applied. Check the
+	// current state before retrying, or retry with a precondition or an idempotency key.
+	ErrUnknownOutcome = errors.New("outcome unknown: the change may or may not have been applied; check the current state before retrying")
 )
 
 // ErrorKind is the reason for an [Error]. The REST API maps it to a status
 // code.
 type ErrorKind int
 
-// The rejections.
+// Valid values of [ErrorKind], with their HTTP status codes.
 const (
 	Malformed    ErrorKind = iota + 1 // can't be decoded or has the wrong shape: 400
 	NotFound                          // the object does not exist: 404
-	Conflict                          // contradicts other objects: 409
-	Precondition                      // If-Match, If-None-Match or a lease does not hold: 412
-	Invalid                           // has illegal values: 422
+	Conflict                          // conflicts with other objects: 409
+	Precondition                      // an If-Match, If-None-Match or lease precondition failed: 412
+	Invalid                           // has invalid values: 422
 	Forbidden                         // the caller lacks a role: 403
 )
 
-// Error says why a command was refused. A refused command changes nothing.
+// Error describes why a command was rejected. A rejected command changes nothing.
 type Error struct {
 	Kind       ErrorKind
 	Op         int    // index of the operation in its transaction
-	Path       Path   // of the object that the operation is about, if known
+	Path       Path   // the object that the operation applies to, if known
 	Detail     string // one sentence: the problem and its fix
 	Violations []field.Violation
 
-	Mentions []field.Mention `json:"-"` // the objects that Detail names
+	Mentions []field.Mention `json:"-"` // the objects named in Detail
 }
 
 // Errorf returns an Error without violations. If an argument is another Error, the result inherits its mentions.
@@ -77,7 +76,7 @@ func (e *Error) Error() string {
 	return b.String()
 }
 
-// ErrorOf returns violations as an [Error], or nil if there are none.
+// ErrorOf returns an [Error] with the violations in v, or nil if there are none.
 func ErrorOf(kind ErrorKind, v *field.Violations, detail string) error {
 	if len(v.All()) == 0 {
 		return nil

@@ -9,26 +9,26 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// External tells how clients outside the mesh reach a service.
+// External configures how clients outside the mesh reach a service.
 type External struct {
 	ExternalCerts *Certificates `json:"externalCerts,omitempty"`
-	PathPrefix    string        `json:"pathPrefix,omitempty" max:"256"` // whole segments; the default is every path
+	PathPrefix    string        `json:"pathPrefix,omitempty" max:"256"` // matches whole segments; the default is every path
 	HTTPSRedirect bool          `json:"httpsRedirect,omitempty"`
-	ClientsOnly   bool          `json:"clientsOnly,omitempty"` // only clients with CIDRs may call, even if there is none
+	ClientsOnly   bool          `json:"clientsOnly,omitempty"` // allow only clients with CIDRs, even if the service has no such client
 }
 
-// IngressPort tells at which port of an ingress gateway a service is reached,
-// and so how the gateway distinguishes it from others.
+// IngressPort identifies the ingress gateway port on which a service is exposed, which determines how the
+// gateway distinguishes the service from other services.
 type IngressPort string
 
 // The ports of an ingress gateway.
 const (
 	IngressHTTP        IngressPort = "http"  // the gateway's HTTP port: plain HTTP, distinguished by the Host header
 	IngressHTTPS       IngressPort = "https" // the gateway's HTTPS port: TLS, distinguished by the server name (SNI)
-	IngressServicePort IngressPort = "port"  // a port with the service's own number: plain TCP, which nothing distinguishes
+	IngressServicePort IngressPort = "port"  // a port with the service's own port number: plain TCP, distinguished only by the port
 )
 
-// Exposure tells how clients outside the mesh reach one port of a service.
+// Exposure describes how clients outside the mesh reach one port of a service.
 type Exposure struct {
 	Port        ServicePort
 	IngressPort IngressPort
@@ -38,12 +38,10 @@ type Exposure struct {
 // without terminating it.
 func (e *Exposure) IsPassthrough() bool { return e.Port.Protocol.IsTLS() }
 
-// IsTerminated reports whether the gateway terminates the clients' TLS with the
-// certificate of the intent.
+// IsTerminated reports whether the gateway terminates client TLS using the service's external certificate.
 func (e *Exposure) IsTerminated() bool { return e.IngressPort == IngressHTTPS && !e.IsPassthrough() }
 
-// GatewayPorts returns the ports of a gateway at which the exposure's
-// connections arrive.
+// GatewayPorts returns the ports of g on which the exposure's connections arrive.
 func (e *Exposure) GatewayPorts(g *Gateway) []int {
 	ports := g.Ports
 	if ports == nil {
@@ -58,11 +56,12 @@ func (e *Exposure) GatewayPorts(g *Gateway) []int {
 	return []int{e.Port.Port}
 }
 
-// ListenerPorts returns the ports at which Istio must listen for connections to
-// a port of a gateway's addresses. Istio knows a gateway by the ports of its
-// Service or its pods. A port from Kubernetes' range of node ports leads to a
-// port of the Service that the cluster's record does not name, so the usual one
-// is assumed. The node port itself is included for pods on the host's network.
+// ListenerPorts returns the ports on which Istio must listen to receive connections to port on a gateway's
+// addresses. usual is the conventional port for the protocol, and is used if port is 0.
+//
+// Istio identifies a gateway's listeners by its Service or pod ports. A port in Kubernetes' NodePort range
+// forwards to a Service port that the cluster record does not specify, so usual is assumed. The node port
+// itself is also included, for pods that use the host network.
 func ListenerPorts(port, usual int) []int {
 	if port == 0 {
 		return []int{usual}
@@ -73,13 +72,11 @@ func ListenerPorts(port, usual int) []int {
 	return []int{port}
 }
 
-// Exposures returns how clients outside the mesh reach each port of the
-// service, and the ports that they can't reach. Both are empty without
-// externalSupport.
+// Exposures returns how clients outside the mesh reach each of the service's ports, and the ports that they
+// can't reach. Both results are empty unless externalSupport is set.
 //
-// A service has one external name. At a gateway's HTTP port, and at its HTTPS
-// port, a name leads to one port of the service: the first one that is exposed
-// there. Only plain TCP has a port of its own.
+// A service has only one external name, so a gateway's HTTP port and HTTPS port each lead to only one service
+// port: the first one exposed there. Only plain TCP ports have a dedicated gateway port.
 func (s *ServiceSpec) Exposures() (exposed []Exposure, unreachable []ServicePort) {
 	if !s.ExternalSupport {
 		return nil, nil
@@ -112,7 +109,7 @@ func (s *ServiceSpec) Certificates() *Certificates {
 	return s.External.ExternalCerts
 }
 
-// HTTPExposure returns the one exposure whose requests the gateways route, or nil.
+// HTTPExposure returns the exposure whose HTTP requests the gateways route, or nil. A service has at most one.
 func (s *ServiceSpec) HTTPExposure() *Exposure {
 	exposures, _ := s.Exposures()
 	if i := slices.IndexFunc(exposures, func(e Exposure) bool { return e.Port.Protocol.IsHTTP() }); i >= 0 {
@@ -121,8 +118,8 @@ func (s *ServiceSpec) HTTPExposure() *Exposure {
 	return nil
 }
 
-// PathPrefix returns the part of the external host that leads to the service. It has no
-// slash at its end, and so is "" for the whole host.
+// PathPrefix returns the path prefix on the external host that is routed to the service. It has no trailing
+// slash, so it is "" for the whole host.
 func (s *ServiceSpec) PathPrefix() string {
 	if s.External == nil {
 		return ""
@@ -140,8 +137,8 @@ func (s *ServiceSpec) NeedsOutsideToken() bool {
 	return s.ExternalSupport && len(s.JWT) > 0 && s.restrictsCallers()
 }
 
-// IsWithinWildcard reports whether wildcard has the form *.example.com and covers host, which is
-// another name.
+// IsWithinWildcard reports whether wildcard has the form *.example.com and matches host. It returns false if
+// host and wildcard are equal.
 func IsWithinWildcard(host, wildcard string) bool {
 	suffix, isWildcard := strings.CutPrefix(wildcard, "*")
 	return isWildcard && host != wildcard && strings.HasSuffix(host, suffix)
@@ -156,12 +153,12 @@ func (s *ServiceSpec) validateExternalName(v *field.Violations) {
 		return
 	}
 	if v.Check(field.CheckHost(domain)); !strings.Contains(domain, ".") {
-		v.Add("%q covers a whole top-level domain: name a domain, as in *.example.com", field.Clip(s.ExternalName))
+		v.Add("%q matches an entire top-level domain: specify a domain, as in *.example.com", field.Clip(s.ExternalName))
 	}
 	exposures, _ := s.Exposures()
 	for _, e := range exposures {
 		if e.IngressPort == IngressHTTPS && !e.Port.Protocol.IsHTTP() {
-			v.Add("a wildcard needs HTTP, and port %d is %s: give a full host name", e.Port.Port, e.Port.Protocol)
+			v.Add("a wildcard requires HTTP, but port %d is %s: specify a full host name", e.Port.Port, e.Port.Protocol)
 		}
 	}
 }
@@ -174,16 +171,16 @@ func (s *ServiceSpec) validateExternal(v *field.Violations) {
 		x.ExternalCerts.validateServer(v.In("externalCerts"))
 	}
 	if x.PathPrefix != "" && (!pathPrefixRE.MatchString(x.PathPrefix) || path.Clean(x.PathPrefix) != x.PathPrefix) {
-		v.In("pathPrefix").Add("%q is not a path such as /api/v1: its segments may have letters, digits and -._~", field.Clip(x.PathPrefix))
+		v.In("pathPrefix").Add("%q is not a valid path such as /api/v1: segments may contain only letters, digits and -._~", field.Clip(x.PathPrefix))
 	}
 	if !s.ExternalSupport {
 		return
 	}
 	e := s.HTTPExposure()
 	if x.PathPrefix != "" && e == nil {
-		v.In("pathPrefix").Add("needs an exposed HTTP port: gateways see no paths in other protocols")
+		v.In("pathPrefix").Add("requires an exposed HTTP port: gateways cannot match paths in other protocols")
 	}
 	if x.HTTPSRedirect && (e == nil || !e.IsTerminated()) {
-		v.In("httpsRedirect").Add("needs an exposed HTTP port and externalCerts, with which the gateways serve HTTPS")
+		v.In("httpsRedirect").Add("requires an exposed HTTP port and externalCerts, which the gateways use to serve HTTPS")
 	}
 }

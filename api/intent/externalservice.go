@@ -10,11 +10,11 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// ExternalServiceSpec is a service outside the mesh that apps may call. The app speaks
-// Protocol on Port. If there is TLS, the mesh originates it.
+// ExternalServiceSpec describes a service outside the mesh that apps may call. The app speaks Protocol on Port.
+// If TLS is set, the mesh originates TLS to the service.
 type ExternalServiceSpec struct {
 	App                 string              `json:"app"`
-	AppLabel            string              `json:"appLabel,omitempty"`  // key=value on the calling pods; only they get the credentials, or pass the egress gateway
+	AppLabel            string              `json:"appLabel,omitempty"`  // key=value label of the calling pods; only these pods receive the credentials or may use the egress gateway
 	ExternalServiceName string              `json:"externalServiceName"` // host name, or *.domain with resolution NONE
 	Port                int                 `json:"port"`
 	Protocol            Protocol            `json:"protocol"`
@@ -24,8 +24,7 @@ type ExternalServiceSpec struct {
 	EgressGateway       bool                `json:"egressGateway,omitempty"`
 }
 
-// ExternalServiceTLS configures the TLS that the mesh originates to an outside
-// service.
+// ExternalServiceTLS configures TLS origination to an external service.
 type ExternalServiceTLS struct {
 	Mode              string `json:"mode,omitempty"` // SIMPLE (default), MUTUAL, NONE
 	SNI               string `json:"sni,omitempty"`
@@ -50,18 +49,18 @@ func (o *ExternalServiceSpec) OriginatesTLS() bool {
 	return o.TLS != nil && (o.TLS.Mode == TLSSimple || o.TLS.Mode == TLSMutual)
 }
 
-// HasCredentials reports whether TLS needs a secret: a client certificate, or a
-// CA that proxies don't trust by default.
+// HasCredentials reports whether TLS origination requires a Secret, either for a client certificate or for a CA
+// that proxies don't trust by default.
 func (o *ExternalServiceSpec) HasCredentials() bool {
 	return o.OriginatesTLS() && (o.TLS.CredentialName != "" || o.TLS.inline())
 }
 
-// HasClientCertificate reports whether the mesh shows a client certificate to the service.
+// HasClientCertificate reports whether the mesh presents a client certificate to the service.
 func (o *ExternalServiceSpec) HasClientCertificate() bool {
 	return o.TLS != nil && o.TLS.Mode == TLSMutual
 }
 
-// HasSameCredentials reports whether two external services show the same client certificate, and trust the same CA.
+// HasSameCredentials reports whether o and other use the same client certificate and trust the same CA.
 func (o *ExternalServiceSpec) HasSameCredentials(other *ExternalServiceSpec) bool {
 	if !o.HasCredentials() || !other.HasCredentials() {
 		return o.HasCredentials() == other.HasCredentials()
@@ -71,7 +70,8 @@ func (o *ExternalServiceSpec) HasSameCredentials(other *ExternalServiceSpec) boo
 	return ours == theirs
 }
 
-// ServerName returns the name that the service's certificate must have, or "" if the mesh originates no TLS.
+// ServerName returns the name that the service's certificate must match, or "" if the mesh does not originate
+// TLS.
 func (o *ExternalServiceSpec) ServerName() string {
 	if !o.OriginatesTLS() {
 		return ""
@@ -88,11 +88,12 @@ func (o *ExternalServiceSpec) TargetPort() int {
 	return o.Port
 }
 
-// IsOpaque reports whether the protocol does not name the called host. HTTP
-// names it in the Host header, TLS in the server name.
+// IsOpaque reports whether the protocol carries no destination host name. HTTP carries it in the Host header,
+// and TLS in the SNI.
 func (o *ExternalServiceSpec) IsOpaque() bool { return !o.Protocol.IsHTTP() && !o.Protocol.IsTLS() }
 
-// Addresses returns the service's own IP addresses, if proxies recognize its calls by them.
+// Addresses returns the external service's IP addresses if proxies recognize calls to it by their destination
+// address. Otherwise it returns nil.
 func (o *ExternalServiceSpec) Addresses() []string {
 	if o.IsOpaque() && o.Resolution == "STATIC" {
 		return o.Endpoints
@@ -100,14 +101,16 @@ func (o *ExternalServiceSpec) Addresses() []string {
 	return nil
 }
 
-// IsPlain reports whether the mesh neither redirects nor encrypts the calls.
+// IsPlain reports whether proxies pass calls to the external service through unchanged, without redirecting or
+// encrypting them.
 func (o *ExternalServiceSpec) IsPlain() bool {
 	return !o.OriginatesTLS() && !o.EgressGateway && len(o.Endpoints) == 0
 }
 
-// NeedsVIP reports whether the host needs virtual addresses. Without them, an opaque service would get
-// all calls to its port, and a name that stands for endpoints might not resolve. istiod allocates no
-// addresses for the ServiceEntries of a config source.
+// NeedsVIP reports whether Meshwright must allocate virtual IP addresses for the host. istiod doesn't allocate
+// addresses for ServiceEntries from a config source, and two kinds of hosts need them:
+//   - A host with an opaque protocol, whose ServiceEntry would otherwise capture all calls to its port.
+//   - A host with explicit endpoints, which may have no DNS record of its own.
 func (o *ExternalServiceSpec) NeedsVIP() bool {
 	return len(o.Addresses()) == 0 && (o.IsOpaque() || len(o.Endpoints) > 0)
 }
@@ -121,11 +124,11 @@ func (o *ExternalServiceSpec) validate(v *field.Violations) {
 	v.In("port").Check(field.CheckPort(o.Port))
 	v.In("protocol").Check(checkProtocol(o.Protocol))
 	if o.Protocol == "UDP" {
-		v.In("protocol").Add("UDP can't be given: Istio's proxies carry only TCP")
+		v.In("protocol").Add("UDP is not supported: Istio's proxies carry only TCP")
 	}
 	v.In("resolution").OneOf(o.Resolution, "DNS", "STATIC", "NONE")
 	if o.Resolution == "NONE" && o.IsOpaque() && o.Protocol != "UDP" {
-		v.In("resolution").Add("NONE can't be used with %s, whose calls name no host: it would open port %d of every address", o.Protocol, o.Port)
+		v.In("resolution").Add("NONE can't be used with %s, which carries no host name: it would allow port %d on every address", o.Protocol, o.Port)
 	}
 	o.validateEndpoints(v.In("endpoints"))
 	if o.TLS != nil {
@@ -133,12 +136,12 @@ func (o *ExternalServiceSpec) validate(v *field.Violations) {
 	}
 	o.validateOrigination(v)
 	if o.EgressGateway && o.Resolution == "NONE" {
-		v.In("egressGateway").Add("can't be used with resolution NONE: the gateway has to know where calls go")
+		v.In("egressGateway").Add("can't be used with resolution NONE: the gateway must be able to resolve the destination")
 	}
 }
 
-// checkName checks the external service name. It refuses a single word, because
-// Istio takes it for a Kubernetes service of the namespace.
+// checkName validates the external service name. It rejects a single-label name, because Istio would interpret
+// it as a Kubernetes Service in the same namespace.
 func (o *ExternalServiceSpec) checkName() string {
 	name := o.ExternalServiceName
 	domain, wildcard := strings.CutPrefix(name, "*.")
@@ -146,38 +149,38 @@ func (o *ExternalServiceSpec) checkName() string {
 	case msg != "":
 		return msg
 	case wildcard && o.Resolution != "NONE":
-		return fmt.Sprintf("%q stands for many hosts, which have no address in common: give resolution NONE", name)
+		return fmt.Sprintf("%q is a wildcard and cannot be resolved to an address: set resolution to NONE", name)
 	}
 	return ""
 }
 
-// validateOrigination refuses TLS settings that the mesh can't originate.
+// validateOrigination rejects TLS settings that the mesh can't originate.
 func (o *ExternalServiceSpec) validateOrigination(v *field.Violations) {
 	if !o.OriginatesTLS() {
 		return
 	}
 	at := v.In("tls")
 	if o.Protocol.IsTLS() {
-		at.In("mode").Add("%s would put TLS into the TLS that the app opens itself with protocol %s: give the protocol inside it, such as HTTP or TCP, or leave tls out", o.TLS.Mode, o.Protocol)
+		at.In("mode").Add("%s would add a second layer of TLS, because the app already uses TLS with protocol %s: specify the inner protocol, such as HTTP or TCP, or omit tls", o.TLS.Mode, o.Protocol)
 	}
 	switch {
 	case strings.HasPrefix(o.ExternalServiceName, "*"):
-		at.Add("needs one host name to verify the server's certificate by, %q stands for many", o.ExternalServiceName)
+		at.Add("requires a single host name to verify the server's certificate against, but %q is a wildcard", o.ExternalServiceName)
 	case o.Resolution == "NONE" && o.Port == 80:
 		at.Add("can't redirect port 80 to 443 with resolution NONE, because the app chooses the destination: let the app call port 443, or use DNS")
 	}
 	if o.HasCredentials() && !o.EgressGateway && o.AppLabel == "" {
-		v.In("appLabel").Add("must be given with certificates or credentialName unless calls go through an egress gateway: Istio hands a secret to those sidecars only that a label selects")
+		v.In("appLabel").Add("is required with certificates or credentialName, unless calls go through an egress gateway: Istio provides a secret only to sidecars that are selected by label")
 	}
 }
 
-// validateEndpoints checks that the endpoints suit the resolution.
+// validateEndpoints checks that the endpoints are valid for the resolution mode.
 func (o *ExternalServiceSpec) validateEndpoints(v *field.Violations) {
 	switch {
 	case o.Resolution == "STATIC" && len(o.Endpoints) == 0:
-		v.Add("must be given with resolution STATIC")
+		v.Add("is required with resolution STATIC")
 	case o.Resolution == "NONE" && len(o.Endpoints) > 0:
-		v.Add("can't be given with resolution NONE: calls go where the app sends them")
+		v.Add("can't be used with resolution NONE: calls go to the address that the app connects to")
 	}
 	for i, e := range o.Endpoints {
 		v.At(i).Check(field.CheckHostOrIP(e))
@@ -186,7 +189,7 @@ func (o *ExternalServiceSpec) validateEndpoints(v *field.Violations) {
 		case err != nil && o.Resolution == "STATIC":
 			v.At(i).Add("must be an IP address with resolution STATIC")
 		case err == nil && (addr.IsUnspecified() || addr.IsMulticast()):
-			v.At(i).Add("%s is not an address that can be called", e)
+			v.At(i).Add("%s is not a valid destination address", e)
 		}
 		if slices.Contains(o.Endpoints[:i], e) {
 			v.At(i).Add("%q is already in the list", field.Clip(e))
@@ -194,8 +197,8 @@ func (o *ExternalServiceSpec) validateEndpoints(v *field.Violations) {
 	}
 }
 
-// inline reports whether the certificates are in the spec, not in an existing
-// secret.
+// inline reports whether the spec contains the certificates themselves, instead of the name of an existing
+// Secret.
 func (t *ExternalServiceTLS) inline() bool {
 	return t.ClientCertificate != "" || t.ClientPrivateKey != "" || t.CACertificate != ""
 }
@@ -211,14 +214,15 @@ func (t *ExternalServiceTLS) validate(v *field.Violations) {
 	}
 	certs.validateAs(v, "clientCertificate", "clientPrivateKey")
 	client := t.ClientCertificate != "" || t.ClientPrivateKey != ""
+	hasOtherFields := t.inline() || t.CredentialName != "" || t.SNI != ""
 	switch {
 	case t.Mode == TLSMutual && !client && t.CredentialName == "":
-		v.Add("mode %s needs clientCertificate and clientPrivateKey, or credentialName", TLSMutual)
+		v.Add("mode %s requires clientCertificate and clientPrivateKey, or credentialName", TLSMutual)
 	case t.Mode == TLSMutual && client && t.CACertificate == "":
-		v.In("caCertificate").Add("must be given with a client certificate: proxies take both from one secret, and would trust no server without it")
+		v.In("caCertificate").Add("is required with a client certificate: proxies read both from the same secret, and would not trust any server without the CA")
 	case t.Mode == TLSSimple && client:
-		v.Add("mode %s shows no client certificate: use %s", TLSSimple, TLSMutual)
-	case t.Mode == TLSNone && (client || t.CACertificate != "" || t.CredentialName != "" || t.SNI != ""):
-		v.Add("mode %s takes no other field", TLSNone)
+		v.Add("mode %s does not present a client certificate: use %s", TLSSimple, TLSMutual)
+	case t.Mode == TLSNone && hasOtherFields:
+		v.Add("mode %s does not allow any other field", TLSNone)
 	}
 }

@@ -12,26 +12,26 @@ import (
 // GatewayRole is the purpose of a cluster's gateway.
 type GatewayRole string
 
-// The roles.
+// Valid values of [GatewayRole].
 const (
 	EastWest GatewayRole = "eastwest"
 	Ingress  GatewayRole = "ingress"
 	Egress   GatewayRole = "egress"
 )
 
-// Gateway is one of the gateway workloads of a cluster.
+// Gateway describes one of a cluster's gateway workloads.
 type Gateway struct {
-	Name      string            `json:"name"` // of its Kubernetes Service
+	Name      string            `json:"name"` // name of the gateway's Kubernetes Service
 	Role      GatewayRole       `json:"role"`
 	Namespace string            `json:"namespace,omitempty"` // default istio-system
-	Selector  map[string]string `json:"selector,omitempty"`  // default: the label that Istio's charts give its pods
+	Selector  map[string]string `json:"selector,omitempty"`  // defaults to the pod label set by Istio's Helm charts
 	Addresses []string          `json:"addresses,omitempty"` // IPs, or one host name
 	Ports     *GatewayPorts     `json:"ports,omitempty"`
 	TCPPorts  []PortMapping     `json:"tcpPorts,omitempty"`
 }
 
-// A PortMapping is a plain TCP port of a gateway's Service, with the port of the gateway's pods.
-// Policies know a connection only by the latter.
+// A PortMapping maps a plain TCP port of a gateway's Service to the port on the gateway's pods. Policies can
+// match a connection only by the pod port.
 type PortMapping struct {
 	Port       int `json:"port"`
 	TargetPort int `json:"targetPort"`
@@ -45,8 +45,7 @@ func (g *Gateway) TargetPort(port int) int {
 	return 0
 }
 
-// GatewayPorts are the ports at which a gateway's addresses are reached from
-// outside the cluster.
+// GatewayPorts are the ports on which a gateway is reachable from outside the cluster.
 type GatewayPorts struct {
 	TLS   int `json:"tls,omitempty"`   // default 15443
 	HTTP  int `json:"http,omitempty"`  // default 80
@@ -56,7 +55,7 @@ type GatewayPorts struct {
 func (g *Gateway) normalize() {
 	g.Namespace = cmp.Or(g.Namespace, "istio-system")
 	if len(g.Selector) == 0 && g.Name != "" {
-		// Istio's charts give the pods of the Service istio-egressgateway the label istio=egressgateway.
+		// Istio's charts label the pods behind the Service istio-egressgateway with istio=egressgateway.
 		g.Selector = map[string]string{"istio": strings.TrimPrefix(g.Name, "istio-")}
 	}
 	for i, a := range g.Addresses {
@@ -88,14 +87,14 @@ func (g *Gateway) validate(v *field.Violations) {
 		if err != nil {
 			hosts++
 		} else if addr.IsUnspecified() || addr.IsMulticast() {
-			v.In("addresses").At(i).Add("%s is not an address that can be called: give the gateway's own address", a)
+			v.In("addresses").At(i).Add("%s is not a valid destination address: specify the gateway's own address", a)
 		}
 		if first := slices.Index(g.Addresses, a); first < i {
 			v.In("addresses").At(i).Add("%q is already at index %d", field.Clip(a), first)
 		}
 	}
 	if hosts > 0 && len(g.Addresses) > 1 {
-		v.In("addresses").Add("give either IP addresses or exactly one host name")
+		v.In("addresses").Add("specify either IP addresses or exactly one host name")
 	}
 	for i, m := range g.TCPPorts {
 		at := v.In("tcpPorts").At(i)

@@ -9,9 +9,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// WithKeyValues returns a copy of the record that includes EMCO's flat
-// key-value pairs for the Istio gateways. The error names all unknown keys,
-// because EMCO's other pairs mean nothing to Meshwright.
+// WithKeyValues returns a copy of c with EMCO's flat key-value pairs for Istio gateways applied. It returns an
+// [Error] of kind [Invalid] that lists all invalid values and unknown keys. Meshwright does not support EMCO's
+// other keys.
 func (c *ClusterSpec) WithKeyValues(pairs map[string]string) (*ClusterSpec, error) {
 	next := *c
 	next.Authorities = slices.Clone(c.Authorities)
@@ -27,7 +27,7 @@ func (c *ClusterSpec) WithKeyValues(pairs map[string]string) (*ClusterSpec, erro
 		known, ok := CanonicalGatewayKey(key)
 		set := gatewayKeys[known]
 		if !ok {
-			vs.In(key).Add("is not a key that Meshwright supports: it supports %s", strings.Join(slices.Sorted(maps.Keys(gatewayKeys)), ", "))
+			vs.In(key).Add("is not a supported key: supported keys are %s", strings.Join(slices.Sorted(maps.Keys(gatewayKeys)), ", "))
 			continue
 		}
 		set(gatewayFinder{&next}, pairs[key], vs.In(key))
@@ -39,9 +39,8 @@ func (c *ClusterSpec) WithKeyValues(pairs map[string]string) (*ClusterSpec, erro
 	return &next, nil
 }
 
-// CanonicalGatewayKey returns the canonical spelling of one of EMCO's keys for
-// a gateway, and false for any other key. It ignores case, because EMCO's own
-// files have the keys in lower case.
+// CanonicalGatewayKey returns the canonical spelling of an EMCO gateway key, or false if key is not a gateway
+// key. It ignores case, because EMCO's own files use lowercase keys.
 func CanonicalGatewayKey(key string) (string, bool) {
 	for known := range gatewayKeys {
 		if strings.EqualFold(known, key) {
@@ -51,10 +50,9 @@ func CanonicalGatewayKey(key string) (string, bool) {
 	return "", false
 }
 
-// gatewayKeys has the setter for each of EMCO's keys. EMCO also used the ingress
-// gateway as the east-west gateway. Keys are applied in alphabetical order, so
-// Port, at which other clusters reach the gateway, takes precedence over
-// InternalPort.
+// gatewayKeys maps each EMCO key to its setter. EMCO also used the ingress gateway as the east-west gateway.
+// Keys are applied in alphabetical order, so Port, which other clusters use to reach the gateway, takes
+// precedence over InternalPort.
 var gatewayKeys = map[string]func(gs gatewayFinder, value string, v *field.Violations){
 	"istioIngressGatewayAddress": func(gs gatewayFinder, value string, v *field.Violations) {
 		v.Check(field.CheckHostOrIP(value))
@@ -76,8 +74,8 @@ var gatewayKeys = map[string]func(gs gatewayFinder, value string, v *field.Viola
 	},
 }
 
-// gatewayFinder returns the gateways that EMCO's keys describe, and adds them
-// to the record if they are missing.
+// gatewayFinder looks up the gateways that EMCO's keys describe, and adds them to the cluster record if they
+// are missing.
 type gatewayFinder struct{ spec *ClusterSpec }
 
 func (f gatewayFinder) eastWest() *Gateway { return f.named("eastwestgateway", EastWest) }
@@ -94,8 +92,8 @@ func (f gatewayFinder) named(name string, role GatewayRole) *Gateway {
 	if g := f.spec.Gateway(role); g != nil {
 		return g
 	}
-	// EMCO knows only the ingress gateway. Its workload has both roles until the
-	// record says otherwise.
+	// EMCO supports only an ingress gateway, so that workload serves both roles until the cluster record
+	// specifies otherwise.
 	selector := map[string]string{"istio": "ingressgateway"}
 	f.spec.Gateways = append(f.spec.Gateways, Gateway{Name: name, Role: role, Selector: selector})
 	return f.spec.Gateway(role)

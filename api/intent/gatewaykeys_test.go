@@ -39,9 +39,9 @@ func TestKeyValues(t *testing.T) {
 	}
 	_, err = stored.WithKeyValues(map[string]string{"color": "red", "istioIngressGatewayAddress": "a b", "istioIngressGatewayPort": "0x1", "istioIngressGatewayHttpPort": "0"})
 	wantErr := []field.Violation{
-		{Field: "/color", Message: "is not a key that Meshwright supports: it supports istioIngressGatewayAddress, istioIngressGatewayHttpPort, istioIngressGatewayHttpsPort, istioIngressGatewayInternalPort, istioIngressGatewayPort"},
+		{Field: "/color", Message: "is not a supported key: supported keys are istioIngressGatewayAddress, istioIngressGatewayHttpPort, istioIngressGatewayHttpsPort, istioIngressGatewayInternalPort, istioIngressGatewayPort"},
 		{Field: "/istioIngressGatewayAddress", Message: `"a b" is neither an IP address nor a host name`},
-		{Field: "/istioIngressGatewayHttpPort", Message: "must be from 1 to 65535, is 0"},
+		{Field: "/istioIngressGatewayHttpPort", Message: "must be from 1 to 65535, but is 0"},
 		{Field: "/istioIngressGatewayPort", Message: `"0x1" is not a port number`},
 	}
 	var e *Error

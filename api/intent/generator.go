@@ -9,38 +9,38 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// GeneratorSpec registers an external generator: a gRPC server that gives clusters
-// objects of its own. Package snapshot/plugin asks it for them.
+// GeneratorSpec registers an external generator: a gRPC server that supplies additional objects for clusters.
+// Package snapshot/plugin requests the objects from it.
 type GeneratorSpec struct {
 	Host string `json:"host"`
 	Port int    `json:"port"`
 
-	// Priority decides which generator an object belongs to that several of them give a
-	// cluster: the one with the lowest number.
+	// Priority resolves conflicts when several generators supply the same object for a cluster. The generator
+	// with the lowest number wins.
 	Priority        int           `json:"priority,omitempty"` // default 1
 	TLS             *GeneratorTLS `json:"tls,omitempty"`
-	Timeout         string        `json:"timeout,omitempty"`         // for an answer; default 10s
-	RefreshInterval string        `json:"refreshInterval,omitempty"` // after which it is asked again although nothing has changed; default 10m
+	Timeout         string        `json:"timeout,omitempty"`         // how long to wait for a response; default 10s
+	RefreshInterval string        `json:"refreshInterval,omitempty"` // how often the generator is called again when nothing has changed; default 10m
 }
 
 // GeneratorTLS configures the TLS connection to a generator.
 type GeneratorTLS struct {
-	ServerName        string `json:"serverName,omitempty"` // in the generator's certificate; default: its host
+	ServerName        string `json:"serverName,omitempty"` // name expected in the generator's certificate; defaults to its host
 	CACertificate     string `json:"caCertificate,omitempty" max:"262144"`
 	ClientCertificate string `json:"clientCertificate,omitempty" max:"65536"`
 	ClientPrivateKey  string `json:"clientPrivateKey,omitempty" max:"65536"`
 }
 
-// GeneratorResultSpec holds the last good answer of a generator for one cluster. Only
-// Meshwright writes it.
+// GeneratorResultSpec holds a generator's last successful response for one cluster. Only Meshwright writes this
+// kind.
 type GeneratorResultSpec struct {
 	Objects []GeneratedObject `json:"objects" max:"1000"`
 }
 
-// GeneratedObject is an object that a generator gives a cluster.
+// GeneratedObject is an object that a generator supplies for a cluster.
 type GeneratedObject struct {
 	Resource KubernetesObject `json:"resource"`
-	Intents  []Path           `json:"intents,omitempty"` // for which it was made
+	Intents  []Path           `json:"intents,omitempty"` // the intents that the object was generated for
 }
 
 func (g *GeneratorSpec) normalize() {
@@ -66,7 +66,7 @@ func (g *GeneratorSpec) validate(v *field.Violations) {
 	}
 }
 
-// checkDurationWithin refuses a text that is no duration in a range.
+// checkDurationWithin checks that s is a duration from least to most, inclusive.
 func checkDurationWithin(s string, least, most time.Duration) string {
 	if d, err := time.ParseDuration(s); err != nil || d < least || d > most {
 		return fmt.Sprintf("%q is not a duration from %s to %s", field.Clip(s), least, most)
@@ -102,7 +102,7 @@ func GeneratorResultPath(generator, cluster Path) Path {
 	return generator + Path(strings.TrimPrefix(string(cluster), "/v2"))
 }
 
-// ResultCluster returns the cluster of a generator's result.
+// ResultCluster returns the path of the cluster that the generator result at p belongs to.
 func (p Path) ResultCluster() Path {
 	return "/v2" + p[len(p.Parent()):]
 }

@@ -8,26 +8,26 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// GroupSpec is a deployment intent group: a namespace, and the clusters on
+// GroupSpec describes a group (in EMCO's terms, a deployment intent group): a namespace and the clusters on
 // which its apps run.
 type GroupSpec struct {
 	Namespace       string                       `json:"namespace"`
 	LogicalCloud    string                       `json:"logicalCloud,omitempty"`
 	Placements      []Placement                  `json:"placements,omitempty" max:"1000"`
-	ServiceAccounts map[string]string            `json:"serviceAccounts,omitempty" max:"1000"` // by app
-	AppLabels       map[string]map[string]string `json:"appLabels,omitempty" max:"1000"`       // the labels of each app's pods
-	DataPlane       DataPlane                    `json:"dataPlane,omitempty"`                  // default: that of each cluster
+	ServiceAccounts map[string]string            `json:"serviceAccounts,omitempty" max:"1000"` // keyed by app name
+	AppLabels       map[string]map[string]string `json:"appLabels,omitempty" max:"1000"`       // pod labels, keyed by app name
+	DataPlane       DataPlane                    `json:"dataPlane,omitempty"`                  // defaults to each cluster's data plane
 
-	// Clients are apps of the group that may call all of its services.
+	// Clients are the apps in the group that may call all of the group's services.
 	Clients []GroupClient `json:"clients,omitempty" max:"16"`
-	// SidecarScope generates a Sidecar for the namespace, so that its proxies
-	// receive only the configuration of services that clients there may call.
+	// SidecarScope generates a Sidecar resource for the namespace, so that its proxies receive configuration
+	// only for the services that clients in the namespace may call.
 	SidecarScope bool `json:"sidecarScope,omitempty"`
-	// GatewayAPI generates objects of the Kubernetes Gateway API instead of
-	// Istio's Gateway and VirtualService where they can express the same.
+	// GatewayAPI generates Kubernetes Gateway API objects instead of Istio's Gateway and VirtualService
+	// wherever they can express the same configuration.
 	GatewayAPI bool `json:"gatewayApi,omitempty"`
 
-	// AppContexts are the deployments by EMCO whose pods may be running. See docs/design/emco-lifecycle.md.
+	// AppContexts are the EMCO deployments whose pods may be running. See docs/design/emco-lifecycle.md.
 	AppContexts []AppContext `json:"appContexts,omitempty" max:"100"`
 }
 
@@ -38,21 +38,19 @@ type AppContext struct {
 	Active bool `json:"active,omitempty"`
 }
 
-// Placement names the clusters on which one app runs: the listed ones and those
-// that match the selector.
+// Placement specifies the clusters on which one app runs: the listed clusters and any that match the selector.
 type Placement struct {
 	App       string    `json:"app"`
-	DataPlane DataPlane `json:"dataPlane,omitempty"` // default: that of the group
+	DataPlane DataPlane `json:"dataPlane,omitempty"` // defaults to the group's data plane
 
-	// PlacementIntent is the name that the placement has in EMCO's form, as
-	// GENERIC-PLACEMENT-INTENT/APP-INTENT.
+	// PlacementIntent is the placement's name in EMCO's API, in the form GENERIC-PLACEMENT-INTENT/APP-INTENT.
 	PlacementIntent string `json:"placementIntent,omitempty"` // default placements/APP
 
 	Clusters []ClusterRef `json:"clusters,omitempty" max:"10000"`
 	Selector *Selector    `json:"selector,omitempty"`
 }
 
-// IntentName returns the name that the placement has in EMCO's form.
+// IntentName returns the placement's name in EMCO's API.
 func (p *Placement) IntentName() string {
 	if p.PlacementIntent != "" {
 		return p.PlacementIntent
@@ -60,13 +58,13 @@ func (p *Placement) IntentName() string {
 	return "placements/" + p.App
 }
 
-// SplitIntentName returns the two parts of the name that the placement has in EMCO's form.
+// SplitIntentName returns the two parts of [Placement.IntentName].
 func (p *Placement) SplitIntentName() (placementIntent, appIntent string) {
 	placementIntent, appIntent, _ = strings.Cut(p.IntentName(), "/")
 	return placementIntent, appIntent
 }
 
-// ClusterSelector returns the clusters of the placement.
+// ClusterSelector returns the selector for the placement's clusters.
 func (p *Placement) ClusterSelector() ClusterSelector {
 	return ClusterSelector{Clusters: p.Clusters, Selector: p.Selector}
 }
@@ -77,7 +75,7 @@ func (g *GroupSpec) IsLeftToEMCO() bool { return len(g.AppContexts) > 0 || len(g
 func (g *GroupSpec) normalize() {}
 
 func (g *GroupSpec) validate(v *field.Violations) {
-	if g.Namespace != "" || g.LogicalCloud == "" { // else it is that of the logical cloud
+	if g.Namespace != "" || g.LogicalCloud == "" { // otherwise the logical cloud's namespace is used
 		v.In("namespace").Check(field.CheckDNSLabel(g.Namespace))
 	}
 	g.DataPlane.validate(v)
@@ -87,15 +85,15 @@ func (g *GroupSpec) validate(v *field.Violations) {
 		p, at := &g.Placements[i], v.In("placements").At(i)
 		at.In("app").Check(field.CheckName(p.App))
 		if first, ok := apps[p.App]; ok {
-			at.In("app").Add("%q is placed at index %d already: name its clusters there", p.App, first)
+			at.In("app").Add("%q already has a placement at index %d: list all of its clusters there", p.App, first)
 		} else {
 			apps[p.App] = i
 		}
 		if above, name := p.SplitIntentName(); p.PlacementIntent != "" && (field.CheckName(above) != "" || field.CheckName(name) != "") {
-			at.In("placementIntent").Add("%q must be written GENERIC-PLACEMENT-INTENT/APP-INTENT", field.Clip(p.PlacementIntent))
+			at.In("placementIntent").Add("%q must have the form GENERIC-PLACEMENT-INTENT/APP-INTENT", field.Clip(p.PlacementIntent))
 		}
 		if first, ok := names[p.IntentName()]; ok && p.App != g.Placements[first].App {
-			at.In("placementIntent").Add("%q is the name of the placement at index %d already", p.IntentName(), first)
+			at.In("placementIntent").Add("%q is already the name of the placement at index %d", p.IntentName(), first)
 		} else {
 			names[p.IntentName()] = i
 		}
@@ -103,7 +101,7 @@ func (g *GroupSpec) validate(v *field.Violations) {
 		p.DataPlane.validate(at)
 		p.Selector.validate(at.In("selector"))
 		if len(p.Clusters) == 0 && p.Selector == nil {
-			at.Add("has no cluster: give clusters, a selector, or both")
+			at.Add("selects no clusters: specify clusters, a selector, or both")
 		}
 	}
 	for i, c := range g.AppContexts {

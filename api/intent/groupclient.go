@@ -7,10 +7,10 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// GroupClient is an app that each service of its group inherits as a client. See docs/design/group-clients.md.
+// GroupClient is an app that every service in its group inherits as a client. See docs/design/group-clients.md.
 type GroupClient struct {
-	Name  string   `json:"name"`                     // of the app, and of the inherited clients
-	Allow []string `json:"allow,omitempty" max:"32"` // such as "GET /metrics"; without it, all calls are allowed
+	Name  string   `json:"name"`                     // the app's name, also used for the inherited clients
+	Allow []string `json:"allow,omitempty" max:"32"` // for example "GET /metrics"; if omitted, all calls are allowed
 }
 
 func validateGroupClients(v *field.Violations, clients []GroupClient) {
@@ -33,7 +33,7 @@ func validateGroupClients(v *field.Violations, clients []GroupClient) {
 func checkCall(call string) string {
 	method, path, hasPath := strings.Cut(call, " ")
 	if !hasPath || method != strings.ToUpper(method) {
-		return "must be a method in capitals and a path, such as GET /metrics"
+		return "must be an uppercase method and a path, such as GET /metrics"
 	}
 	return cmp.Or(field.CheckAccess(method), field.CheckAuthorizationPath(path))
 }

@@ -4,8 +4,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// IstioResourceSpec is an Istio object that is delivered unchanged to the
-// chosen clusters.
+// IstioResourceSpec is an Istio object that is delivered unchanged to the selected clusters.
 type IstioResourceSpec struct {
 	Clusters ClusterSelector  `json:"clusters"`
 	Resource KubernetesObject `json:"resource"`
@@ -18,7 +17,7 @@ func (r *IstioResourceSpec) validate(v *field.Violations) {
 	validateClusterRefs(at.In("clusters"), r.Clusters.Clusters)
 	r.Clusters.Selector.validate(at.In("selector"))
 	if len(r.Clusters.Clusters) == 0 && r.Clusters.Selector == nil {
-		at.Add("has no cluster: give clusters, a selector, or both")
+		at.Add("selects no clusters: specify clusters, a selector, or both")
 	}
 	r.Resource.validate(v.In("resource"))
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// KeySetSpec holds the public keys that were last fetched from the jwksUri of some services.
-// Only Meshwright writes it.
+// KeySetSpec holds the public keys most recently fetched from a jwksUri that one or more services use. Only
+// Meshwright writes this kind.
 type KeySetSpec struct {
 	URI     string `json:"uri"`
 	JWKS    string `json:"jwks,omitempty" max:"65536"` // "" until a fetch has succeeded
@@ -32,8 +32,8 @@ func KeySetPath(uri string) Path {
 	return Path("/v2/key-sets/" + hex.EncodeToString(sum[:16]))
 }
 
-// HasKeySet reports whether Meshwright fetches the keys of a rule. It does not fetch them from
-// a Kubernetes Service, whose name has another meaning on each cluster.
+// HasKeySet reports whether Meshwright fetches the rule's keys. It does not fetch keys from a Kubernetes
+// Service, because the Service's name resolves differently in each cluster.
 func (j *JWTRule) HasKeySet() bool {
 	u, err := url.Parse(j.JWKSURI)
 	if err != nil || u.Host == "" {

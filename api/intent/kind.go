@@ -8,7 +8,7 @@ import (
 // Kind is the type of an object in the REST tree.
 type Kind string
 
-// The kinds. [Kind.Template] returns the path of each.
+// Valid values of [Kind]. [Kind.Template] returns each kind's path template.
 const (
 	KindCluster         Kind = "Cluster"
 	KindLogicalCloud    Kind = "LogicalCloud"
@@ -26,12 +26,12 @@ const (
 	KindGenerator       Kind = "Generator"
 	KindGeneratorResult Kind = "GeneratorResult" // written by Meshwright only
 
-	KindAgentCA     Kind = "AgentAuthority" // there is at most one
+	KindAgentCA     Kind = "AgentAuthority" // singleton
 	KindAgent       Kind = "Agent"          // written by Meshwright only
 	KindSharedToken Kind = "SharedToken"    // written by Meshwright only
 	KindJoinRequest Kind = "JoinRequest"    // written by Meshwright only
 
-	KindMeshCA       Kind = "MeshCA"       // there is at most one
+	KindMeshCA       Kind = "MeshCA"       // singleton
 	KindFormerDomain Kind = "FormerDomain" // written by Meshwright only
 
 	KindRollout Kind = "Rollout" // written by Meshwright only
@@ -40,17 +40,17 @@ const (
 	KindDrainingRoute Kind = "Retention" // written by Meshwright only
 )
 
-// Kinds lists the kinds that users write, parents before children. The agent authority has
-// a path of its own.
+// Kinds lists the user-writable kinds, parents before children. It excludes the agent CA, which has a dedicated
+// path.
 var Kinds = []Kind{
 	KindCluster, KindLogicalCloud, KindGroup, KindTrafficGroup, KindService, KindClient,
 	KindAccessPoint, KindRoutingRule, KindExternalService, KindIstioResource, KindProject, KindRoleBinding, KindGenerator,
 }
 
-// AllKinds are all kinds, in the order of the records of a State.
+// AllKinds lists all kinds, in the order in which a State stores its records.
 var AllKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindAgentCA, KindAgent, KindRollout, KindKeySet, KindSharedToken, KindJoinRequest, KindDrainingRoute, KindMeshCA, KindFormerDomain)
 
-// kindDetails has how messages call an object of a kind, and an empty spec.
+// kindDetails holds each kind's noun for use in messages, and a constructor for its spec.
 var kindDetails = map[Kind]struct {
 	noun    string
 	newSpec func() Spec
@@ -69,7 +69,7 @@ var kindDetails = map[Kind]struct {
 	KindRoleBinding:     {"role binding", func() Spec { return &RoleBindingSpec{} }},
 	KindGenerator:       {"generator", func() Spec { return &GeneratorSpec{} }},
 	KindGeneratorResult: {"generator result", func() Spec { return &GeneratorResultSpec{} }},
-	KindAgentCA:         {"agent authority", func() Spec { return &AgentCASpec{} }},
+	KindAgentCA:         {"agent CA", func() Spec { return &AgentCASpec{} }},
 	KindAgent:           {"agent record", func() Spec { return &AgentSpec{} }},
 	KindSharedToken:     {"shared token", func() Spec { return &SharedTokenSpec{} }},
 	KindJoinRequest:     {"join request", func() Spec { return &JoinRequestSpec{} }},
@@ -77,14 +77,13 @@ var kindDetails = map[Kind]struct {
 	KindMeshCA:          {"mesh CA", func() Spec { return &MeshCASpec{} }},
 	KindFormerDomain:    {"former trust domain", func() Spec { return &FormerDomainSpec{} }},
 	KindKeySet:          {"key set", func() Spec { return &KeySetSpec{} }},
-	KindDrainingRoute:   {"retention", func() Spec { return &DrainingRouteSpec{} }},
+	KindDrainingRoute:   {"draining route", func() Spec { return &DrainingRouteSpec{} }},
 }
 
-// Noun returns how messages call an object of kind k, such as "external service".
+// Noun returns the name that messages use for an object of kind k, such as "external service".
 func (k Kind) Noun() string { return kindDetails[k].noun }
 
-// NewSpec returns an empty spec for a kind, to decode into, or nil for an
-// unknown kind.
+// NewSpec returns an empty spec of kind k to decode into, or nil if k is unknown.
 func NewSpec(k Kind) Spec {
 	if details, ok := kindDetails[k]; ok {
 		return details.newSpec()
@@ -103,8 +102,7 @@ func (k Kind) Template() string {
 	return ""
 }
 
-// Parent returns the kind of the objects above those of kind k, or "" at the
-// top of the tree.
+// Parent returns the parent kind of k, or "" if k is at the top of the tree.
 func (k Kind) Parent() Kind {
 	for _, t := range pathTemplates {
 		if t.kind == k {

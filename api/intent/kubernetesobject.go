@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// GeneratedPrefix begins the names of all generated objects. Intents can't use
-// names with it for other objects.
+// GeneratedPrefix is the name prefix of all generated objects. Intents can't use it in the names of other
+// objects.
 const GeneratedPrefix = "mw-"
 
 // KubernetesObject is a Kubernetes object. Its spec is validated by Istio's rules.
@@ -24,11 +24,10 @@ type KubernetesObject struct {
 	Spec       json.RawMessage    `json:"spec,omitempty"`
 }
 
-// KubernetesMetadata has the fields of a Kubernetes object's metadata that its author
-// may set.
+// KubernetesMetadata holds the metadata fields that the author of a Kubernetes object may set.
 type KubernetesMetadata struct {
 	Name        string            `json:"name"`
-	Namespace   string            `json:"namespace,omitempty"` // default: the group's
+	Namespace   string            `json:"namespace,omitempty"` // defaults to the group's namespace
 	Labels      map[string]string `json:"labels,omitempty"`
 	Annotations map[string]string `json:"annotations,omitempty" max:"262144"`
 }
@@ -42,14 +41,13 @@ func (o *KubernetesObject) Group() string {
 	return group
 }
 
-// normalize rewrites the spec as compact JSON with sorted members, so that equal specs
-// have equal bytes.
+// normalize rewrites the spec as compact JSON with sorted keys, so that equal specs have identical bytes.
 func (o *KubernetesObject) normalize() {
 	if string(o.Spec) == "null" {
 		o.Spec = nil
 	}
 	d := json.NewDecoder(bytes.NewReader(o.Spec))
-	d.UseNumber() // numbers keep their digits
+	d.UseNumber() // preserve the precision of numbers
 	var spec any
 	if d.Decode(&spec) != nil || d.More() {
 		return
@@ -91,7 +89,7 @@ func (o *KubernetesObject) validate(v *field.Violations) {
 	}
 }
 
-// Key returns the identity of the object in a namespace: API group, kind, namespace and name.
+// Key returns a unique key for the object when placed in namespace, in the form GROUP/KIND/NAMESPACE/NAME.
 func (o *KubernetesObject) Key(namespace string) string {
 	return strings.Join([]string{o.Group(), o.Kind, namespace, o.Metadata.Name}, "/")
 }

@@ -17,8 +17,8 @@ func TestLeaseValidate(t *testing.T) {
 	}
 	err := Lease{Name: "a b", Holder: strings.Repeat("x", 1025), Duration: "999ms"}.Validate()
 	want := &Error{Kind: Invalid, Detail: "the lease is invalid", Violations: []field.Violation{
-		{Field: "/name", Message: `"a b" must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`},
-		{Field: "/holder", Message: "must be at most 1024 bytes, has 1025"},
+		{Field: "/name", Message: `"a b" must start and end with a letter or digit and contain only letters, digits, '-', '_' and '.'`},
+		{Field: "/holder", Message: "must be at most 1024 bytes, but is 1025"},
 		{Field: "/duration", Message: `"999ms" is not a duration from 1s to 24h`},
 	}}
 	if diff := cmp.Diff(error(want), err); diff != "" {

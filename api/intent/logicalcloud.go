@@ -6,10 +6,10 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// LogicalCloudSpec is a logical cloud, as EMCO calls the namespace that the groups of a
-// project share. A group that names one needs no namespace of its own.
+// LogicalCloudSpec describes a logical cloud, EMCO's term for a namespace that a project's groups share. A
+// group that refers to a logical cloud does not need its own namespace.
 type LogicalCloudSpec struct {
-	Namespace string `json:"namespace,omitempty"` // default: default, like EMCO's clouds of level 0
+	Namespace string `json:"namespace,omitempty"` // defaults to "default", as in EMCO's level 0 clouds
 }
 
 func (l *LogicalCloudSpec) normalize() {

@@ -13,10 +13,11 @@ const MeshCAPath Path = "/v2/mesh-ca"
 // root rotation. At most one of Next and PreviousRoot is set. Package internal/meshca validates it.
 type MeshCASpec struct {
 	Current      IssuingCA `json:"current"`
-	Next         IssuingCA `json:"next,omitzero"`          // its root is trusted, but it signs nothing yet
-	PreviousRoot string    `json:"previousRoot,omitempty"` // PEM; it is still trusted
+	Next         IssuingCA `json:"next,omitzero"`          // its root is already trusted, but it does not sign yet
+	PreviousRoot string    `json:"previousRoot,omitempty"` // PEM; still trusted
 
-	// ChangedAt is when an admin last changed the spec. Unlike the metadata, it stays the same in a restore.
+	// ChangedAt is when an admin last changed the spec. Unlike the metadata timestamps, it is preserved by a
+	// restore.
 	ChangedAt time.Time `json:"changedAt"`
 }
 
@@ -33,13 +34,13 @@ func (*MeshCASpec) validate(*field.Violations) {}
 // MeshCASpec returns the spec of the mesh CA.
 func (o *Object) MeshCASpec() *MeshCASpec { return o.Spec.(*MeshCASpec) }
 
-// CASource says who provides the CA with which a cluster's istiod signs the certificates of pods.
+// CASource specifies who provides the CA that a cluster's istiod uses to sign pod certificates.
 type CASource string
 
 // The sources of a cluster's mesh CA.
 const (
-	CAFromHub     CASource = "hub"     // the hub issues and renews it
-	CAFromCluster CASource = "cluster" // istiod signs for itself, or the cluster has its own PKI
+	CAFromHub     CASource = "hub"     // the hub issues and renews the CA
+	CAFromCluster CASource = "cluster" // istiod uses a self-signed CA, or the cluster has its own PKI
 )
 
 // ZtunnelRejectsHubCA explains why a cluster with a CA from the hub can't have ambient pods.

@@ -2,8 +2,8 @@ package intent
 
 import "time"
 
-// Metadata has the fields that all objects have besides their spec. Users write the fields up to
-// Labels, and the store sets the others.
+// Metadata holds the fields that are common to all objects. Users write Name through Labels, and the store sets
+// the other fields.
 type Metadata struct {
 	Name        string            `json:"name"`
 	Description string            `json:"description,omitempty"`
@@ -12,13 +12,13 @@ type Metadata struct {
 	Labels      map[string]string `json:"labels,omitempty"`
 
 	ResourceVersion string    `json:"resourceVersion,omitempty"` // revision that last changed the object
-	Generation      int64     `json:"generation,omitempty"`      // counts changes of spec
+	Generation      int64     `json:"generation,omitempty"`      // incremented on each spec change
 	CreatedAt       time.Time `json:"createdAt,omitzero"`
 	UpdatedAt       time.Time `json:"updatedAt,omitzero"`
-	QuarantinedAt   time.Time `json:"quarantinedAt,omitzero"` // of a cluster; no write of the object changes it
-	RetiredAt       time.Time `json:"retiredAt,omitzero"`     // likewise
+	QuarantinedAt   time.Time `json:"quarantinedAt,omitzero"` // clusters only; not affected by writes to the cluster record
+	RetiredAt       time.Time `json:"retiredAt,omitzero"`     // clusters only; not affected by writes to the cluster record
 }
 
-// SetLabel names the set to which an object belongs: those that one folder of files describes, for
-// example. The entries of a document's lists have the label of the document.
+// SetLabel is the label that names an object's apply set, such as the objects described by one directory of
+// files. Objects nested in a document inherit the document's label.
 const SetLabel = "meshwright.io/set"

@@ -14,12 +14,11 @@ import (
 type Spec interface {
 	// normalize replaces alternative spellings and fills in defaults.
 	normalize()
-	// validate adds all violations that the spec has by itself.
+	// validate adds all violations that can be detected from the spec alone.
 	validate(v *field.Violations)
 }
 
-// Object is one object of the REST tree. Stored objects are shared between
-// goroutines and must not be changed.
+// Object is one object in the REST tree. Stored objects are shared between goroutines and must not be modified.
 type Object struct {
 	Path     Path     `json:"-"`
 	Metadata Metadata `json:"metadata"`
@@ -29,16 +28,16 @@ type Object struct {
 // Kind returns the kind of the object.
 func (o *Object) Kind() Kind { return o.Path.Kind() }
 
-// IsQuarantined reports whether the object, which may be nil, is the record of a quarantined cluster.
+// IsQuarantined reports whether o is a quarantined cluster. o may be nil.
 func (o *Object) IsQuarantined() bool { return o != nil && !o.Metadata.QuarantinedAt.IsZero() }
 
-// IsRetired reports whether the object, which may be nil, is the record of a retired cluster. That cluster may be quarantined, too.
+// IsRetired reports whether o is a retired cluster, which may also be quarantined. o may be nil.
 func (o *Object) IsRetired() bool { return o != nil && !o.Metadata.RetiredAt.IsZero() }
 
-// IsShutOut reports whether the object, which may be nil, is the record of a quarantined or retired cluster.
+// IsShutOut reports whether o is a quarantined or retired cluster. o may be nil.
 func (o *Object) IsShutOut() bool { return o.IsQuarantined() || o.IsRetired() }
 
-// ShutOutReason returns "retired" or "quarantined" for a cluster that is shut out.
+// ShutOutReason returns "retired" or "quarantined". It is meaningful only if [Object.IsShutOut] is true.
 func (o *Object) ShutOutReason() string {
 	if o.IsRetired() {
 		return "retired"
@@ -52,12 +51,12 @@ func (o *Object) Revision() Revision {
 	return Revision(n)
 }
 
-// Normalize replaces alternative spellings in a decoded object with the one
-// that is stored, and fills in defaults. Call it once, before Validate.
+// Normalize converts a decoded object's values to their canonical form and fills in defaults. Call it once,
+// before Validate.
 func (o *Object) Normalize() { o.Spec.normalize() }
 
-// Validate checks the object by itself and returns an [Error] of kind [Invalid]
-// with all violations, or nil. Call [Object.Normalize] first.
+// Validate checks the object in isolation and returns an [Error] of kind [Invalid] with all violations, or nil.
+// Call [Object.Normalize] first.
 func (o *Object) Validate() error {
 	var v field.Violations
 	field.CheckSizes(v.In("spec"), o.Spec)
@@ -69,13 +68,13 @@ func (o *Object) Validate() error {
 	if msg := field.CheckName(o.Metadata.Name); msg != "" {
 		m.In("name").Add("%s", msg)
 	} else if o.Metadata.Name != o.Path.Name() {
-		m.In("name").Add("%q is not the name in the path, %q", o.Metadata.Name, o.Path.Name())
+		m.In("name").Add("%q does not match the name in the path, %q", o.Metadata.Name, o.Path.Name())
 	}
 	for _, f := range []struct{ field, value string }{
 		{"description", o.Metadata.Description}, {"userData1", o.Metadata.UserData1}, {"userData2", o.Metadata.UserData2},
 	} {
 		if len(f.value) > 4096 {
-			m.In(f.field).Add("must be at most 4096 bytes, has %d", len(f.value))
+			m.In(f.field).Add("must be at most 4096 bytes, but is %d", len(f.value))
 		}
 	}
 	m.In("labels").CheckLabels(o.Metadata.Labels)

@@ -17,9 +17,9 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// TestValidate runs testdata/validate/*.txt. Such a file names a path and a
-// legal base body; each further line in braces is a merge patch (RFC 7386) of
-// it, followed by the violations of the patched body, or by "legal".
+// TestValidate runs the cases in testdata/validate/*.txt. Each file specifies a path and a valid base body.
+// Every later line in braces is a merge patch (RFC 7386) for that body, followed by the expected violations, or
+// by "legal" if there are none.
 func TestValidate(t *testing.T) {
 	files := testfile.Glob(t, "testdata/validate/*.txt")
 	for _, file := range files {
@@ -49,7 +49,7 @@ func TestValidate(t *testing.T) {
 	}
 }
 
-// verdict returns the violations of a patched body, one a line.
+// verdict applies patch to base and returns the resulting violations, one per line.
 func verdict(t *testing.T, path Path, base []byte, patch string) string {
 	t.Helper()
 	patchJSON, err := yaml.YAMLToJSON([]byte(expandWords(patch)))
@@ -76,13 +76,13 @@ func verdict(t *testing.T, path Path, base []byte, patch string) string {
 	return out.String()
 }
 
-// expandWords replaces words that stand for values too long for a test file.
+// expandWords expands the placeholders for values that are too long for a test file.
 func expandWords(s string) string {
 	return strings.NewReplacer("$LONG64", strings.Repeat("x", 64), "$LONG2000", strings.Repeat("x", 2000),
 		"$LONG5000", strings.Repeat("x", 5000), "$CERT", testCert, "$KEY", testKey, "$OTHERKEY", otherKey).Replace(s)
 }
 
-// nothingRefused lists the fields in which every value of the type is legal.
+// nothingRefused lists the fields for which every value of the field's type is valid.
 var nothingRefused = map[string]string{
 	"Cluster /spec/allowUnauthenticated":                                         "a boolean",
 	"Cluster /spec/planned":                                                      "a boolean",
@@ -97,8 +97,8 @@ var nothingRefused = map[string]string{
 	"RoutingRule /spec/cors/allowCredentials":                                    "a boolean",
 }
 
-// TestEveryFieldHasRefusedCase requires that the files of TestValidate have a
-// refused case for each field of each kind.
+// TestEveryFieldHasRefusedCase checks that TestValidate's files contain a rejected case for every field of
+// every kind.
 func TestEveryFieldHasRefusedCase(t *testing.T) {
 	refused := map[Kind][]string{}
 	files := testfile.Glob(t, "testdata/validate/*.txt")
@@ -116,7 +116,7 @@ func TestEveryFieldHasRefusedCase(t *testing.T) {
 	}
 	for _, kind := range Kinds {
 		fields := leaves("/spec", reflect.TypeOf(NewSpec(kind)).Elem())
-		if kind == KindCluster { // metadata is the same for all
+		if kind == KindCluster { // metadata is the same for all kinds
 			fields = append(fields, "/metadata/name", "/metadata/description", "/metadata/userData1", "/metadata/userData2", "/metadata/labels/*")
 		}
 		for _, field := range fields {
@@ -128,8 +128,7 @@ func TestEveryFieldHasRefusedCase(t *testing.T) {
 	}
 }
 
-// leaves lists the JSON pointers of a type's innermost fields, with * for an index or
-// key.
+// leaves returns the JSON pointers of t's leaf fields, with * in place of an index or key.
 func leaves(pointer string, t reflect.Type) []string {
 	switch {
 	case t == reflect.TypeFor[json.RawMessage](), t == reflect.TypeFor[LegacyIstio]():
@@ -145,7 +144,7 @@ func leaves(pointer string, t reflect.Type) []string {
 	for i := range t.NumField() {
 		name, _, _ := strings.Cut(t.Field(i).Tag.Get("json"), ",")
 		if name == "istio" && t == reflect.TypeFor[ServiceSpec]() {
-			continue // gone when Normalize has run: its fields are refused where it moves them
+			continue // Normalize moves these fields, so they are validated at their new location
 		}
 		out = append(out, leaves(pointer+"/"+name, t.Field(i).Type)...)
 	}
@@ -156,8 +155,8 @@ func matches(pattern, pointer string) bool {
 	return slices.EqualFunc(strings.Split(pattern, "/"), strings.Split(pointer, "/"), func(want, got string) bool { return want == "*" || want == got })
 }
 
-// TestSizes checks the limits of lists, maps and texts in all places. An object
-// that is too large gets no other violations.
+// TestSizes checks the size limits of all lists, maps and strings. No other violations are reported for an
+// object that is too large.
 func TestSizes(t *testing.T) {
 	many := func(n int, entry string) string {
 		return strings.TrimSuffix(strings.Repeat(entry+",", n), ",")
@@ -168,16 +167,16 @@ func TestSizes(t *testing.T) {
 		spec string
 		want []string
 	}{
-		{"/v2/projects/p/composite-apps/c/v1/deployment-intent-groups/g", `{"logicalCloud":"` + long + `"}`, []string{"/spec/logicalCloud must be at most 1024 bytes, has 1025"}},
-		{serviceAt + "/clients/x", `{"namespaces":[` + many(65, `"."`) + `],"cidrs":[` + many(256, `"."`) + `]}`, []string{"/spec/namespaces must have at most 64 entries, has 65"}},
-		{serviceAt + "/clients/x/access-points/x", `{"users":[` + many(65, `{}`) + `]}`, []string{"/spec/users must have at most 64 entries, has 65"}},
+		{"/v2/projects/p/composite-apps/c/v1/deployment-intent-groups/g", `{"logicalCloud":"` + long + `"}`, []string{"/spec/logicalCloud must be at most 1024 bytes, but is 1025"}},
+		{serviceAt + "/clients/x", `{"namespaces":[` + many(65, `"."`) + `],"cidrs":[` + many(256, `"."`) + `]}`, []string{"/spec/namespaces must have at most 64 entries, but has 65"}},
+		{serviceAt + "/clients/x/access-points/x", `{"users":[` + many(65, `{}`) + `]}`, []string{"/spec/users must have at most 64 entries, but has 65"}},
 		{
 			serviceAt + "/clients/x/access-points/x", `{"users":[{"claims":{"a":["` + long + `"],"` + long + `":[]}}]}`,
-			[]string{"/spec/users/0/claims/a/0 must be at most 1024 bytes, has 1025", "/spec/users/0/claims must be at most 1024 bytes, has 1025"},
+			[]string{"/spec/users/0/claims/a/0 must be at most 1024 bytes, but is 1025", "/spec/users/0/claims must be at most 1024 bytes, but is 1025"},
 		},
-		{serviceAt, `{"jwt":[{"jwks":"` + strings.Repeat("x", 65537) + `"}]}`, []string{"/spec/jwt/0/jwks must be at most 65536 bytes, has 65537"}},
-		{serviceAt, `{"ports":[` + many(33, `{}`) + `]}`, []string{"/spec/ports must have at most 32 entries, has 33"}},
-		{serviceAt + "/routing-rules/x", `{"match":[{"methods":[` + many(257, `""`) + `]}]}`, []string{"/spec/match/0/methods must have at most 256 entries, has 257"}},
+		{serviceAt, `{"jwt":[{"jwks":"` + strings.Repeat("x", 65537) + `"}]}`, []string{"/spec/jwt/0/jwks must be at most 65536 bytes, but is 65537"}},
+		{serviceAt, `{"ports":[` + many(33, `{}`) + `]}`, []string{"/spec/ports must have at most 32 entries, but has 33"}},
+		{serviceAt + "/routing-rules/x", `{"match":[{"methods":[` + many(257, `""`) + `]}]}`, []string{"/spec/match/0/methods must have at most 256 entries, but has 257"}},
 	} {
 		o, err := DecodeObject(test.path, []byte(`{"metadata":{"name":"`+test.path.Name()+`"},"spec":`+test.spec+`}`))
 		if err != nil {
@@ -235,7 +234,7 @@ func FuzzDecodeObjectValidate(f *testing.F) {
 			t.Fatalf("the encoded object can't be decoded: %v\n%s", err, data)
 		}
 		again.Normalize()
-		if o.Validate() != nil { // an empty list is refused, and is not written
+		if o.Validate() != nil { // an empty list is invalid, but is omitted when encoding
 			return
 		}
 		if diff := cmp.Diff(once, verdictOf(t, again)); diff != "" {
@@ -244,7 +243,7 @@ func FuzzDecodeObjectValidate(f *testing.F) {
 	})
 }
 
-// verdictOf returns an object as JSON, and the error of Validate.
+// verdictOf returns o as JSON, followed by its validation error, if any.
 func verdictOf(t *testing.T, o *Object) string {
 	data, err := json.Marshal(o)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestInvalidState checks that states are refused that no object of the kind can have.
+// TestInvalidState checks that a state is rejected if it is impossible for the object's kind.
 func TestInvalidState(t *testing.T) {
 	cluster, service := ClusterPath("acme", "a"), serviceAt
 	for name, c := range map[string]struct {

@@ -2,30 +2,31 @@ package intent
 
 import "github.com/fxamacker/cbor/v2"
 
-// MaxOps limits the operations of POST /v2/transactions, and those of one batch that the server writes itself.
+// MaxOps is the maximum number of operations in a POST /v2/transactions request, and in a batch that the hub
+// writes itself.
 const MaxOps = 1000
 
 // Method is the HTTP method of an operation.
 type Method string
 
-// The methods.
+// Valid values of [Method].
 const (
-	Create Method = "POST"   // must not exist
+	Create Method = "POST"   // the object must not exist
 	Put    Method = "PUT"    // create or replace
-	Delete Method = "DELETE" // must exist
+	Delete Method = "DELETE" // the object must exist
 )
 
-// Op is one change of one object.
+// Op is a single change to one object.
 type Op struct {
 	Method      Method   `json:"method"`
 	Path        Path     `json:"path"`
-	Object      *Object  `json:"object,omitempty"`      // not for Delete
-	IfMatch     []string `json:"ifMatch,omitempty"`     // any of these resourceVersions, or "*"
-	IfNoneMatch bool     `json:"ifNoneMatch,omitempty"` // must not exist
-	Cascade     bool     `json:"cascade,omitempty"`     // delete everything below the object, too
-	Prune       bool     `json:"prune,omitempty"`       // the Delete follows from a missing document: nobody has named the object
+	Object      *Object  `json:"object,omitempty"`      // nil for Delete
+	IfMatch     []string `json:"ifMatch,omitempty"`     // the object must have one of these resourceVersions; "*" matches any
+	IfNoneMatch bool     `json:"ifNoneMatch,omitempty"` // the object must not exist
+	Cascade     bool     `json:"cascade,omitempty"`     // also delete the object's descendants
+	Prune       bool     `json:"prune,omitempty"`       // the Delete is implied by a missing document, not requested by name
 
-	State *ObjectState `json:"state,omitempty"` // of an object that the operation creates, from an export
+	State *ObjectState `json:"state,omitempty"` // exported state for an object that the operation creates
 }
 
 // PutOp returns the operation that creates or replaces an object whose only metadata is its name.
@@ -33,7 +34,7 @@ func PutOp(p Path, spec Spec) Op {
 	return Op{Method: Put, Path: p, Object: &Object{Path: p, Metadata: Metadata{Name: p.Name()}, Spec: spec}}
 }
 
-// UnmarshalCBOR decodes the object according to the path.
+// UnmarshalCBOR decodes an operation, using its path to determine the type of the object's spec.
 func (op *Op) UnmarshalCBOR(data []byte) error {
 	type plain Op
 	aux := struct {
@@ -59,7 +60,7 @@ func PathsOf(ops []Op) []Path {
 // Effect is the outcome of one operation for its object.
 type Effect string
 
-// The effects.
+// Valid values of [Effect].
 const (
 	Created   Effect = "created"
 	Replaced  Effect = "replaced"

@@ -56,8 +56,8 @@ var segmentAliases = map[string]string{
 	"security":             "access-points",
 }
 
-// ParsePath parses the REST path of an object, replaces aliases of segments,
-// and checks each name. Its errors have the kind [Malformed].
+// ParsePath parses the REST path of an object. It replaces segment aliases with their canonical spellings and
+// validates each name. If s is invalid, it returns an [Error] of kind [Malformed].
 func ParsePath(s string) (Path, Kind, error) {
 	trimmed := strings.Trim(s, "/")
 	parts := strings.Split(trimmed, "/")
@@ -72,11 +72,11 @@ func ParsePath(s string) (Path, Kind, error) {
 			return Path("/" + strings.Join(parts, "/")), t.kind, nil
 		}
 	}
-	return "", "", Errorf(Malformed, "%q is not the path of an object: see the OpenAPI document for the resource tree", field.Clip(s))
+	return "", "", Errorf(Malformed, "%q is not an object path: see the OpenAPI document for the resource tree", field.Clip(s))
 }
 
-// match reports whether the segments follow the template, and replaces aliases in
-// them. An illegal name is returned as an error.
+// match reports whether parts match the template, and replaces aliases in parts in place. If parts match but
+// contain an invalid name, it also returns an error.
 func (t pathTemplate) match(parts []string) (*Error, bool) {
 	var bad *Error
 	for i, want := range t.segments {
@@ -169,8 +169,8 @@ func (p Path) IsWithin(root Path) bool {
 	return p == root || root == "" || strings.HasPrefix(string(p), string(root)+"/")
 }
 
-// IsDeletedWith reports whether p is root, or goes with it in a cascading deletion. A project
-// is not the parent of the objects within it.
+// IsDeletedWith reports whether p is root or would be removed by a cascading deletion of root. Deleting a
+// project does not cascade to the objects in it.
 func (p Path) IsDeletedWith(root Path) bool {
 	return p == root || p.IsWithin(root) && root.Kind() != KindProject
 }
@@ -188,7 +188,7 @@ func (p Path) Collection() string {
 	return string(p[:i])
 }
 
-// Parent returns the path of the object above p, or "" at the top of the tree.
+// Parent returns the path of p's parent object, or "" if p is at the top of the tree.
 func (p Path) Parent() Path {
 	switch kind := p.Kind(); {
 	case kind.Parent() == "":
@@ -232,7 +232,7 @@ func (p Path) firstSegments(n int) Path {
 	return ""
 }
 
-// Project returns the path of the project that p is in, or "".
+// Project returns the path of the project that contains p, or "" if p is not in a project.
 func (p Path) Project() Path {
 	if !strings.HasPrefix(string(p), "/v2/projects/") {
 		return ""
@@ -240,8 +240,7 @@ func (p Path) Project() Path {
 	return p.firstSegments(3)
 }
 
-// Group returns the deployment intent group that p is, or that p is below, or
-// "".
+// Group returns the path of the group that contains p, p itself if it is a group, and otherwise "".
 func (p Path) Group() Path {
 	if !strings.HasPrefix(string(p), "/v2/projects/") {
 		return ""
@@ -249,7 +248,7 @@ func (p Path) Group() Path {
 	return p.firstSegments(8)
 }
 
-// Service returns the inbound intent that p is, or that p is below, or "".
+// Service returns the path of the service that contains p, p itself if it is a service, and otherwise "".
 func (p Path) Service() Path {
 	in := p.firstSegments(12)
 	if in.Kind() != KindService {

@@ -44,7 +44,7 @@ func TestParsePath(t *testing.T) {
 			Parent: Path(tg + "/inbound-intents/cart"), Group: Path(group), Inbound: Path(tg + "/inbound-intents/cart"),
 			Collection: tg + "/inbound-intents/cart/clients", Name: "front",
 		},
-		// A name may read like a segment: only the segment is an alias.
+		// An object's name may equal a path segment. Only the segment is treated as an alias.
 		tg + "/inbound-intents/cart/clients/security/security/x": {
 			Path: Path(tg + "/inbound-intents/cart/clients/security/access-points/x"),
 			Kind: KindAccessPoint, ParentKind: KindClient, Parent: Path(tg + "/inbound-intents/cart/clients/security"), Group: Path(group),
@@ -88,17 +88,17 @@ func TestParsePath(t *testing.T) {
 }
 
 func TestParsePathRefuses(t *testing.T) {
-	tree := "is not the path of an object: see the OpenAPI document for the resource tree"
+	tree := "is not an object path: see the OpenAPI document for the resource tree"
 	for in, want := range map[string]string{
 		"": `"" ` + tree,
 
 		"/v2/cluster-providers/a/clusters":                            `"/v2/cluster-providers/a/clusters" ` + tree,
 		"/v3/cluster-providers/a/clusters/b":                          `"/v3/cluster-providers/a/clusters/b" ` + tree,
 		"/v2/cluster-providers//clusters/b":                           "path segment {provider}: must not be empty",
-		"/v2/cluster-providers/a/clusters/b%2f":                       `path segment {cluster}: "b%2f" must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`,
-		"/v2/cluster-providers/a/clusters/..":                         `path segment {cluster}: ".." must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`,
-		"/v2/cluster-providers/a/clusters/b\n":                        `path segment {cluster}: "b\n" must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`,
-		"/v2/cluster-providers/a/clusters/" + strings.Repeat("b", 64): "path segment {cluster}: must be at most 63 characters, has 64",
+		"/v2/cluster-providers/a/clusters/b%2f":                       `path segment {cluster}: "b%2f" must start and end with a letter or digit and contain only letters, digits, '-', '_' and '.'`,
+		"/v2/cluster-providers/a/clusters/..":                         `path segment {cluster}: ".." must start and end with a letter or digit and contain only letters, digits, '-', '_' and '.'`,
+		"/v2/cluster-providers/a/clusters/b\n":                        `path segment {cluster}: "b\n" must start and end with a letter or digit and contain only letters, digits, '-', '_' and '.'`,
+		"/v2/cluster-providers/a/clusters/" + strings.Repeat("b", 64): "path segment {cluster}: must be at most 63 characters, but has 64",
 		testGroup + "web/traffic-group-intents/t/security/x":          `"` + testGroup + `web/traffic-group-intents/t/security/x" ` + tree,
 		strings.Repeat("/x", 150):                                     `"` + strings.Repeat("/x", 100) + `…" ` + tree,
 	} {
@@ -138,7 +138,7 @@ func TestNormalizeAuthority(t *testing.T) {
 		"localhost:0":          "localhost",
 		"":                     "",
 		":15010":               "",
-		"https://mesh.example": "https://mesh.example", // for validation to refuse
+		"https://mesh.example": "https://mesh.example", // left unchanged, so that validation rejects it
 		"[mesh.example]:15010": "[mesh.example]:15010",
 	} {
 		if got := field.NormalizeAuthority(in); got != want {
@@ -186,7 +186,7 @@ func FuzzNormalizeAuthority(f *testing.F) {
 		if field.CheckHostOrIP(once) != "" {
 			return
 		}
-		// A legal authority is found under each of its spellings.
+		// Every spelling of a valid authority normalizes to the same value.
 		host := once
 		if strings.Contains(host, ":") {
 			host = "[" + host + "]"

@@ -30,7 +30,8 @@ func ContainsLabels(labels, selector string) bool {
 	return !slices.ContainsFunc(LabelPairs(selector), func(pair string) bool { return !slices.Contains(pairs, pair) })
 }
 
-// AreNestedLabels reports whether one of two selectors in canonical form selects all pods of the other.
+// AreNestedLabels reports whether either selector matches all pods that the other matches. Both must be in
+// canonical form.
 func AreNestedLabels(a, b string) bool { return ContainsLabels(a, b) || ContainsLabels(b, a) }
 
 // AreCompatibleLabels reports whether a pod can have both sets of labels.

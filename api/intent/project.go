@@ -6,28 +6,28 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// AllClusters is the entry in the clusters of a project that grants every cluster, including future ones.
+// AllClusters is the entry in [ProjectSpec.Clusters] that grants every cluster, including future ones.
 const AllClusters = "*"
 
-// ProjectSpec has the grants of a project. They limit its tenants, the editors who may not edit
-// all projects. A project is not the parent of its groups, which exist with or without it.
+// ProjectSpec holds a project's grants. Grants restrict the project's tenants, which are editors who may not
+// edit all projects. A project is not the parent of its groups: they can exist without it.
 type ProjectSpec struct {
 	Clusters        []string  `json:"clusters,omitempty" max:"10000"` // provider/cluster, or AllClusters
-	ClusterSelector *Selector `json:"clusterSelector,omitempty"`      // grants clusters in addition to those
+	ClusterSelector *Selector `json:"clusterSelector,omitempty"`      // grants matching clusters in addition to Clusters
 	Namespaces      []string  `json:"namespaces,omitempty"`
-	HostSuffixes    []string  `json:"hostSuffixes,omitempty"`    // each grants a host and all below it
-	ExternalHosts   []string  `json:"externalHosts,omitempty"`   // suffixes of the hosts that only its own pods call
-	CIDRs           []string  `json:"cidrs,omitempty"`           // for the addresses in its external services and Istio resources
+	HostSuffixes    []string  `json:"hostSuffixes,omitempty"`    // each entry grants a host and its subdomains
+	ExternalHosts   []string  `json:"externalHosts,omitempty"`   // suffixes of hosts that are called only by the project's own pods
+	CIDRs           []string  `json:"cidrs,omitempty"`           // address ranges allowed in external services and Istio resources
 	IngressPorts    []int     `json:"ingressPorts,omitempty"`    // plain TCP ports of the ingress gateways
-	ResourceKinds   []string  `json:"resourceKinds,omitempty"`   // of its Istio resources
-	CredentialNames []string  `json:"credentialNames,omitempty"` // of Secrets that exist in the clusters
+	ResourceKinds   []string  `json:"resourceKinds,omitempty"`   // kinds allowed in Istio resources
+	CredentialNames []string  `json:"credentialNames,omitempty"` // names of existing Secrets in the clusters
 	JWKSHosts       []string  `json:"jwksHosts,omitempty"`
-	ClientProjects  []string  `json:"clientProjects,omitempty"` // whose clients may name the groups of this project
-	MetricQueries   []string  `json:"metricQueries,omitempty"`  // that its rollouts may send to Prometheus, to the letter
+	ClientProjects  []string  `json:"clientProjects,omitempty"` // projects whose clients may refer to this project's groups
+	MetricQueries   []string  `json:"metricQueries,omitempty"`  // exact Prometheus queries that the project's rollouts may use
 	Quota           Quota     `json:"quota,omitzero"`
 }
 
-// Quota limits what the tenants of a project can store and keep open. Zero stands for the default.
+// Quota limits what a project's tenants can store and keep open. A zero field selects the default limit.
 type Quota struct {
 	Rollouts    int `json:"rollouts,omitempty"`
 	Watches     int `json:"watches,omitempty"`
@@ -79,7 +79,7 @@ func (p *ProjectSpec) validate(v *field.Violations) {
 func (q Quota) validate(v *field.Violations) {
 	check := func(name string, limit int) {
 		if limit < 0 {
-			v.In(name).Add("must not be negative: leave it out for the default")
+			v.In(name).Add("must not be negative: omit it to use the default")
 		}
 	}
 	check("rollouts", q.Rollouts)

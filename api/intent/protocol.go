@@ -12,15 +12,15 @@ import (
 // Protocol is the protocol of a port, in upper case.
 type Protocol string
 
-// protocols are the protocols that a service port may have. The value tells
-// whether Istio's proxies read HTTP in it.
+// protocols contains the valid protocols of a service port. The value is true if Istio's proxies parse the
+// protocol as HTTP.
 var protocols = map[string]bool{
 	"HTTP": true, "HTTP2": true, "GRPC": true, "GRPC-WEB": true,
 	"HTTPS": false, "TLS": false, "TCP": false, "MONGO": false, "MYSQL": false, "REDIS": false, "UDP": false,
 }
 
-// IsHTTP reports whether proxies read HTTP in the protocol. Only then can rules
-// have methods, paths and headers.
+// IsHTTP reports whether proxies parse the protocol as HTTP, which is required for rules that match on methods,
+// paths or headers.
 func (p Protocol) IsHTTP() bool { return protocols[string(p)] }
 
 // IsTLS reports whether the apps themselves use TLS with the protocol.

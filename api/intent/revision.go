@@ -8,5 +8,5 @@ import (
 // revision 0.
 type Revision uint64
 
-// String returns the revision as resourceVersion and ETag show it.
+// String returns the revision in decimal, as it appears in resourceVersion and ETag.
 func (r Revision) String() string { return strconv.FormatUint(uint64(r), 10) }

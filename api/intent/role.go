@@ -9,36 +9,36 @@ import (
 // path needs.
 type Role string
 
-// The roles.
+// Valid values of [Role].
 const (
-	Viewer    Role = "viewer"    // reads a project
-	Editor    Role = "editor"    // reads and writes a project
-	Installer Role = "installer" // sends a cluster's record and installs its bundle
-	Edge      Role = "edge"      // receives a cluster's configuration
-	Admin     Role = "admin"     // does everything
+	Viewer      Role = "viewer"    // reads a project
+	Editor      Role = "editor"    // reads and writes a project
+	Installer   Role = "installer" // submits a cluster record and installs the cluster's bundle
+	ClusterRole Role = "cluster"   // receives a cluster's configuration
+	Admin       Role = "admin"     // has all permissions
 )
 
-// A list of roles may also have these entries.
+// A list of required roles may also contain these entries.
 const (
 	// AnyRole allows every authenticated caller, even one without a role.
 	AnyRole Role = "any"
-	// onAllProjects, after a role, is that role on all projects.
+	// onAllProjects is a suffix that requires the role on all projects.
 	onAllProjects = ":" + AllProjects
 )
 
-// EditAllProjects is the requirement that a caller may write to every project.
-// Whoever does not meet it is a tenant, and is limited to the grants of its projects.
+// EditAllProjects requires that a caller may write to every project. A caller who does not meet this
+// requirement is a tenant, and is limited by the grants of their projects.
 var EditAllProjects = RoleRequirement{Roles: []Role{Admin, Editor + onAllProjects}}
 
-// RoleRequirement says which roles allow a request: any one of Roles, given for
-// the project or the cluster that the request is about.
+// RoleRequirement specifies which roles allow a request. The caller needs any one of Roles, bound to the
+// project or cluster that the request targets.
 type RoleRequirement struct {
 	Roles   []Role `json:"roles"`
 	Project string `json:"project,omitempty"`
 	Cluster string `json:"cluster,omitempty"` // provider/cluster
 }
 
-// RequireRole returns the requirement of a request about the object at a path.
+// RequireRole returns the requirement that the caller has one of roles for the object at p.
 func RequireRole(roles []Role, p Path) RoleRequirement {
 	q := RoleRequirement{Roles: roles}
 	switch {
@@ -50,9 +50,9 @@ func RequireRole(roles []Role, p Path) RoleRequirement {
 	return q
 }
 
-// IsMetBy reports whether a role binding meets the requirement. A viewer or
-// editor of one project also has that role for objects that belong to no project, such
-// as a cluster; Roles says whether it may do anything there.
+// IsMetBy reports whether the role binding b meets the requirement. A viewer or editor of any project also has
+// that role for objects outside projects, such as clusters. Roles determines whether that role is sufficient
+// for the request.
 func (r RoleRequirement) IsMetBy(b *RoleBindingSpec) bool {
 	if b.Project == AllProjects && slices.Contains(r.Roles, b.Role+onAllProjects) {
 		return true
@@ -65,7 +65,7 @@ func (r RoleRequirement) IsMetBy(b *RoleBindingSpec) bool {
 		return true
 	case Viewer, Editor:
 		return r.Project == "" || b.Project == AllProjects || b.Project == r.Project
-	case Installer, Edge:
+	case Installer, ClusterRole:
 		return r.Cluster != "" && b.Cluster == r.Cluster
 	}
 	return false
@@ -81,15 +81,15 @@ func (r RoleRequirement) String() string {
 			name += " of all projects"
 		case r.Project != "" && (role == Viewer || role == Editor):
 			name += " of project " + r.Project
-		case role == Installer || role == Edge:
-			name += " of cluster " + r.Cluster
+		case role == Installer || role == ClusterRole:
+			name += " of cluster " + FormatClusters(r.Cluster)
 		}
 		names = append(names, name)
 	}
 	return strings.Join(names, " or ")
 }
 
-// MissingRole is the rejection of a caller who does not meet a requirement.
+// MissingRole returns the [Forbidden] error for a caller who does not meet the requirement q.
 func MissingRole(caller string, q RoleRequirement) *Error {
-	return Errorf(Forbidden, "%s may not do this: the role %s is required", caller, q)
+	return Errorf(Forbidden, "%s is not allowed to do this: the role %s is required", caller, q)
 }

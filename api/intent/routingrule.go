@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/routing"
 )
 
-// RoutingRuleSpec tells how clients' calls to a service are routed.
+// RoutingRuleSpec describes a route: how clients' calls to a service are routed.
 type RoutingRuleSpec struct {
 	Priority int               `json:"priority,omitempty"`
 	Match    []routing.Match   `json:"match,omitempty" max:"32"`
@@ -92,7 +92,7 @@ func (r *RoutingRuleSpec) regexps() (expressions []string) {
 	return expressions
 }
 
-// checkRedirectFields refuses fields that have no effect on a redirected call.
+// checkRedirectFields rejects fields that have no effect on a redirected call.
 func (r *RoutingRuleSpec) checkRedirectFields(v *field.Violations) {
 	for _, f := range []struct {
 		field string
@@ -122,8 +122,8 @@ func (r *RoutingRuleSpec) HTTPFields() (names []string) {
 	return names
 }
 
-// MirrorTarget returns the path of the service that gets copies of the calls,
-// or "". It is in the same traffic group as the rule's own service.
+// MirrorTarget returns the path of the service that receives mirrored calls, or "" if the route does not mirror
+// to another service. rule is the route's own path, and the target is in the same traffic group.
 func (r *RoutingRuleSpec) MirrorTarget(rule Path) Path {
 	if r.Mirror == nil || r.Mirror.Inbound == "" {
 		return ""

@@ -7,21 +7,21 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// A Scope says which instances of a service a caller may reach. The instance on the caller's
-// own cluster is in every scope.
+// A Scope specifies which instances of a service a caller may reach. Every scope includes the instance in the
+// caller's own cluster.
 type Scope string
 
-// The scopes. There is also one for each key of the clusters' labels, see [Scope.Label].
+// The predefined scopes. There is also a scope for each cluster label key; see [Scope.Label].
 const (
-	ScopeDefault Scope = ""        // the caller's cluster if the service runs there, and else all clusters
+	ScopeDefault Scope = ""        // the caller's cluster if the service runs there, otherwise all clusters
 	ScopeCluster Scope = "cluster" // the caller's cluster
-	ScopeZone    Scope = "zone"    // the clusters with the caller's region and zone
-	ScopeRegion  Scope = "region"  // the clusters with the caller's region
+	ScopeZone    Scope = "zone"    // the clusters in the caller's region and zone
+	ScopeRegion  Scope = "region"  // the clusters in the caller's region
 	ScopeFleet   Scope = "fleet"   // all clusters
 )
 
-// Label returns the KEY of the scope label:KEY, which has the clusters with the caller's value
-// of that label. It returns "" for other scopes.
+// Label returns KEY if the scope is label:KEY, and "" otherwise. A label scope contains the clusters that have
+// the same value for that label as the caller's cluster.
 func (s Scope) Label() string {
 	if key, ok := strings.CutPrefix(string(s), "label:"); ok {
 		return key
@@ -29,16 +29,16 @@ func (s Scope) Label() string {
 	return ""
 }
 
-// IsShared reports whether the scope is a zone, a region or a label, which divide the fleet.
+// IsShared reports whether the scope partitions the fleet by zone, region or label.
 func (s Scope) IsShared() bool { return s == ScopeZone || s == ScopeRegion || s.Label() != "" }
 
-// ValueOf returns the value that the clusters of one shared scope have in common. It is false if
-// the cluster has none, or if the scope is not shared.
+// ValueOf returns the cluster's zone, region or label value, which determines its partition in a shared scope.
+// ok is false if the cluster has no such value or the scope is not shared.
 func (s Scope) ValueOf(cluster *Object) (value string, ok bool) {
 	switch spec := cluster.ClusterSpec(); {
 	case s == ScopeRegion:
 		return spec.Region, spec.Region != ""
-	case s == ScopeZone: // several regions may have a zone of the same name
+	case s == ScopeZone: // zone names are unique only within a region
 		return spec.Region + "/" + spec.Zone, spec.Zone != ""
 	case s.Label() != "":
 		value, ok = cluster.Metadata.Labels[s.Label()]
@@ -54,23 +54,24 @@ func (s Scope) validate(v *field.Violations) {
 	}
 }
 
-// HasLocality reports whether the service has a policy for the selector between clusters.
+// HasLocality reports whether the service has a locality policy, which distributes calls among clusters.
 func (s *ServiceSpec) HasLocality() bool {
 	return s.TrafficPolicy != nil && s.TrafficPolicy.Locality != nil
 }
 
-// validateScope refuses the fields that contradict the scope, and per-cluster names that no proxy could follow.
+// validateScope rejects fields that conflict with the scope, and per-cluster names that proxies could not
+// route.
 func (s *ServiceSpec) validateScope(v *field.Violations) {
 	if s.Scope == ScopeCluster && s.HasLocality() {
-		v.In("trafficPolicy").In("locality").Add("chooses between clusters, and with scope cluster no call leaves its own: remove it, or widen the scope")
+		v.In("trafficPolicy").In("locality").Add("distributes calls among clusters, but with scope cluster calls never leave the caller's cluster: remove this field, or widen the scope")
 	}
 	switch at := v.In("perClusterNames"); {
 	case !s.PerClusterNames:
 	case s.Scope == ScopeCluster:
-		at.Add("names the instances on other clusters, and with scope cluster no call reaches them: leave the scope out, which also keeps calls in a cluster that runs the service")
+		at.Add("creates names for instances in other clusters, which are unreachable with scope cluster: omit scope, because the default also keeps calls local when the caller's cluster runs the service")
 	case !s.HasSidecar():
-		at.Add("needs a sidecar at the service, because calls between clusters use mutual TLS: use serviceMesh istio, and leave management.sidecarProxy out")
+		at.Add("requires the service to have a sidecar, because calls between clusters use mutual TLS: use serviceMesh istio and omit management.sidecarProxy")
 	case slices.ContainsFunc(s.AllPorts(), func(p ServicePort) bool { return !p.Protocol.IsHTTP() }):
-		at.Add("needs HTTP or gRPC on all ports, because the names share an address and only requests carry the name: give the other ports a service of their own")
+		at.Add("requires HTTP or gRPC on all ports, because the names share one address and only HTTP requests carry the host name: move the other ports to a separate service")
 	}
 }

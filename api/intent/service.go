@@ -10,23 +10,23 @@ import (
 	"github.com/meshwright/meshwright/api/intent/routing"
 )
 
-// ServiceSpec is a service that others may call.
+// ServiceSpec describes a service that others may call.
 //
-// Several service intents may describe one service. A field belongs to its own service intent unless it
-// has the tag service. With service:"shared", any of the service intents may give the field, those
-// that do must agree, and [MergeServiceSpecs] has the value. With service:"parts", the same holds
-// for each field of a struct.
+// Several service intents may describe the same service. By default, a field applies only to the intent that
+// sets it. A field tagged service:"shared" applies to the whole service: any of the intents may set it, all
+// that do must agree, and [MergeServiceSpecs] returns the value. With service:"parts", the same rule applies to
+// each field of the tagged struct.
 //
-// The package comment lists the steps to add a field.
+// The package comment lists the steps for adding a field.
 type ServiceSpec struct {
 	App             string                 `json:"app"`
-	AppLabel        string                 `json:"appLabel,omitempty"` // key=value; overrides the labels of the app
+	AppLabel        string                 `json:"appLabel,omitempty"` // key=value; overrides the app's labels
 	ServiceName     string                 `json:"serviceName"`
 	Port            int                    `json:"port"`
 	Protocol        Protocol               `json:"protocol"`
-	TargetPort      int                    `json:"targetPort,omitempty"`         // of the serving pods; if 0, it is unknown
-	Ports           []ServicePort          `json:"ports,omitempty" max:"32"`     // more ports of the same service
-	OpenPorts       []int                  `json:"openPorts,omitempty" max:"32"` // of the pods, which everybody may call, even without TLS
+	TargetPort      int                    `json:"targetPort,omitempty"`         // port on the serving pods; 0 if unknown
+	Ports           []ServicePort          `json:"ports,omitempty" max:"32"`     // additional ports of the service
+	OpenPorts       []int                  `json:"openPorts,omitempty" max:"32"` // pod ports that anyone may call, even without TLS
 	GlobalName      string                 `json:"globalName,omitempty"`
 	ExternalSupport bool                   `json:"externalSupport,omitempty"`
 	ExternalName    string                 `json:"externalName,omitempty"`
@@ -39,7 +39,7 @@ type ServiceSpec struct {
 	TrafficPolicy   *routing.TrafficPolicy `json:"trafficPolicy,omitempty" service:"parts"`
 	Authorization   string                 `json:"authorization,omitempty"`   // clients (default), audit, open
 	Peers           string                 `json:"peers,omitempty"`           // allow or deny; the default depends on the app's service account
-	ExactPrincipals bool                   `json:"exactPrincipals,omitempty"` // policies list each trust domain, and use no pattern
+	ExactPrincipals bool                   `json:"exactPrincipals,omitempty"` // policies list each trust domain instead of using a pattern
 	JWT             []JWTRule              `json:"jwt,omitempty" max:"32"`
 
 	// Istio is an older form of TrafficPolicy and Management. normalize moves its
@@ -47,7 +47,7 @@ type ServiceSpec struct {
 	Istio *LegacyIstio `json:"istio,omitempty"`
 }
 
-// ServicePort is an additional port of an inbound service.
+// ServicePort is an additional port of a service.
 type ServicePort struct {
 	Name       string   `json:"name,omitempty"`
 	Port       int      `json:"port"`
@@ -55,7 +55,7 @@ type ServicePort struct {
 	TargetPort int      `json:"targetPort,omitempty"`
 }
 
-// Management tells how a service is reached inside the mesh.
+// Management configures how a service is reached inside the mesh.
 type Management struct {
 	SidecarProxy string `json:"sidecarProxy,omitempty"` // yes or no
 	TLSType      string `json:"tlsType,omitempty"`      // MUTUAL, SIMPLE, NONE
@@ -89,8 +89,8 @@ func (s *ServiceSpec) AllPorts() []ServicePort {
 	return ports
 }
 
-// PortName returns the name of a port whose intent gives none, such as
-// http-8080. Istio reads the protocol from it.
+// PortName returns the default name for an unnamed port, such as http-8080. Istio infers the protocol from this
+// name.
 func PortName(p Protocol, port int) string {
 	return strings.ToLower(string(p)) + "-" + strconv.Itoa(port)
 }
@@ -167,10 +167,10 @@ func (s *ServiceSpec) validate(v *field.Violations) {
 	}
 	s.validateMesh(v)
 	if len(s.JWT) > 0 && !s.IsHTTP() {
-		v.In("jwt").Add("needs an HTTP port: only HTTP requests carry a token")
+		v.In("jwt").Add("requires an HTTP port: only HTTP requests carry a token")
 	}
 	if len(s.JWT) > 0 && s.IsAudited() {
-		v.In("jwt").Add("can't be audited, because proxies refuse an invalid token even in a dry run: add it when you set authorization to clients")
+		v.In("jwt").Add("can't be used with authorization audit, because proxies refuse an invalid token even in a dry run: add jwt when you set authorization to clients")
 	}
 }
 
@@ -192,14 +192,14 @@ func (s *ServiceSpec) validatePorts(v *field.Violations) {
 		}
 		number := transport{p.Port, p.Protocol == "UDP"}
 		if numbers[number] {
-			at.In("port").Add("%d is a port of this service already", p.Port)
+			at.In("port").Add("%d is already a port of this service", p.Port)
 		}
 		name := p.Name
 		if name == "" {
 			name = PortName(p.Protocol, p.Port)
 		}
 		if names[name] && !numbers[number] {
-			at.In("name").Add("%q names another port of this service already", name)
+			at.In("name").Add("%q is already the name of another port of this service", name)
 		}
 		numbers[number], names[name] = true, true
 	}
@@ -209,7 +209,7 @@ func (s *ServiceSpec) validateOpenPorts(v *field.Violations) {
 	for i, port := range s.OpenPorts {
 		v.At(i).Check(field.CheckPort(port))
 		if slices.ContainsFunc(s.AllPorts(), func(p ServicePort) bool { return p.PodPort() == port }) {
-			v.At(i).Add("the service leads to port %d of the pods: to open that, set authorization to open and management.tlsType to NONE", port)
+			v.At(i).Add("pod port %d is one of the service's target ports: to open it, set authorization to open and management.tlsType to NONE", port)
 		}
 	}
 }
@@ -217,7 +217,7 @@ func (s *ServiceSpec) validateOpenPorts(v *field.Violations) {
 func (j *JWTRule) validate(v *field.Violations) {
 	v.In("issuer").Check(field.CheckNotEmpty(j.Issuer))
 	if (j.JWKSURI == "") == (j.JWKS == "") {
-		v.Add("give exactly one of jwksUri and jwks")
+		v.Add("specify exactly one of jwksUri and jwks")
 	}
 	if j.JWKSURI != "" {
 		v.In("jwksUri").Check(field.CheckHTTPURL(j.JWKSURI))
@@ -229,7 +229,7 @@ func (j *JWTRule) validate(v *field.Violations) {
 	v.In("audiences").EachNotEmpty(j.Audiences)
 }
 
-// IsInMesh reports whether the mesh's proxies carry the calls of the service.
+// IsInMesh reports whether the service's traffic goes through the mesh's proxies.
 func (s *ServiceSpec) IsInMesh() bool { return s.ServiceMesh != "none" }
 
 // HasSidecar reports whether the service's pods have a proxy. Only a proxy can
@@ -238,11 +238,11 @@ func (s *ServiceSpec) HasSidecar() bool {
 	return s.IsInMesh() && (s.Management == nil || s.Management.SidecarProxy != "no")
 }
 
-// validateMesh refuses fields that need a proxy if the service has none, and
-// protocols that no proxy carries.
+// validateMesh rejects fields that require a proxy if the service has none, and protocols that proxies don't
+// support.
 func (s *ServiceSpec) validateMesh(v *field.Violations) {
 	if s.IsInMesh() {
-		const udp = "UDP can't be carried by the mesh's proxies: use serviceMesh none"
+		const udp = "UDP is not supported by the mesh's proxies: use serviceMesh none"
 		if s.Protocol == "UDP" {
 			v.In("protocol").Add(udp)
 		}
@@ -252,20 +252,20 @@ func (s *ServiceSpec) validateMesh(v *field.Violations) {
 			}
 		}
 	} else if s.ExternalSupport {
-		v.In("externalSupport").Add("needs the mesh's ingress gateway: use serviceMesh istio")
+		v.In("externalSupport").Add("requires the mesh's ingress gateway: use serviceMesh istio")
 	}
 	if s.HasSidecar() {
 		return
 	}
-	remedy := "leave management.sidecarProxy out"
+	remedy := "omit management.sidecarProxy"
 	if !s.IsInMesh() {
 		remedy = "use serviceMesh istio"
 	}
 	if s.Management != nil && s.Management.TLSType == TLSMutual {
-		v.In("management").In("tlsType").Add("%s needs a sidecar to terminate TLS: %s, or give NONE", TLSMutual, remedy)
+		v.In("management").In("tlsType").Add("%s requires a sidecar to terminate TLS: %s, or specify NONE", TLSMutual, remedy)
 	}
 	if len(s.JWT) > 0 {
-		v.In("jwt").Add("needs a sidecar to check tokens: %s", remedy)
+		v.In("jwt").Add("requires a sidecar to verify tokens: %s", remedy)
 	}
 }
 
@@ -278,8 +278,8 @@ type LegacyIstio struct {
 	SidecarProxy    string                   `json:"sidecar-proxy,omitempty"`
 }
 
-// moveTo copies the settings to the fields that are stored now, unless these
-// are set, and removes the older form.
+// moveTo copies the legacy settings to the current fields of s, unless those fields are already set, and clears
+// s.Istio.
 func (l *LegacyIstio) moveTo(s *ServiceSpec) {
 	if l == nil {
 		return
@@ -306,7 +306,7 @@ func (l *LegacyIstio) moveTo(s *ServiceSpec) {
 	s.Management.SidecarProxy = cmp.Or(s.Management.SidecarProxy, l.SidecarProxy)
 }
 
-// SplitLabel splits an appLabel, key=value.
+// SplitLabel splits an appLabel of the form key=value.
 func SplitLabel(s string) (key, value string) {
 	key, value, _ = strings.Cut(s, "=")
 	return key, value
@@ -324,9 +324,9 @@ func (s *ServiceSpec) IsAudited() bool { return s.Authorization == AuthorizeAudi
 
 // The values of ServiceSpec.Authorization.
 const (
-	AuthorizeClients = "clients" // only declared clients may call, each as its access says
-	AuthorizeAudit   = "audit"   // everybody may call, even without TLS, and proxies log the calls that clients would refuse
-	AuthorizeOpen    = "open"    // everybody may call
+	AuthorizeClients = "clients" // only declared clients may call, subject to their access rules
+	AuthorizeAudit   = "audit"   // anyone may call, even without TLS; proxies log the calls that AuthorizeClients would refuse
+	AuthorizeOpen    = "open"    // anyone may call
 )
 
 // The values of ServiceSpec.Peers, which says whether the pods of a service may call each other.

@@ -9,10 +9,10 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Settings are decisions that all nodes must share. They are set by a
-// command, not by each node's flags.
+// Settings are the options that must be the same on all nodes. They are set by a store command, not by each
+// node's flags.
 type Settings struct {
-	HostSuffix string       `json:"hostSuffix"` // of default global names
+	HostSuffix string       `json:"hostSuffix"` // suffix of default global names
 	VIPv4      netip.Prefix `json:"vipv4"`
 	VIPv6      netip.Prefix `json:"vipv6"`
 }
@@ -34,7 +34,7 @@ func (s Settings) WithDefaults(other Settings) Settings {
 	return s
 }
 
-// Validate returns an [Error] with all violations in the settings, or nil.
+// Validate returns an [Error] of kind [Invalid] with all violations in the settings, or nil.
 func (s Settings) Validate() error {
 	var v field.Violations
 	v.In("hostSuffix").Check(field.CheckHost(s.HostSuffix))
@@ -51,22 +51,22 @@ func (s Settings) Validate() error {
 	return ErrorOf(Invalid, &v, "the settings are invalid")
 }
 
-// checkRange refuses ranges of addresses at which no proxy can listen, or which istiod uses.
+// checkRange rejects address ranges that proxies can't listen on or that istiod allocates from.
 func checkRange(p netip.Prefix) string {
 	start := p.Masked().Addr()
 	switch {
 	case p.Addr() != start:
 		return fmt.Sprintf("%s has host bits set: write %s", p, p.Masked())
 	case start.IsUnspecified(), start.IsLoopback(), start.IsMulticast():
-		return fmt.Sprintf("%s is not a range that services can have addresses in", p)
+		return fmt.Sprintf("%s can't be used for service addresses", p)
 	}
 	return checkIstiodRanges(p)
 }
 
-// istiodRanges are the ranges from which istiod gives addresses to ServiceEntries that have none.
+// istiodRanges are the ranges from which istiod allocates addresses to ServiceEntries that have none.
 var istiodRanges = []netip.Prefix{netip.MustParsePrefix("240.240.0.0/16"), netip.MustParsePrefix("2001:2::/48")}
 
-// checkIstiodRanges refuses addresses that istiod may give to another service.
+// checkIstiodRanges rejects addresses that istiod may allocate to another service.
 func checkIstiodRanges(p netip.Prefix) string {
 	if i := slices.IndexFunc(istiodRanges, p.Overlaps); i >= 0 {
 		return fmt.Sprintf("%s overlaps %s, from which istiod allocates addresses to a cluster's own ServiceEntries, so calls could reach the wrong service: choose addresses outside it", p, istiodRanges[i])

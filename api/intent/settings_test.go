@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// TestRangesOfIstiod checks that settings are refused if istiod could allocate one of their addresses.
+// TestRangesOfIstiod checks that settings are rejected if their address ranges overlap those that istiod
+// allocates from.
 func TestRangesOfIstiod(t *testing.T) {
 	for text, want := range map[string]string{
 		"240.240.0.0/16":     "/vipv4 240.240.0.0/16 overlaps 240.240.0.0/16",

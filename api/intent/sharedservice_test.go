@@ -9,8 +9,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent/routing"
 )
 
-// TestSharedFields merges two service intents of one service. Only the fields with the tag service
-// are merged, and neither service intent may change.
+// TestSharedFields merges two intents that describe the same service. Only fields tagged "service" are merged,
+// and neither input may be modified.
 func TestSharedFields(t *testing.T) {
 	balancing, breaking := &routing.LoadBalancing{}, &routing.CircuitBreaking{}
 	specs := func() []ServiceSpec {

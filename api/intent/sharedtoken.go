@@ -9,14 +9,14 @@ import (
 // SharedTokensPath is the collection of all shared tokens.
 const SharedTokensPath Path = "/v2/shared-tokens"
 
-// SharedTokenSpec is a join token for many sites. Each site chooses its name, and an admin
-// approves it. The token decides the rest of the site's record.
+// SharedTokenSpec is a join token that many clusters can use. Each cluster chooses its own name, and an admin
+// approves its request. The token determines the rest of the cluster record.
 type SharedTokenSpec struct {
-	Hash              string            `json:"hash,omitempty"` // SHA-256 of the token's public key; nobody can read the token itself
+	Hash              string            `json:"hash,omitempty"` // SHA-256 of the token's public key; the token itself is not stored
 	Provider          string            `json:"provider"`
 	Labels            map[string]string `json:"labels,omitempty"`
 	TrustDomainSuffix string            `json:"trustDomainSuffix,omitempty"`
-	MeshCA            CASource          `json:"meshCA,omitempty"` // as the token's script assumes
+	MeshCA            CASource          `json:"meshCA,omitempty"` // the CA source that the token's script assumes
 	ExpiresAt         time.Time         `json:"expiresAt"`
 }
 
@@ -30,8 +30,8 @@ func (t *SharedTokenSpec) validate(v *field.Violations) {
 	}
 }
 
-// Cluster returns the record of a site that joins with the token. Its network is its name. The
-// record is not validated.
+// Cluster returns the cluster record for a cluster that joins with the token under the given name. The name is
+// also used as the cluster's network. The record is not validated.
 func (t *SharedTokenSpec) Cluster(name string) *Object {
 	spec := &ClusterSpec{Network: name, TrustDomain: name + "." + t.TrustDomainSuffix, MeshCA: t.MeshCA}
 	spec.normalize()

@@ -6,17 +6,18 @@ import (
 	"github.com/meshwright/meshwright/api/intent/routing"
 )
 
-// A Subset selects the instances of a service for a share of the calls: those of a version, of a
-// cluster, or of a version on a cluster. The zero value selects all.
+// A Subset selects the instances of a service that receive a share of the calls, by version, by cluster, or
+// both. The zero value selects all instances.
 type Subset struct {
 	Version *routing.Version `json:"version,omitempty"`
 	Cluster string           `json:"cluster,omitempty"` // provider/cluster, OtherClusters or OtherClustersFirst
 }
 
-// These values of [Subset.Cluster] stand for several clusters. No cluster has a name without a slash.
+// These values of [Subset.Cluster] stand for several clusters. They can't collide with cluster names, which
+// always contain a slash.
 const (
 	OtherClusters      = "remote"   // all clusters except the caller's
-	OtherClustersFirst = "failback" // the same, and the caller's cluster if they all fail
+	OtherClustersFirst = "failback" // like OtherClusters, but falls back to the caller's cluster if they all fail
 )
 
 // Equal reports whether two subsets select the same instances.
@@ -27,7 +28,7 @@ func (s Subset) Equal(other Subset) bool {
 	return s.Cluster == other.Cluster && maps.Equal(s.Version.Labels, other.Version.Labels)
 }
 
-// Subsets returns the subsets that the rule names, some of them repeatedly.
+// Subsets returns the subsets that the route refers to. The result may contain duplicates.
 func (r *RoutingRuleSpec) Subsets() (out []Subset) {
 	for _, s := range r.Split {
 		out = append(out, Subset{s.Version, s.Cluster})

@@ -7,14 +7,15 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// LocalClusterFields shape only the objects of their own cluster, so its installer may always change them.
+// LocalClusterFields are the fields that affect only the cluster's own objects, so its installer may always
+// change them.
 var LocalClusterFields = []string{"ipFamilies", "istio.pathNormalization", "istio.revision"}
 
-// WritableFields names the other changes of its cluster's record that an installer may make.
-// It is part of the role binding, which only admins write.
+// WritableFields specifies which cluster record fields an installer may change in addition to
+// [LocalClusterFields]. It is part of the role binding, which only admins can write.
 type WritableFields struct {
-	Fields       []string `json:"fields,omitempty"`       // of [ClusterFields]
-	GatewayCIDRs []string `json:"gatewayCIDRs,omitempty"` // in which new addresses of gateways must be
+	Fields       []string `json:"fields,omitempty"`       // names from [ClusterFields]
+	GatewayCIDRs []string `json:"gatewayCIDRs,omitempty"` // ranges that new gateway addresses must be in
 }
 
 func (a *WritableFields) validate(v *field.Violations) {
@@ -28,14 +29,15 @@ func (a *WritableFields) validate(v *field.Violations) {
 	}
 }
 
-// Allows reports whether a field of a record may get the value that it has in a claim. The allowance may be nil.
+// Allows reports whether an installer may change the named field of the stored record to its value in claim,
+// the record that the installer submitted. A nil WritableFields allows nothing.
 func (a *WritableFields) Allows(name string, record, claim *ClusterSpec) bool {
 	if a == nil {
 		return false
 	}
 	isListed := slices.Contains(a.Fields, name)
 	switch {
-	case name == "istio.version": // an older release, or the first that is stated, would have the writes of others refused
+	case name == "istio.version": // a downgrade, or stating a version for the first time, could cause other users' writes to be rejected
 		old, wasStated := record.Istio.MinorRelease()
 		next, isStated := claim.Istio.MinorRelease()
 		return isListed && wasStated && isStated && next >= old
@@ -57,8 +59,9 @@ func differsInAddressesOnly(record, claim *ClusterSpec) bool {
 	return digestWithoutAddresses(*record) == digestWithoutAddresses(*claim)
 }
 
-// coversNewAddresses reports whether each address of the claim's gateways is in a range, or is that of the same
-// gateway in the record. A host name is in no range: its owner decides where it leads.
+// coversNewAddresses reports whether each gateway address in claim is either within GatewayCIDRs or already an
+// address of the same gateway in record. A host name is never within a range, because its owner controls what
+// it resolves to.
 func (a *WritableFields) coversNewAddresses(record, claim *ClusterSpec) bool {
 	for _, g := range claim.Gateways {
 		i := slices.IndexFunc(record.Gateways, func(old Gateway) bool { return old.Name == g.Name && old.Role == g.Role })

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Compare compares two texts byte by byte, except that it compares runs of digits by their values.
-// It returns 0 only for equal texts.
+// Compare compares a and b byte by byte, except that runs of digits are compared numerically. It returns -1, 0
+// or +1, and returns 0 only if a and b are identical.
 func Compare[S ~string](a, b S) int {
 	x, y := string(a), string(b)
 	for x != "" && y != "" {
@@ -28,7 +28,7 @@ func Compare[S ~string](a, b S) int {
 	return cmp.Or(cmp.Compare(len(x), len(y)), cmp.Compare(a, b))
 }
 
-// countDigits returns the number of digits with which a text begins.
+// countDigits returns the number of leading digits in s.
 func countDigits(s string) (n int) {
 	for n < len(s) && '0' <= s[n] && s[n] <= '9' {
 		n++
@@ -36,7 +36,7 @@ func countDigits(s string) (n int) {
 	return n
 }
 
-// Sorted returns a sorted copy of some names.
+// Sorted returns a copy of names in natural order.
 func Sorted[S ~string](names []S) []S {
 	names = slices.Clone(names)
 	slices.SortFunc(names, Compare)

@@ -1,4 +1,3 @@
-// Package orchestratorpb is the contract with orchestrators that follow the nodes: the Go
-// code of lifecycle.proto. After a change of that file, run
-// `make generate`.
+// Package orchestratorpb defines the gRPC API for orchestrators that follow the hub's nodes. It is generated
+// from lifecycle.proto. Run `make generate` after changing that file.
 package orchestratorpb

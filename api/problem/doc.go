@@ -1,3 +1,3 @@
-// Package problem is how the REST API reports errors: as problem details (RFC
-// 9457), with each violation at its JSON pointer (RFC 6901).
+// Package problem defines the REST API's error responses. They are problem details (RFC 9457), in which each
+// violation is located by a JSON pointer (RFC 6901).
 package problem

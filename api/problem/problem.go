@@ -9,30 +9,31 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Problem is an error as a client sees it.
+// Problem is the body of an error response.
 type Problem struct {
 	Type      string            `json:"type"`
 	Title     string            `json:"title"`
 	Status    int               `json:"status"`
 	Detail    string            `json:"detail"`
 	Errors    []field.Violation `json:"errors,omitempty"`
-	Outcome   string            `json:"outcome,omitempty"` // "unknown": the write may or may not have been carried out
+	Outcome   string            `json:"outcome,omitempty"` // "unknown" if the write may or may not have been applied
 	RequestID string            `json:"requestId"`
 
-	RetryAfter int `json:"-"` // seconds, for the header of that name; 0: none
+	RetryAfter int `json:"-"` // value of the Retry-After header in seconds; 0 to omit it
 }
 
 // Error returns the problem's detail.
 func (p *Problem) Error() string { return p.Detail }
 
-// DropPositions removes the files and lines from the violations. It is for documents whose text the user has not seen.
+// DropPositions removes file names and line numbers from the violations. Use it for documents whose text the
+// user has not seen.
 func (p *Problem) DropPositions() {
 	for i := range p.Errors {
 		p.Errors[i].Position = field.Position{}
 	}
 }
 
-// types gives each status a name, by which programs tell problems apart.
+// types maps each HTTP status to a machine-readable problem type.
 var types = map[int]string{
 	http.StatusBadRequest:            "malformed",
 	http.StatusUnauthorized:          "unauthorized",
@@ -63,21 +64,21 @@ func New(status int, detail string, violations ...field.Violation) *Problem {
 	}
 }
 
-// Unavailable returns a problem of status 503 that may be over after some seconds.
+// Unavailable returns a 503 problem that tells the client to retry after retryAfter seconds.
 func Unavailable(retryAfter int, detail string, violations ...field.Violation) *Problem {
 	p := New(http.StatusServiceUnavailable, detail, violations...)
 	p.RetryAfter = retryAfter
 	return p
 }
 
-// UnconfirmedType is the type of the problem that [Unconfirmed] returns.
-const UnconfirmedType = "urn:meshwright:problem:unconfirmed"
+// UnacknowledgedType is the type of the problem that [Unacknowledged] returns.
+const UnacknowledgedType = "urn:meshwright:problem:unconfirmed"
 
-// Unconfirmed returns the problem of status 409 for a write that needs confirmation. Each loss is
-// a sentence about one of its effects.
-func Unconfirmed(losses []string) *Problem {
-	p := New(http.StatusConflict, "the write takes protection or routes from a cluster: correct it, or confirm it with --confirm or ?confirm=true")
-	p.Type = UnconfirmedType
+// Unacknowledged returns the 409 problem for a write that requires confirmation. Each entry in losses is a
+// sentence that describes one effect of the write.
+func Unacknowledged(losses []string) *Problem {
+	p := New(http.StatusConflict, "this change would remove protection or routes from a cluster: correct the change, or confirm it with --confirm or ?confirm=true")
+	p.Type = UnacknowledgedType
 	for _, loss := range losses {
 		p.Errors = append(p.Errors, field.Violation{Message: loss})
 	}
@@ -99,9 +100,8 @@ var statusOf = map[intent.ErrorKind]int{
 	intent.Forbidden:    http.StatusForbidden,
 }
 
-// From returns the problem that a client sees of an error. It is the only place
-// where an error gets its HTTP status. An error that is none of the client's
-// business becomes a 500 that says nothing about it: the caller logs it.
+// From converts err to the problem that is sent to the client. It is the only place where errors are mapped to
+// HTTP statuses. An internal error becomes a 500 that reveals no details, so the caller should log err.
 func From(err error) *Problem {
 	var p *Problem
 	var rejection *intent.Error
@@ -111,11 +111,11 @@ func From(err error) *Problem {
 	case errors.As(err, &rejection):
 		return New(statusOf[rejection.Kind], rejection.Detail, rejection.Violations...)
 	case errors.Is(err, intent.ErrDiskFull):
-		return Unavailable(10, "this node's disk is full, and nothing was changed: make room there, or write through another node")
+		return Unavailable(10, "this node's disk is full, so nothing was changed: free up disk space, or write through another node")
 	case errors.Is(err, intent.ErrUnavailable):
-		return Unavailable(1, "the store can't take the request now, and nothing was changed: send it again")
+		return Unavailable(1, "the store is temporarily unavailable, so nothing was changed: retry the request")
 	case errors.Is(err, intent.ErrUnknownOutcome):
-		p = Unavailable(1, "the write may or may not have been carried out: read before you write again, or repeat it with the same Idempotency-Key")
+		p = Unavailable(1, "the write may or may not have been applied: check the current state before you write again, or retry with the same Idempotency-Key")
 		p.Outcome = "unknown"
 		return p
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
@@ -124,7 +124,7 @@ func From(err error) *Problem {
 	return Internal()
 }
 
-// Internal returns the problem of an error that is not the client's.
+// Internal returns the generic 500 problem for an internal error.
 func Internal() *Problem {
-	return New(http.StatusInternalServerError, "the server failed to answer: its log has the details under the request id")
+	return New(http.StatusInternalServerError, "internal server error: search the node's log for the request ID for details")
 }

@@ -9,15 +9,14 @@ import (
 
 var pointerEscapes = strings.NewReplacer("~", "~0", "/", "~1")
 
-// EscapePointer escapes the name of a member for a JSON pointer.
+// EscapePointer escapes a member name for use in a JSON pointer.
 func EscapePointer(member string) string { return pointerEscapes.Replace(member) }
 
-// maxMember bounds how much of a member's name a pointer shows: each violation
-// below the member repeats it.
+// maxMember limits the length of a member name in a pointer, because every violation under that member repeats
+// the name.
 const maxMember = 256
 
-// PrefixFields moves the fields of violations into a member: /port becomes
-// /spec/port.
+// PrefixFields prepends member to each violation's field, in place. For example, /port becomes /spec/port.
 func PrefixFields(violations []field.Violation, member string) {
 	if len(violations) > 0 && len(member) > maxMember {
 		member = strings.ToValidUTF8(member[:maxMember], "") + "…"
@@ -27,8 +26,7 @@ func PrefixFields(violations []field.Violation, member string) {
 	}
 }
 
-// SortViolations sorts violations by field, and keeps the order of those of one
-// field.
+// SortViolations sorts violations by field. Violations of the same field keep their order.
 func SortViolations(violations []field.Violation) {
 	slices.SortStableFunc(violations, func(a, b field.Violation) int { return strings.Compare(a.Field, b.Field) })
 }

@@ -2,7 +2,7 @@ package response
 
 import "github.com/meshwright/meshwright/api/intent"
 
-// Analysis has the findings of Istio's analyzers on some clusters.
+// Analysis holds the findings of Istio's analyzers for a set of clusters.
 type Analysis struct {
 	Revision intent.Revision `json:"revision"`
 	FindingList
@@ -11,7 +11,7 @@ type Analysis struct {
 // FindingList is a list of findings.
 type FindingList struct {
 	Findings []Finding `json:"findings"`
-	LeftOut  int       `json:"leftOut,omitempty"` // clusters that were not analyzed
+	LeftOut  int       `json:"leftOut,omitempty"` // number of clusters that were not analyzed
 
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 }
@@ -25,5 +25,5 @@ type Finding struct {
 	Name      string      `json:"name"`
 	Message   string      `json:"message"`
 	Intent    intent.Path `json:"intent,omitempty"`
-	Clusters  []string    `json:"clusters,omitempty"` // that have the finding, or the name of their group
+	Clusters  []string    `json:"clusters,omitempty"` // the clusters that have the finding, or ClusterGroup names
 }

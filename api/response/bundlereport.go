@@ -2,7 +2,7 @@ package response
 
 import "github.com/meshwright/meshwright/api/intent"
 
-// BundleReport is an installer's answer to a bundle. It is the body of a request.
+// BundleReport is the request body in which an installer reports the result of applying a bundle.
 type BundleReport struct {
 	Revision intent.Revision  `json:"revision"`
 	Hash     string           `json:"hash"`
@@ -10,7 +10,7 @@ type BundleReport struct {
 	Repairs  []intent.Repair  `json:"repairs,omitempty"`
 }
 
-// ReportedObject is the outcome of the installation of one object.
+// ReportedObject is the result of installing one object.
 type ReportedObject struct {
 	intent.FailedObject
 	State string `json:"state"` // Applied, Failed or Deleted

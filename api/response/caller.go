@@ -6,12 +6,12 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Caller is the identity and the roles of the sender of a request.
+// Caller describes the identity and roles of a request's sender.
 type Caller struct {
-	Name      string       `json:"name,omitempty"` // "" if the server does not authenticate callers
+	Name      string       `json:"name,omitempty"` // "" if the hub does not authenticate callers
 	Groups    []string     `json:"groups,omitempty"`
 	Roles     []CallerRole `json:"roles"`
-	ExpiresAt time.Time    `json:"expiresAt,omitzero"` // of the credential
+	ExpiresAt time.Time    `json:"expiresAt,omitzero"` // when the credential expires
 }
 
 // CallerRole is a role that the caller has, for a project or a cluster.

@@ -1,10 +1,10 @@
 package response
 
-// A Condition answers one of the two questions about a cluster or an intent, as in Argo CD. The sync
-// condition says whether the cluster has the configuration. The health condition says whether it works.
+// A Condition is the sync or health status of a cluster or an intent, as in Argo CD. The sync condition says
+// whether the cluster has the configuration. The health condition says whether the configuration works.
 type Condition struct {
 	State   State  `json:"state"`
-	Reason  string `json:"reason,omitempty"` // only for health: the checks that cause the state, separated by commas
+	Reason  string `json:"reason,omitempty"` // health only: comma-separated names of the checks that caused the state
 	Message string `json:"message,omitempty"`
 }
 
@@ -15,11 +15,11 @@ const (
 	StateHealthy     State = "Healthy"     // the agent's current facts pass all checks
 )
 
-// HealthStates lists the states of the health condition, the worst first.
+// HealthStates lists the states of the health condition, worst first.
 var HealthStates = []State{StateDegraded, StateProgressing, StateUnknown, StateHealthy}
 
-// IsReady reports whether a cluster is in sync, and healthy as far as it can tell. A cluster
-// without an agent can't tell, and must not hold up every change.
+// IsReady reports whether a cluster is in sync and is neither degraded nor progressing. Unknown health counts
+// as ready, because a cluster without an agent can't report its health and must not block every change.
 func IsReady(sync, health Condition) bool {
 	return sync.State == StateInSync && health.State != StateDegraded && health.State != StateProgressing
 }

@@ -6,37 +6,37 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Diagnosis compares the facts that a cluster's agent has reported with the record and the intents.
+// Diagnosis compares the facts that a cluster's agent has reported with the cluster record and the intents.
 type Diagnosis struct {
 	Cluster    string               `json:"cluster"` // provider/cluster
 	Sync       Condition            `json:"sync"`
-	Health     Condition            `json:"health"` // includes the hidden findings
+	Health     Condition            `json:"health"` // also reflects the hidden findings
 	ReportedAt time.Time            `json:"reportedAt,omitzero"`
-	Findings   []ClusterFinding     `json:"findings"`         // the worst first
-	Hidden     int                  `json:"hidden,omitempty"` // findings about intents that the caller may not read
-	Facts      *intent.ClusterFacts `json:"facts,omitempty"`  // nil: there are none, or the caller may not see the whole cluster
+	Findings   []ClusterFinding     `json:"findings"`         // worst first
+	Hidden     int                  `json:"hidden,omitempty"` // number of findings about intents that the caller may not read
+	Facts      *intent.ClusterFacts `json:"facts,omitempty"`  // nil if there are no facts, or the caller may not read the whole cluster
 }
 
-// ClusterFinding is a fact of a cluster that is wrong or unknown.
+// ClusterFinding reports a fact about a cluster that is wrong or unknown.
 type ClusterFinding struct {
 	Level   Level       `json:"level"`
 	Check   string      `json:"check"` // such as DNSCapture
 	Message string      `json:"message"`
 	Fix     string      `json:"fix,omitempty"`
-	Intent  intent.Path `json:"intent"` // that needs the fact, or the cluster's record
+	Intent  intent.Path `json:"intent"` // the intent that depends on the fact, or the cluster record
 }
 
-// Level says how bad a finding is.
+// Level is the severity of a finding.
 type Level string
 
-// These are the levels.
+// Valid values of [Level].
 const (
-	LevelError       Level = "Error"       // calls fail, or get around a policy
-	LevelProgressing Level = "Progressing" // it should go away by itself
-	LevelUnknown     Level = "Unknown"     // the fact is missing or old
-	LevelWarning     Level = "Warning"     // calls may fail later, or take a longer way
-	LevelInfo        Level = "Info"        // it may explain a failed call, but is normal, such as an app without pods
+	LevelError       Level = "Error"       // calls fail, or bypass a policy
+	LevelProgressing Level = "Progressing" // the problem should resolve itself
+	LevelUnknown     Level = "Unknown"     // the fact is missing or stale
+	LevelWarning     Level = "Warning"     // calls may fail later, or take a longer route
+	LevelInfo        Level = "Info"        // normal, but may explain a failed call, such as an app without pods
 )
 
-// Levels lists the levels, the worst first.
+// Levels lists the levels, worst first.
 var Levels = []Level{LevelError, LevelProgressing, LevelUnknown, LevelWarning, LevelInfo}

@@ -2,27 +2,27 @@ package response
 
 import "time"
 
-// DNSName is the status of an external name that the server publishes.
+// DNSName is the status of an external name that the hub publishes.
 type DNSName struct {
 	Name    string      `json:"name"`
-	Records []DNSRecord `json:"records"` // that the name should have
+	Records []DNSRecord `json:"records"` // the desired records
 	State   DNSState    `json:"state"`
 	Message string      `json:"message,omitempty"` // the error and its fix
 	Since   time.Time   `json:"since,omitzero"`
 }
 
-// DNSRecord is all records of one type that a name has.
+// DNSRecord holds all of a name's records of one type.
 type DNSRecord struct {
 	Type   string   `json:"type"` // A, AAAA or CNAME
 	Values []string `json:"values"`
 }
 
-// DNSState says whether the name server has the records of a name.
+// DNSState says whether the name server has a name's records.
 type DNSState string
 
-// These are the states of a name.
+// Valid values of [DNSState].
 const (
 	DNSPublished DNSState = "Published" // the name server has the records
-	DNSPending   DNSState = "Pending"   // they are on their way, or the name server can't be reached
-	DNSFailed    DNSState = "Failed"    // the name server refuses them, or somebody else has the name
+	DNSPending   DNSState = "Pending"   // the update is in progress, or the name server is unreachable
+	DNSFailed    DNSState = "Failed"    // the name server rejects the records, or the name has another owner
 )

@@ -2,7 +2,7 @@ package response
 
 import "github.com/meshwright/meshwright/api/intent"
 
-// DocumentList contains documents. POST /v2/apply accepts it as it is.
+// DocumentList is a list of documents. It can be sent to POST /v2/apply unchanged.
 type DocumentList struct {
 	Kind     string           `json:"kind"` // always "List"
 	Items    []map[string]any `json:"items"`
@@ -16,7 +16,8 @@ type DocumentEvent struct {
 	Document map[string]any `json:"document,omitempty"`
 }
 
-// DocumentChange is a document before and after a write, as YAML. The text is empty if the object does not exist.
+// DocumentChange holds a document's YAML before and after a write. Before or After is empty if the object does
+// not exist at that point.
 type DocumentChange struct {
 	Name   string `json:"name"` // the kind and the full name
 	Before string `json:"before"`

@@ -2,13 +2,13 @@ package response
 
 import "github.com/meshwright/meshwright/api/intent"
 
-// An Explanation says whether one call succeeds, and why. Each cluster is judged by the configuration that it
-// has confirmed.
+// An Explanation says whether one call succeeds, and why. Each cluster is evaluated using the configuration
+// that it has acknowledged.
 type Explanation struct {
 	Client   string          `json:"client"`             // the app, as project/group/app
 	Identity string          `json:"identity,omitempty"` // as in a [Call]
-	Cluster  string          `json:"cluster"`            // of the client
-	Service  intent.Path     `json:"service,omitempty"`  // the service or outbound intent; none for an undeclared host
+	Cluster  string          `json:"cluster"`            // the client's cluster
+	Service  intent.Path     `json:"service,omitempty"`  // the service or external service; empty for an undeclared host
 	Host     string          `json:"host"`               // the name that the client calls
 	Port     int             `json:"port"`
 	Protocol intent.Protocol `json:"protocol"`
@@ -16,58 +16,60 @@ type Explanation struct {
 	Path     string          `json:"path,omitempty"`
 
 	Outcome
-	// Document is a short-form document in YAML with which the intents would allow the call. It revokes nothing.
+	// Document is a YAML document that, if applied, would allow the call. It does not revoke any existing
+	// access.
 	Document string `json:"document,omitempty"`
 
-	Destinations []Destination  `json:"destinations"`
-	Omitted      int            `json:"omitted,omitempty"` // further clusters that the call may reach
-	Clusters     []Confirmation `json:"clusters"`          // that were judged, the client's first
-	Pending      *PendingCall   `json:"pending,omitempty"` // nil if no pending change alters the call
-	Notes        []string       `json:"notes,omitempty"`
+	Destinations []Destination     `json:"destinations"`
+	Omitted      int               `json:"omitted,omitempty"` // number of additional clusters that the call may reach
+	Clusters     []ClusterEvidence `json:"clusters"`          // the evaluated clusters, starting with the client's
+	Pending      *PendingCall      `json:"pending,omitempty"` // nil if no pending change alters the call
+	Notes        []string          `json:"notes,omitempty"`
 }
 
-// An Outcome is the verdict on a call or on a part of its way.
+// An Outcome is the verdict on a call or on one of its hops.
 type Outcome struct {
 	Verdict   Verdict     `json:"verdict"`
-	Cause     Cause       `json:"cause,omitempty"` // none for a hop that merely passes the call on
+	Cause     Cause       `json:"cause,omitempty"` // empty for a hop that only forwards the call
 	Message   string      `json:"message"`
-	DecidedBy intent.Path `json:"decidedBy,omitempty"` // an intent, Istio resource or cluster, if the reader may read it
-	Fix       string      `json:"fix,omitempty"`       // whole sentences
+	DecidedBy intent.Path `json:"decidedBy,omitempty"` // an intent, Istio resource or cluster; omitted if the caller may not read it
+	Fix       string      `json:"fix,omitempty"`       // complete sentences
 }
 
-// A Destination is one way that a call may take.
+// A Destination is one path that a call may take.
 type Destination struct {
-	Cluster    string            `json:"cluster,omitempty"` // none if the call reaches no cluster
-	Alike      int               `json:"alike,omitempty"`   // the number of further clusters with an equal configuration
-	Version    map[string]string `json:"version,omitempty"` // the labels of the pods, if a routing rule chooses some
+	Cluster    string            `json:"cluster,omitempty"` // empty if the call reaches no cluster
+	Alike      int               `json:"alike,omitempty"`   // number of other clusters with an identical configuration
+	Version    map[string]string `json:"version,omitempty"` // pod labels, if a route selects a version
 	IsFailover bool              `json:"failover,omitempty"`
-	Hops       []Hop             `json:"hops"` // in the order in which the call passes them; they may end at one that refuses
+	Hops       []Hop             `json:"hops"` // in the order that the call traverses them; may stop at a hop that refuses the call
 }
 
 // A Hop is one step of a call.
 type Hop struct {
 	Kind    HopKind `json:"kind"`
-	Cluster string  `json:"cluster"` // whose configuration or facts decide
+	Cluster string  `json:"cluster"` // the cluster whose configuration or facts determine the outcome
 	Outcome
 }
 
-// A Confirmation names the configuration by which a cluster was judged.
-type Confirmation struct {
+// A ClusterEvidence identifies the acknowledged configuration that was used to evaluate a cluster.
+type ClusterEvidence struct {
 	Cluster   string          `json:"cluster"`
-	Revision  intent.Revision `json:"revision"` // 0: it has confirmed none
+	Revision  intent.Revision `json:"revision"` // 0 if the cluster has not acknowledged any revision
 	IsCurrent bool            `json:"current"`
-	Message   string          `json:"message,omitempty"` // why its configuration is unknown
-	Health    Condition       `json:"health"`            // of the whole cluster; the hops show what affects the call
+	Message   string          `json:"message,omitempty"` // why the cluster's configuration is unknown
+	Health    Condition       `json:"health"`            // health of the whole cluster; the hops show what affects this call
 }
 
-// A PendingCall is the outcome of a call once all clusters have the stored intents and the running rollouts.
+// A PendingCall is the outcome that a call will have once all clusters have received the stored intents and the
+// running rollouts.
 type PendingCall struct {
 	Outcome
-	Hops []Hop `json:"hops"` // those that change
+	Hops []Hop `json:"hops"` // only the hops that change
 }
 
-// Callers lists who may call a service. Each row has the outcome of an [Explanation] without method and path,
-// by the configuration alone: the facts of the clusters take no part.
+// Callers lists who may call a service. Each row holds the outcome of an [Explanation] without a method or
+// path. Outcomes are based only on configuration, not on the clusters' facts.
 type Callers struct {
 	Service       intent.Path    `json:"service"`
 	Host          string         `json:"host"`
@@ -75,27 +77,27 @@ type Callers struct {
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 }
 
-// CallerAccess is the outcome of the calls of one app from some clusters to one port.
+// CallerAccess is the outcome of one app's calls from a set of clusters to one port.
 type CallerAccess struct {
 	Client   string   `json:"client"` // as in an [Explanation], or [AnyClient]
 	Identity string   `json:"identity,omitempty"`
-	Clusters []string `json:"clusters"` // it may have the name of a [ClusterGroup]
+	Clusters []string `json:"clusters"` // may include [ClusterGroup] names
 	Port     int      `json:"port"`
 	Outcome
 	Pending *Outcome `json:"pending,omitempty"`
 }
 
-// AnyClient stands for the apps in the namespaces from which no client calls.
+// AnyClient stands for the apps in namespaces that contain no declared client.
 const AnyClient = "*"
 
 // A Verdict says whether a call succeeds.
 type Verdict string
 
-// The verdicts.
+// Valid values of [Verdict].
 const (
 	VerdictAllowed Verdict = "allowed"
 	VerdictRefused Verdict = "refused"
-	VerdictUnknown Verdict = "unknown" // also if only some of the calls are refused
+	VerdictUnknown Verdict = "unknown" // also used if only some of the calls are refused
 )
 
 // A HopKind names a step of a call.
@@ -115,9 +117,9 @@ type Cause string
 
 // The causes of allowed calls.
 const (
-	CauseClient         Cause = "Client"         // the app is a client, or has an external service, and its intents allow the call
-	CausePeer           Cause = "Peer"           // the pods of the service may call each other
-	CauseSharedIdentity Cause = "SharedIdentity" // proxies can't tell the app from another one that may call
+	CauseClient         Cause = "Client"         // the app is a client or declares the external service, and its intents allow the call
+	CausePeer           Cause = "Peer"           // the service's pods may call each other
+	CauseSharedIdentity Cause = "SharedIdentity" // the app has the same identity as another app that may call
 	CauseOpen           Cause = "Open"           // the service does not limit its callers
 	CauseAudit          Cause = "Audit"          // the service only logs the calls that it would refuse
 )
@@ -125,56 +127,57 @@ const (
 // The causes of refused calls.
 const (
 	CauseNotAClient       Cause = "NotAClient"       // no intent declares the app as a client
-	CauseNoAccessPoint    Cause = "NoAccessPoint"    // no access point of the client allows the call
+	CauseNoMatchingRule   Cause = "NoMatchingRule"   // none of the client's access points allows the call
 	CauseDenied           Cause = "Denied"           // a DENY access point matches
-	CauseClientNotPlaced  Cause = "ClientNotPlaced"  // the app's group does not place it on its cluster
-	CauseServiceNotPlaced Cause = "ServiceNotPlaced" // the service runs on no cluster
+	CauseClientNotPlaced  Cause = "ClientNotPlaced"  // the app has no placement on the calling cluster
+	CauseServiceNotPlaced Cause = "ServiceNotPlaced" // the service is not placed on any cluster
 	CauseUnknownName      Cause = "UnknownName"      // the client's cluster lacks the service or its port
 	CauseOutOfScope       Cause = "OutOfScope"       // no instance is in the service's scope
-	CauseSidecarScope     Cause = "SidecarScope"     // the client's proxy does not know the service
-	CauseNoGateway        Cause = "NoGateway"        // a cluster's record lacks a gateway, or its address
+	CauseSidecarScope     Cause = "SidecarScope"     // the client proxy's Sidecar resource excludes the service
+	CauseNoGateway        Cause = "NoGateway"        // a cluster record lacks a gateway or its address
 	CauseNoGatewayRoute   Cause = "NoGatewayRoute"   // the gateway lacks the name, port or subset
 	CauseNoEndpoints      Cause = "NoEndpoints"      // the route leads to no instance
-	CauseAborted          Cause = "Aborted"          // a routing rule injects an error
-	CauseRedirected       Cause = "Redirected"       // a routing rule answers with a redirect
+	CauseAborted          Cause = "Aborted"          // a route injects an error
+	CauseRedirected       Cause = "Redirected"       // a route responds with a redirect
 	CauseTLSMode          Cause = "TLSMode"          // the two ends disagree on mutual TLS, or the call lacks an identity
-	CauseIdentity         Cause = "Identity"         // the client is declared, and its identity is not admitted
+	CauseIdentity         Cause = "Identity"         // the client is declared, but its identity is not allowed
 	CauseBypassesWaypoint Cause = "BypassesWaypoint" // ambient pods refuse a call that only their waypoint could check
 	CauseQuarantined      Cause = "Quarantined"      // one of the clusters is quarantined or retired
 )
 
-// The causes that go with several verdicts.
+// Causes that can accompany more than one verdict.
 const (
-	CauseRawPolicy Cause = "RawPolicy" // the policy of an Istio resource or a generator decides
+	CauseRawPolicy Cause = "RawPolicy" // a policy from an Istio resource or a generator determines the verdict
 	CauseOutdated  Cause = "Outdated"  // a cluster lacks a change that reverses the verdict
 )
 
 // The causes of unknown verdicts.
 const (
-	CauseDependsOnRequest Cause = "DependsOnRequest" // the question has no method and path
+	CauseDependsOnRequest Cause = "DependsOnRequest" // the query specifies no method and path
 	CauseNeedsToken       Cause = "NeedsToken"       // the verdict depends on the end user's token
-	CauseCondition        Cause = "Condition"        // the verdict depends on a header, an address or an unstated service account
-	CauseNotEvaluated     Cause = "NotEvaluated"     // an object takes part whose effect is not known
-	CauseUndeclaredHost   Cause = "UndeclaredHost"   // the mesh's outboundTrafficPolicy decides
-	CauseNotConfirmed     Cause = "NotConfirmed"     // a cluster has confirmed no configuration
-	CauseUnknownRevision  Cause = "UnknownRevision"  // a cluster's revision has left the history
-	CauseTooManyClusters  Cause = "TooManyClusters"  // the call may reach more kinds of clusters than one answer judges
+	CauseCondition        Cause = "Condition"        // the verdict depends on a header, an address or an unspecified service account
+	CauseNotEvaluated     Cause = "NotEvaluated"     // an object with an unknown effect is involved
+	CauseUndeclaredHost   Cause = "UndeclaredHost"   // the mesh's outboundTrafficPolicy determines the verdict
+	CauseNotAcknowledged  Cause = "NotAcknowledged"  // a cluster has not acknowledged any configuration
+	CauseUnknownRevision  Cause = "UnknownRevision"  // a cluster's revision is no longer in the history
+	CauseTooManyClusters  Cause = "TooManyClusters"  // the call may reach more cluster classes than one response evaluates
 )
 
-// The causes from the facts that agents report. The verdict is unknown unless the facts are current, and all calls fail.
+// Causes derived from the facts that agents report. The verdict is unknown unless the facts are current and all
+// calls fail.
 const (
 	CauseNoDNSCapture        Cause = "NoDNSCapture"        // the client's pods don't resolve global names
 	CauseNoReadyPod          Cause = "NoReadyPod"          // the service has no ready pod
 	CauseNoKubernetesService Cause = "NoKubernetesService" // the Service is absent, lacks the port, or selects other pods
-	CauseWrongPort           Cause = "WrongPort"           // the Service's port has another target or protocol than the intent's
+	CauseWrongPort           Cause = "WrongPort"           // the Service port's target or protocol differs from the intent
 	CauseGatewayDown         Cause = "GatewayDown"         // the east-west gateway lacks a ready pod, its Service or its port
 	CauseNoSidecar           Cause = "NoSidecar"           // the pods at one end are not in the mesh
-	CauseDifferentRoots      Cause = "DifferentRoots"      // the two meshes don't accept each other's root CA
-	CauseTrustDomain         Cause = "TrustDomain"         // a mesh has another trust domain than its record, or refuses that of the client
-	CauseServiceAccount      Cause = "ServiceAccount"      // the pods at one end have another service account than their intent
-	CauseProxyOutOfSync      Cause = "ProxyOutOfSync"      // a proxy on the way has not received its configuration, or rejects it
+	CauseDifferentRoots      Cause = "DifferentRoots"      // the two meshes don't trust each other's root CA
+	CauseTrustDomain         Cause = "TrustDomain"         // a mesh's trust domain differs from its cluster record, or the mesh refuses the client's trust domain
+	CauseServiceAccount      Cause = "ServiceAccount"      // the service account of the pods at one end differs from their intent
+	CauseProxyOutOfSync      Cause = "ProxyOutOfSync"      // a proxy on the path has not received its configuration, or rejects it
 	CauseForeignPolicy       Cause = "ForeignPolicy"       // a security policy from another source applies
-	CauseWrongLabels         Cause = "WrongLabels"         // the policies select other pods than the Service does
+	CauseWrongLabels         Cause = "WrongLabels"         // the policies and the Service select different pods
 	CauseCAExpired           Cause = "CAExpired"           // the mesh CA has expired
-	CauseMisconfigured       Cause = "Misconfigured"       // istiod has another cluster domain or root namespace than the record
+	CauseMisconfigured       Cause = "Misconfigured"       // istiod's cluster domain or root namespace differs from the cluster record
 )

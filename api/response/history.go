@@ -6,7 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// HistoryEntry is one change of one object. The audit log has neither Before nor After.
+// HistoryEntry is one change to one object. Audit log entries omit Before and After.
 type HistoryEntry struct {
 	Revision intent.Revision `json:"revision"`
 	At       time.Time       `json:"at"`
@@ -17,10 +17,10 @@ type HistoryEntry struct {
 	After    *Object         `json:"after,omitempty"`
 }
 
-// BundleRevision is a revision at which the bundle of a cluster changed.
+// BundleRevision is a revision at which a cluster's bundle changed.
 type BundleRevision struct {
 	Revision intent.Revision `json:"revision"`
 	At       time.Time       `json:"at"`
 	Hash     string          `json:"hash"`    // the ETag of the JSON bundle
-	Objects  int             `json:"objects"` // how many it had then
+	Objects  int             `json:"objects"` // number of objects in the bundle at that revision
 }

@@ -6,18 +6,18 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// IntentStatus is the status of an intent and of everything below it.
+// IntentStatus is the status of an intent and its descendants.
 type IntentStatus struct {
 	Path          intent.Path      `json:"path"`
-	Revision      intent.Revision  `json:"revision"`          // of the store, at the time of the response
-	Clusters      []IntentDelivery `json:"clusters"`          // that the intent affects, or on which it is still in force; ordered by name
-	Deleted       *Deletion        `json:"deleted,omitempty"` // nil: the intent exists
+	Revision      intent.Revision  `json:"revision"`          // the store's revision at the time of the response
+	Clusters      []IntentDelivery `json:"clusters"`          // clusters that the intent affects or where it is still in effect, ordered by name
+	Deleted       *Deletion        `json:"deleted,omitempty"` // nil if the intent exists
 	ClusterGroups []ClusterGroup   `json:"clusterGroups,omitempty"`
 	Message       string           `json:"message,omitempty"`
-	Warnings      []IntentProblem  `json:"warnings"` // about intents that are legal but unwise
+	Warnings      []IntentProblem  `json:"warnings"` // about intents that are valid but probably a mistake
 	SilentMembers []string         `json:"silentMembers,omitempty"`
-	DNSNames      []DNSName        `json:"dnsNames,omitempty"`    // of services at or below the path
-	SameService   []intent.Path    `json:"sameService,omitempty"` // other inbound intents that describe the same service
+	DNSNames      []DNSName        `json:"dnsNames,omitempty"`    // external names of the services at or below Path
+	SameService   []intent.Path    `json:"sameService,omitempty"` // other intents that describe the same service
 }
 
 // Deletion is the write that deleted an intent.
@@ -27,17 +27,17 @@ type Deletion struct {
 	By       string          `json:"by,omitempty"`
 }
 
-// IntentDelivery is the delivery of an intent to one cluster, or to a group of equal ones.
+// IntentDelivery is an intent's status on one cluster, or on a group of clusters with identical status.
 type IntentDelivery struct {
 	Cluster  string           `json:"cluster"` // provider/cluster, or the name of a ClusterGroup
 	Sync     Condition        `json:"sync"`
 	Health   Condition        `json:"health"`
 	Objects  []ObjectRef      `json:"objects"`
 	Problems []IntentProblem  `json:"problems"`
-	Findings []ClusterFinding `json:"findings,omitempty"` // that concern the intent; a group of clusters has none
+	Findings []ClusterFinding `json:"findings,omitempty"` // findings that concern the intent; empty for a group of clusters
 
-	StillInForce []ObjectRef `json:"stillInForce,omitempty"` // earlier objects of the intent, whose removal the cluster has not confirmed
-	IsOffline    bool        `json:"offline,omitempty"`      // set only if the request has skipOffline=true, or the cluster is planned
+	StillInEffect []ObjectRef `json:"stillInEffect,omitempty"` // the intent's earlier objects whose removal the cluster has not acknowledged
+	IsOffline     bool        `json:"offline,omitempty"`       // set only if the request has skipOffline=true, or the cluster is planned
 }
 
 // HasFailed reports whether some objects were rejected or could not be generated.

@@ -2,18 +2,18 @@ package response
 
 import "time"
 
-// JoinToken is a new join token. No other response shows the token.
+// JoinToken is a newly created join token. This is the only response that reveals the token.
 type JoinToken struct {
 	Cluster    string    `json:"cluster"`      // provider/cluster, or provider/* for a shared token
-	ID         string    `json:"id,omitempty"` // of a shared token
+	ID         string    `json:"id,omitempty"` // set for a shared token
 	Token      string    `json:"token"`
 	ExpiresAt  time.Time `json:"expiresAt"`
-	Script     string    `json:"script,omitempty"`     // the shell commands for the site, which contain the token
-	Registered bool      `json:"registered,omitempty"` // the request has registered the cluster
+	Script     string    `json:"script,omitempty"`     // shell commands to run for the cluster; they contain the token
+	Registered bool      `json:"registered,omitempty"` // the request also registered the cluster
 	Warnings   []string  `json:"warnings,omitempty"`
 }
 
-// SharedToken describes a join token for many sites.
+// SharedToken describes a join token that many clusters can use.
 type SharedToken struct {
 	ID                string            `json:"id"`
 	Provider          string            `json:"provider"`

@@ -1,8 +1,8 @@
 package response
 
-// Login says how people sign in with OpenID Connect. The ID token is their credential.
+// Login describes how users sign in with OpenID Connect. The resulting ID token is their credential.
 type Login struct {
 	Issuer   string   `json:"issuer"`
-	ClientID string   `json:"clientId"` // of a public client
-	Scopes   []string `json:"scopes"`   // to request, as far as the provider supports them
+	ClientID string   `json:"clientId"` // ID of a public OAuth client
+	Scopes   []string `json:"scopes"`   // scopes to request, if the provider supports them
 }

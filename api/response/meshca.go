@@ -2,10 +2,10 @@ package response
 
 import "time"
 
-// MeshCA describes the CA with which the hub issues the mesh CAs of clusters.
+// MeshCA describes the CA that the hub uses to issue the clusters' mesh CAs.
 type MeshCA struct {
-	ExpiresAt     time.Time         `json:"expiresAt"` // of the issuing CA
-	Roots         []Root            `json:"roots"`     // the older one first
+	ExpiresAt     time.Time         `json:"expiresAt"` // when the issuing CA expires
+	Roots         []Root            `json:"roots"`     // oldest first
 	Blockers      []RotationBlocker `json:"blockers,omitempty"`
 	ClusterGroups []ClusterGroup    `json:"clusterGroups,omitempty"`
 	Warnings      []string          `json:"warnings,omitempty"`
@@ -22,15 +22,15 @@ type Root struct {
 // RootRole is the role of a root in a rotation.
 type RootRole string
 
-// The roles of roots.
+// Valid values of [RootRole].
 const (
-	RootPrevious RootRole = "Previous" // it is trusted until the rotation finishes
-	RootCurrent  RootRole = "Current"  // new cluster CAs are issued below it
-	RootNext     RootRole = "Next"     // it is being distributed to the clusters
+	RootPrevious RootRole = "Previous" // trusted until the rotation finishes
+	RootCurrent  RootRole = "Current"  // new cluster CAs chain to this root
+	RootNext     RootRole = "Next"     // being distributed to the clusters
 )
 
 // RotationBlocker lists the clusters that delay the next step of a root rotation for the same reason.
 type RotationBlocker struct {
-	Clusters []string `json:"clusters"` // or names in ClusterGroups
+	Clusters []string `json:"clusters"` // may include ClusterGroup names
 	Reason   string   `json:"reason"`
 }

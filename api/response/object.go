@@ -6,13 +6,14 @@ import "github.com/meshwright/meshwright/api/intent"
 type Object struct {
 	Metadata intent.Metadata `json:"metadata"`
 
-	// Spec is an [intent.Spec]. A decoder fills the one that it finds here, or else makes a map.
+	// Spec is an [intent.Spec]. To decode into a typed spec, set Spec before decoding. Otherwise it is decoded
+	// as a map.
 	Spec any `json:"spec"`
 
 	Warnings []string `json:"warnings,omitempty"` // only in the response to a write
 }
 
-// FoundObject is a result of a search.
+// FoundObject is a search result.
 type FoundObject struct {
 	Path        intent.Path `json:"path"`
 	Kind        intent.Kind `json:"kind"`
@@ -20,16 +21,16 @@ type FoundObject struct {
 	Absence     Absence     `json:"absence,omitempty"`
 }
 
-// Absence says why the store has no object at a path that a search has found.
+// Absence explains why a path found by a search has no stored object.
 type Absence string
 
-// These are the reasons.
+// Valid values of [Absence].
 const (
 	InRollout  Absence = "InRollout"
 	WasDeleted Absence = "Deleted"
 )
 
-// Event is one change of one object in a watch.
+// Event is a watch event for one change to one object.
 type Event struct {
 	Revision intent.Revision `json:"revision"`
 	Path     intent.Path     `json:"path"`
@@ -37,12 +38,12 @@ type Event struct {
 	Object   *Object         `json:"object,omitempty"`
 }
 
-// DeletedObjects says whether a name may refer to an object that was deleted.
+// DeletedObjects specifies whether a name may resolve to a deleted object.
 type DeletedObjects string
 
 // These are the values of the query parameter deleted.
 const (
 	WithoutDeleted      DeletedObjects = "exclude"
-	DeletedAsLastResort DeletedObjects = "fallback" // only if no other object has the name
-	WithDeleted         DeletedObjects = "include"  // like any other, so that the name of a deleted object never passes to a namesake
+	DeletedAsLastResort DeletedObjects = "fallback" // only if no existing object has the name
+	WithDeleted         DeletedObjects = "include"  // treat deleted objects like existing ones, so that a deleted object's name never resolves to a different object
 )

@@ -11,26 +11,26 @@ import (
 
 // Preview is the result of a dry run, or the difference between two revisions.
 type Preview struct {
-	Revision  intent.Revision  `json:"revision"` // of the store before the change
-	Clusters  []ClusterDiff    `json:"clusters"` // in the order of their first names; only those that see a change
+	Revision  intent.Revision  `json:"revision"` // the store's revision before the change
+	Clusters  []ClusterDiff    `json:"clusters"` // only the affected clusters, ordered by each entry's first cluster name
 	Warnings  []string         `json:"warnings"`
 	Objects   []ObjectChange   `json:"objects"`
 	Documents []DocumentChange `json:"documents,omitempty"`
 	Traffic   []CallChange     `json:"traffic"`
 	Drains    []Drain          `json:"drains,omitempty"`
-	Notes     []string         `json:"notes,omitempty"`   // effects that belong to no declared call
-	Steps     []waves.Step     `json:"steps,omitempty"`   // of a rollout
-	Running   []string         `json:"running,omitempty"` // rollouts that are delivering some of the operations already
+	Notes     []string         `json:"notes,omitempty"`   // effects that are not tied to a declared call
+	Steps     []waves.Step     `json:"steps,omitempty"`   // set for a rollout
+	Running   []string         `json:"running,omitempty"` // rollouts that are already delivering some of the operations
 
-	NeedsConfirmation []string `json:"needsConfirmation,omitempty"` // the effects for which the write is refused without confirm=true
+	NeedsConfirmation []string `json:"needsConfirmation,omitempty"` // effects that cause the write to be rejected unless confirm=true
 
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 }
 
-// PreviewLacks begins each warning about a part that is missing from a preview.
-const PreviewLacks = "the preview lacks "
+// PreviewLacks is the prefix of each warning that reports a part missing from a preview.
+const PreviewLacks = "the preview omits "
 
-// IsIncomplete reports whether calls or clusters may change that the preview does not list.
+// IsIncomplete reports whether the change may affect calls or clusters that the preview does not list.
 func (p *Preview) IsIncomplete() bool {
 	return slices.ContainsFunc(p.Warnings, func(w string) bool { return strings.HasPrefix(w, PreviewLacks) })
 }
@@ -41,7 +41,8 @@ type ObjectChange struct {
 	Effect intent.Effect `json:"effect"`
 }
 
-// ClusterDiff is the effect of a change on the generated objects of one cluster, or of each in a group.
+// ClusterDiff is the effect of a change on the generated objects of one cluster, or of each cluster in a
+// [ClusterGroup].
 type ClusterDiff struct {
 	Cluster string           `json:"cluster"` // provider/cluster, or the name of a [ClusterGroup]
 	Added   []map[string]any `json:"added"`   // manifests
@@ -51,14 +52,14 @@ type ClusterDiff struct {
 	Delivery DeliveryChange `json:"delivery,omitzero"`
 }
 
-// DeliveryChange says that a cluster receives its objects through another channel.
+// DeliveryChange reports that a cluster's delivery channel changes.
 type DeliveryChange struct {
 	From intent.Delivery `json:"from"`
 	To   intent.Delivery `json:"to"`
 }
 
-// ObjectPatch is the change of a generated object as a JSON merge patch (RFC 7396).
+// ObjectPatch is the change to a generated object, as a JSON merge patch (RFC 7396).
 type ObjectPatch struct {
 	ObjectRef
-	Patch json.RawMessage `json:"patch,omitempty"` // nil in the later clusters of a very large preview
+	Patch json.RawMessage `json:"patch,omitempty"` // nil for the later clusters of a very large preview
 }

@@ -11,19 +11,20 @@ type Quarantine struct {
 	Cluster string       `json:"cluster"` // provider/cluster
 	Since   time.Time    `json:"since"`
 	Keys    []ExposedKey `json:"keys"`
-	// HasAllKeys is false if the history does not reach back to the cluster's registration.
+	// HasAllKeys is false if Keys may be incomplete, because the history does not go back to the cluster's
+	// registration.
 	HasAllKeys bool     `json:"hasAllKeys"`
 	Warnings   []string `json:"warnings"` // about the gaps in the quarantine
 
-	Unconfirmed   []string       `json:"unconfirmed,omitempty"` // clusters or ClusterGroups that must enforce it, and have not confirmed it
-	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
+	Unacknowledged []string       `json:"unacknowledged,omitempty"` // clusters or ClusterGroups that must enforce the quarantine but have not acknowledged it
+	ClusterGroups  []ClusterGroup `json:"clusterGroups,omitempty"`
 }
 
-// ExposedKey is a private key that a cluster could download.
+// ExposedKey is a private key that the cluster was able to download.
 type ExposedKey struct {
-	Fingerprint string        `json:"fingerprint"` // as intents show it
-	Intent      intent.Path   `json:"intent"`      // that has given it to the cluster, and may be gone
-	UsedBy      []intent.Path `json:"usedBy"`      // the objects that have the key now
+	Fingerprint string        `json:"fingerprint"` // as shown in intents
+	Intent      intent.Path   `json:"intent"`      // the intent that delivered the key to the cluster; it may have been deleted
+	UsedBy      []intent.Path `json:"usedBy"`      // the objects that currently contain the key
 }
 
 // LifecycleChange is the outcome of retiring or releasing a cluster.

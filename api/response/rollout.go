@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 )
 
-// Rollout is a change that clusters get in waves.
+// Rollout is a change that is delivered to clusters in waves.
 type Rollout struct {
 	Name      string          `json:"name"`
 	By        string          `json:"by,omitempty"`
@@ -17,15 +17,15 @@ type Rollout struct {
 	Strategy  waves.Strategy  `json:"strategy"`
 	waves.Progress
 
-	// Only the response about one active rollout has these.
-	Message  string                    `json:"message,omitempty"`  // why it waits
-	Clusters map[string]RolloutCluster `json:"clusters,omitempty"` // that have got the change, by their names in Steps
+	// The following fields are set only in the response for a single active rollout.
+	Message  string                    `json:"message,omitempty"`  // why the rollout is waiting
+	Clusters map[string]RolloutCluster `json:"clusters,omitempty"` // clusters that have received the change, keyed by their names in Steps
 
-	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"` // of Steps and Clusters; lists leave them out
+	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"` // the groups named in Steps and Clusters; omitted from list responses
 
-	// Only the response to a write has these.
+	// The following fields are set only in the response to a write.
 	Warnings []string `json:"warnings,omitempty"`
-	Running  []string `json:"running,omitempty"` // as in a Transaction; it has Name if the write has started nothing
+	Running  []string `json:"running,omitempty"` // as in a Transaction; includes Name if the write did not start a new rollout
 }
 
 // RolloutChange is one operation of a rollout.
@@ -35,18 +35,18 @@ type RolloutChange struct {
 	Object json.RawMessage `json:"object,omitempty"` // without private keys
 }
 
-// RolloutCluster says whether a cluster has the change of a rollout or, after a rollback, the
-// configuration without it.
+// RolloutCluster says whether a cluster has a rollout's change or, after a rollback, the configuration without
+// the change.
 type RolloutCluster struct {
 	Sync     Condition `json:"sync"`
-	Health   Condition `json:"health"`             // without earlier problems, and without those of other projects
+	Health   Condition `json:"health"`             // ignores problems that predate the rollout or belong to other projects
 	Evidence Evidence  `json:"evidence,omitempty"` // set once the cluster is in sync
 }
 
-// Evidence is the strongest kind of report by which a cluster confirms a change.
+// Evidence is the strongest kind of report showing that a cluster has a change.
 type Evidence string
 
-// These are the kinds of evidence, the strongest first.
+// Valid values of [Evidence], strongest first.
 const (
 	EvidenceProxies        Evidence = "proxies"        // the agent has checked the pods and their proxies
 	EvidenceIstiod         Evidence = "istiod"         // the agent has read the objects back from istiod

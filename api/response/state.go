@@ -1,24 +1,24 @@
 package response
 
-// State says how far a configuration has come on its way to one cluster. The same words describe
-// a whole cluster, one of its resource types, its bundle, an intent, and the change of a rollout.
+// State describes how far the delivery of configuration to one cluster has progressed. The same states apply to
+// a whole cluster, one of its resource types, its bundle, an intent, and a rollout's change.
 type State string
 
-// These are the states.
+// The sync states.
 const (
-	StateQuarantined  State = "Quarantined"  // an admin has shut the whole cluster out
-	StateRejected     State = "Rejected"     // istiod, the agent or the installer rejects or ignores a part of it
-	StateUnverified   State = "Unverified"   // nothing shows that it has reached istiod or the API server
-	StateIncomplete   State = "Incomplete"   // a part of it could not be generated
-	StatePending      State = "Pending"      // the cluster has not confirmed it yet
-	StateSent         State = "Sent"         // it is Pending, and has left the server; only intents and types tell the two apart
+	StateQuarantined  State = "Quarantined"  // an admin has quarantined the cluster
+	StateRejected     State = "Rejected"     // istiod, the agent or the installer rejects or ignores part of the configuration
+	StateUnverified   State = "Unverified"   // there is no evidence that the configuration reached istiod or the API server
+	StateIncomplete   State = "Incomplete"   // part of the configuration could not be generated
+	StatePending      State = "Pending"      // the cluster has not acknowledged the configuration yet
+	StateSent         State = "Sent"         // like Pending, but the hub has sent the configuration; used only for intents and resource types
 	StateDisconnected State = "Disconnected" // the cluster is not connected
-	StateNeverSeen    State = "NeverSeen"    // the cluster has never been connected
+	StateNeverSeen    State = "NeverSeen"    // the cluster has never connected
 	StateUnknown      State = "Unknown"      // the node has not built the cluster's configuration yet
-	StateInSync       State = "InSync"       // the cluster has confirmed it
+	StateInSync       State = "InSync"       // the cluster has acknowledged the configuration
 	StatePlanned      State = "Planned"      // the cluster is planned, and is not connected
 	StateRetired      State = "Retired"      // an admin has retired the cluster
 )
 
-// ClusterStates lists the states that a whole cluster can have, the worst first.
+// ClusterStates lists the states that a whole cluster can have, worst first.
 var ClusterStates = []State{StateQuarantined, StateRejected, StateUnverified, StateIncomplete, StatePending, StateDisconnected, StateNeverSeen, StateUnknown, StateInSync, StatePlanned, StateRetired}

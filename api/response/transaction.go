@@ -6,14 +6,14 @@ import "github.com/meshwright/meshwright/api/intent"
 type Transaction struct {
 	Revision intent.Revision   `json:"revision"`
 	Results  []OperationResult `json:"results"`
-	Running  []string          `json:"running,omitempty"` // rollouts that were delivering some of the operations already
+	Running  []string          `json:"running,omitempty"` // rollouts that were already delivering some of the operations
 	Warnings []string          `json:"warnings,omitempty"`
 }
 
 // OperationResult is the effect of one operation.
 type OperationResult struct {
-	Name   string        `json:"name,omitempty"` // the kind and the full name, for a write of documents
+	Name   string        `json:"name,omitempty"` // kind and full name; set when documents are written
 	Path   intent.Path   `json:"path"`
 	Effect intent.Effect `json:"effect"`
-	Object *Object       `json:"object,omitempty"` // only for POST /v2/transactions, unless it is deleted
+	Object *Object       `json:"object,omitempty"` // set only for POST /v2/transactions, and not for deletions
 }

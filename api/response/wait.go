@@ -3,11 +3,11 @@ package response
 // A WaitCondition is what a caller waits for on each cluster of an intent.
 type WaitCondition string
 
-// These are the conditions, the weakest first.
+// Valid values of [WaitCondition], weakest first.
 const (
 	WaitInSync  WaitCondition = "in-sync" // ignores health
 	WaitReady   WaitCondition = "ready"   // see [IsReady]
-	WaitHealthy WaitCondition = "healthy" // does not accept an unknown health
+	WaitHealthy WaitCondition = "healthy" // unknown health does not satisfy this condition
 )
 
 // WaitConditions lists the conditions.
@@ -23,16 +23,17 @@ func (c WaitCondition) isMet(d IntentDelivery) bool {
 	return IsReady(d.Sync, d.Health)
 }
 
-// WaitProgress divides the clusters of an intent by whether they meet a [WaitCondition].
+// WaitProgress partitions an intent's clusters by whether they meet a [WaitCondition].
 type WaitProgress struct {
 	Done, Awaited, Failed []IntentDelivery
-	Skipped               []IntentDelivery // they are offline, and would otherwise be awaited
+	Skipped               []IntentDelivery // offline clusters that would otherwise be awaited
 }
 
-// IsFinal reports whether there is no reason to wait any longer.
+// IsFinal reports whether the wait is over: either no cluster is awaited, or a cluster has failed.
 func (p WaitProgress) IsFinal() bool { return len(p.Awaited) == 0 || len(p.Failed) > 0 }
 
-// Progress evaluates a condition. For a deleted intent, every listed cluster has yet to confirm the deletion.
+// Progress evaluates c for each cluster. For a deleted intent, every listed cluster has yet to acknowledge the
+// deletion.
 func (s *IntentStatus) Progress(c WaitCondition) (p WaitProgress) {
 	exists := s.Deleted == nil
 	for _, d := range s.Clusters {
@@ -47,7 +48,7 @@ func (s *IntentStatus) Progress(c WaitCondition) (p WaitProgress) {
 			p.Awaited = append(p.Awaited, d)
 		}
 	}
-	if exists && len(p.Skipped) == len(s.Clusters) { // nothing shows that the intent has arrived anywhere
+	if exists && len(p.Skipped) == len(s.Clusters) { // keep waiting: there is no evidence that the intent reached any cluster
 		p.Awaited, p.Skipped = p.Skipped, nil
 	}
 	return p

@@ -1,5 +1,5 @@
-// Package cacerts keeps a CA from the hub in the Secret cacerts, from which istiod loads the CA that signs the
-// certificates of pods. See https://istio.io/latest/docs/tasks/security/cert-management/plugin-ca-cert/.
+// Package cacerts maintains a hub-issued CA in the cacerts Secret, from which istiod loads the CA that signs
+// pod certificates. See https://istio.io/latest/docs/tasks/security/cert-management/plugin-ca-cert/.
 package cacerts
 
 import (
@@ -23,22 +23,23 @@ import (
 	"github.com/meshwright/meshwright/internal/meshca"
 )
 
-// retryInterval is the pause after a failed renewal.
+// retryInterval is the delay before a failed renewal is retried.
 const retryInterval = 30 * time.Second
 
 // A Renewer installs and renews the mesh CA of one cluster. It keeps no state outside the Secret.
 type Renewer struct {
-	Secrets   dynamic.ResourceInterface // of Namespace
-	Namespace string                    // of istiod and the agent
+	Secrets   dynamic.ResourceInterface // the Secrets in Namespace
+	Namespace string                    // the namespace of istiod and the agent
 	Issue     func(context.Context, *agentpb.MeshCARequest) (*agentpb.MeshCAResponse, error)
 	Logger    *slog.Logger
 
-	failure  error // of the last renewal
+	failure  error // the error from the last renewal, if any
 	failedAt time.Time
 }
 
-// Reconcile renews the CA if it is missing, old, of another version, or lacks the name of a running istiod. It returns the
-// resulting state. observed describes the cluster's istiods, and now is the time by the hub's clock.
+// Reconcile renews the CA if it is missing, is due for renewal, does not match version, or does not permit the
+// DNS name of a running istiod. It returns the resulting state. observed describes the cluster's istiods, and
+// now is the current time according to the hub's clock.
 func (r *Renewer) Reconcile(ctx context.Context, version string, observed *intent.ClusterFacts, now time.Time) *intent.MeshCAFacts {
 	s, err := r.read(ctx)
 	if err != nil {
@@ -50,7 +51,7 @@ func (r *Renewer) Reconcile(ctx context.Context, version string, observed *inten
 	} else if r.failure == nil || now.Sub(r.failedAt).Abs() >= retryInterval {
 		renewed := secret{s.DeepCopy()}
 		if r.failure = r.renew(ctx, renewed, version, observed); r.failure == nil {
-			r.Logger.Info("a new mesh CA is stored in the Secret cacerts", "notAfter", renewed.facts().ExpiresAt)
+			r.Logger.Info("stored a new mesh CA in the cacerts Secret", "notAfter", renewed.facts().ExpiresAt)
 			return renewed.facts()
 		}
 		r.failedAt = now
@@ -66,7 +67,7 @@ func (r *Renewer) Reconcile(ctx context.Context, version string, observed *inten
 	return facts
 }
 
-// renew stores a CA with a new key.
+// renew generates a new key, requests a CA certificate for it, and stores both in the Secret.
 func (r *Renewer) renew(ctx context.Context, s secret, version string, observed *intent.ClusterFacts) error {
 	key, err := meshca.NewKey()
 	if err != nil {
@@ -76,7 +77,7 @@ func (r *Renewer) renew(ctx context.Context, s secret, version string, observed 
 	if request.CertificateRequest, err = x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, key); err != nil {
 		return err
 	}
-	// An istiod that is restarting right now is not observed, so the earlier revisions stay.
+	// An istiod that is currently restarting is not observed, so keep the previous Istio revisions too.
 	for _, revision := range slices.Concat(runningRevisions(observed), s.revisions()) {
 		if len(request.Revisions) < meshca.MaxRevisions && !slices.Contains(request.Revisions, revision) {
 			request.Revisions = append(request.Revisions, revision)
@@ -111,15 +112,15 @@ func (r *Renewer) renew(ctx context.Context, s secret, version string, observed 
 	return r.write(ctx, s)
 }
 
-// checkTrustDomain rejects a CA for another trust domain until an istiod has that trust domain. All new certificates
-// of pods would be invalid, so a mistake in the cluster's record would stop even local calls. current is empty
-// in a cluster that has no CA yet.
+// checkTrustDomain rejects a CA for a different trust domain until an istiod uses that trust domain. Otherwise
+// all new pod certificates would be invalid, and a mistake in the cluster record would break even local calls.
+// current is empty if the cluster has no CA yet.
 func checkTrustDomain(current []*x509.Certificate, next *x509.Certificate, observed *intent.ClusterFacts) error {
 	isPermitted := func(m intent.MeshFacts) bool { return slices.Contains(next.PermittedURIDomains, m.TrustDomain) }
 	if len(current) == 0 || slices.Equal(current[0].PermittedURIDomains, next.PermittedURIDomains) || slices.ContainsFunc(observed.Meshes, isPermitted) {
 		return nil
 	}
-	return fmt.Errorf("no istiod has the new trust domain %s of the cluster's record: correct the record, or upgrade istiod with the output of `meshwright cluster values`", strings.Join(next.PermittedURIDomains, ","))
+	return fmt.Errorf("the cluster record specifies the new trust domain %s, but no istiod uses it: correct the cluster record, or upgrade istiod with the output of `meshwright cluster values`", strings.Join(next.PermittedURIDomains, ","))
 }
 
 // nextRoots returns the roots to store with a new CA, and the age at which that CA must be renewed.
@@ -129,7 +130,7 @@ func nextRoots(s secret, issued *agentpb.MeshCAResponse) (roots string, renewAft
 		return issued.Roots, meshca.RenewalInterval, nil
 	}
 	if issued.ChangedAt.AsTime().Before(issuedAt(s.certificate())) {
-		return "", 0, errors.New("the hub lacks this cluster's root, and seems to have been restored from before a root rotation: repeat that rotation")
+		return "", 0, errors.New("the hub does not have this cluster's root certificate and appears to have been restored from a backup that predates a root rotation: repeat that rotation")
 	}
 	// The cluster has missed a root rotation. istiod refuses to replace all roots at once, and running pods still need the old root.
 	return joinRoots(s.get(hubRootsKey), issued.Roots), meshca.PodCertificateLifetime, nil
@@ -144,19 +145,20 @@ func runningRevisions(observed *intent.ClusterFacts) (revisions []string) {
 	return revisions
 }
 
-// read returns the Secret if it was handed over to the agent. The agent never takes over a cluster's CA on its own.
+// read returns the Secret, or an error unless the Secret is labeled as managed by the hub. The agent never
+// takes over a cluster's CA without this opt-in.
 func (r *Renewer) read(ctx context.Context) (secret, error) {
 	o, err := r.Secrets.Get(ctx, "cacerts", metav1.GetOptions{})
 	if apierrors.IsNotFound(err) || err == nil && o.GetLabels()[ownerLabel] != "hub" {
-		err = fmt.Errorf("namespace %s has no Secret cacerts with the label %s=hub", r.Namespace, ownerLabel)
+		err = fmt.Errorf("the Secret cacerts was not found in namespace %s, or is not labeled %s=hub", r.Namespace, ownerLabel)
 	}
 	return secret{o}, err
 }
 
-// write stores all files at once. It fails if somebody else has changed the Secret since it was read.
+// write updates all keys of the Secret atomically. It fails if the Secret has been modified since it was read.
 func (r *Renewer) write(ctx context.Context, s secret) error {
 	if extra := strings.TrimSpace(s.get(extraRootsKey)); extra != "" && meshca.Certificates(extra) == nil {
-		return fmt.Errorf("the key %s of the Secret cacerts must contain certificates in PEM format", extraRootsKey)
+		return fmt.Errorf("key %s in the cacerts Secret must contain certificates in PEM format", extraRootsKey)
 	}
 	s.set(rootsKey, s.wantedRoots())
 	_, err := r.Secrets.Update(ctx, s.Unstructured, metav1.UpdateOptions{})

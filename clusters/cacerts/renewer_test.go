@@ -24,7 +24,7 @@ import (
 
 var shop = intent.ClusterPath("edge", "shop-1")
 
-// oneSecret is an API server with one object.
+// oneSecret is a fake API server that stores a single object.
 type oneSecret struct {
 	dynamic.ResourceInterface
 	stored *unstructured.Unstructured
@@ -48,7 +48,7 @@ type rig struct {
 	now      time.Time
 	hubError error
 	observed intent.ClusterFacts
-	roots    map[string]string // their names, by fingerprint
+	roots    map[string]string // root names by fingerprint
 }
 
 func newRig(t *testing.T) *rig {
@@ -105,7 +105,8 @@ func (r *rig) edit(change func(secret)) {
 	}
 }
 
-// expect reconciles a minute later, and compares the effect. It ignores the advice after the colon of a message.
+// expect advances the clock by a minute, reconciles, and compares the outcome with want. It ignores the advice
+// that follows the colon in a message.
 func (r *rig) expect(want string) {
 	r.t.Helper()
 	key, got := r.secret().get(privateKeyKey), "kept, trusts"
@@ -138,7 +139,7 @@ func TestRenewal(t *testing.T) {
 	r.edit(func(s secret) { s.set(certificateKey, "damaged") })
 	r.expect("renewed, trusts first")
 	r.edit(func(s secret) { s.SetLabels(nil); s.SetAnnotations(nil) })
-	r.expect("kept, trusts first; namespace istio-system has no Secret cacerts with the label meshwright.io/mesh-ca=hub")
+	r.expect("kept, trusts first; the Secret cacerts was not found in namespace istio-system, or is not labeled meshwright.io/mesh-ca=hub")
 }
 
 func TestExtraRoots(t *testing.T) {
@@ -146,7 +147,7 @@ func TestExtraRoots(t *testing.T) {
 	r.edit(func(s secret) { s.set(extraRootsKey, meshca.EncodeCertificates(meshca.Root(r.newCA("extra").Chain))) })
 	r.expect("kept, trusts first extra")
 	r.edit(func(s secret) { s.set(extraRootsKey, "a typo") })
-	r.expect("kept, trusts first extra; the key extra-roots.pem of the Secret cacerts must contain certificates in PEM format")
+	r.expect("kept, trusts first extra; key extra-roots.pem in the cacerts Secret must contain certificates in PEM format")
 	r.edit(func(s secret) { s.set(extraRootsKey, "") })
 	r.expect("kept, trusts first")
 }
@@ -163,7 +164,7 @@ func TestRotation(t *testing.T) {
 
 	r.connect(fleettest.NewMemoryStore())
 	r.store.Restore(t, backup)
-	r.expect("kept, trusts second; the hub lacks this cluster's root, and seems to have been restored from before a root rotation")
+	r.expect("kept, trusts second; the hub does not have this cluster's root certificate and appears to have been restored from a backup that predates a root rotation")
 
 	r.setCA(&intent.MeshCASpec{Current: third}) // the cluster was left behind in a rotation to an older root
 	r.expect("renewed, trusts second third")
@@ -184,7 +185,7 @@ func TestRecordChanges(t *testing.T) {
 
 	r.observed = intent.ClusterFacts{Meshes: []intent.MeshFacts{{TrustDomain: "shop-1.mesh.internal"}}}
 	r.setRecord(intent.ClusterSpec{TrustDomain: "other.example"})
-	r.expect("kept, trusts first; no istiod has the new trust domain other.example of the cluster's record")
+	r.expect("kept, trusts first; the cluster record specifies the new trust domain other.example, but no istiod uses it")
 	r.observed.Meshes[0].TrustDomain = "other.example"
 	r.expect("renewed, trusts first")
 	if got := fmt.Sprint(r.secret().certificate().PermittedURIDomains, r.secret().revisions()); got != "[other.example] [remote blue green]" {
@@ -197,7 +198,7 @@ func TestHandOverChecksTrustDomain(t *testing.T) {
 	own := r.newCA("own")
 	r.edit(func(s secret) { s.set(certificateKey, own.Chain) })
 	r.observed.Meshes = []intent.MeshFacts{{TrustDomain: "cluster.local"}}
-	r.expect("kept, trusts first; no istiod has the new trust domain shop-1.mesh.internal of the cluster's record")
+	r.expect("kept, trusts first; the cluster record specifies the new trust domain shop-1.mesh.internal, but no istiod uses it")
 	r.observed.Meshes[0].TrustDomain = "shop-1.mesh.internal"
 	r.expect("renewed, trusts first")
 }

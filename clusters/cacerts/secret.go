@@ -26,12 +26,13 @@ const (
 	chainKey       = "cert-chain.pem"
 	rootsKey       = "root-cert.pem"
 
-	// rootsKey combines these keys. The cluster's admin provides the extra roots, for example while a running mesh joins.
+	// The value of rootsKey is the union of these two keys. The cluster's admin provides the extra roots, for
+	// example while an existing mesh is joining the fleet.
 	hubRootsKey   = "hub-roots.pem"
 	extraRootsKey = "extra-roots.pem"
 )
 
-// secret is the Secret cacerts.
+// secret wraps the cacerts Secret.
 type secret struct{ *unstructured.Unstructured }
 
 // get returns the value of a key, or "". The API server has validated the encoding.

@@ -16,10 +16,11 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Acknowledged returns the revision up to which each of some clusters has confirmed its configuration:
-// all of its istiods and its installer had exactly that of this revision, or of a later one. It is
-// the revision of set for a cluster that has the current configuration, connected or not, and 0 for
-// one that has confirmed none. [state.State.AsOf] and [state.State.ForCluster] give the intents.
+// Acknowledged returns, for each of clusters, the revision up to which the cluster has acknowledged its
+// configuration: all of its istiods and its installer had exactly the configuration of that revision or a later
+// one. The result is st's revision for a cluster that has the current configuration, whether or not it is
+// connected, and 0 for a cluster that has never acknowledged a configuration. Use [state.State.AsOf] and
+// [state.State.ForCluster] to get the intents at that revision.
 func (o *Observer) Acknowledged(ctx context.Context, st *state.State, clusters ...intent.Path) map[intent.Path]intent.Revision {
 	out := make(map[intent.Path]intent.Revision, len(clusters))
 	if len(clusters) == 0 {
@@ -37,14 +38,15 @@ func (o *Observer) Acknowledged(ctx context.Context, st *state.State, clusters .
 	return out
 }
 
-// Behind lists the clusters that have not confirmed their current configuration, as far as the
-// store knows. It is cheap, and may be some seconds behind. Clusters that never had any are left out.
+// Behind returns the clusters that, according to the store, have not acknowledged their current configuration.
+// It is cheap, but its result may be a few seconds stale. Clusters that have never acknowledged a configuration
+// are omitted.
 func (o *Observer) Behind(ctx context.Context, st *state.State) []intent.Path {
 	return o.newStoredProgress(st, o.WaitForBuild(ctx, st.Revision())).behind()
 }
 
-// storedProgress finds the clusters that are up to date by the store alone. That spares a search of
-// the whole fleet the evidence of each cluster.
+// storedProgress determines from the store alone which clusters are up to date, so that a fleet-wide search
+// does not have to gather evidence for every cluster.
 type storedProgress struct {
 	cache   *snapshot.Cache
 	state   *state.State
@@ -62,7 +64,7 @@ func (o *Observer) newStoredProgress(st *state.State, isBuilt bool) *storedProgr
 	return &storedProgress{cache: o.Snapshots, state: st, isBuilt: isBuilt, known: map[progressKey]bool{}}
 }
 
-// isSettled reports whether the store has a cluster's confirmation of its current configuration.
+// isSettled reports whether the store records that cluster has acknowledged its current configuration.
 func (p *storedProgress) isSettled(cluster intent.Path) bool {
 	summary := p.cache.Summary(cluster)
 	xds, bundle := p.state.AcknowledgedSnapshot(cluster), p.state.InstallerStatus(cluster)
@@ -80,7 +82,7 @@ func (p *storedProgress) isSettled(cluster intent.Path) bool {
 	return isSettled
 }
 
-// behind is [Observer.Behind].
+// behind implements [Observer.Behind].
 func (p *storedProgress) behind() (clusters []intent.Path) {
 	for cluster := range p.state.List(intent.KindCluster, "") {
 		if !cluster.IsShutOut() && !p.isSettled(cluster.Path) && p.state.HasAcknowledgments(cluster.Path) {
@@ -90,24 +92,25 @@ func (p *storedProgress) behind() (clusters []intent.Path) {
 	return clusters
 }
 
-// usesXDS reports whether the cluster gets objects over xDS. One that has never connected does not,
-// if its installer applies them.
+// usesXDS reports whether the cluster receives objects over xDS. It is false for a cluster that has never
+// connected and whose installer applies those objects instead.
 func (e *evidence) usesXDS() bool {
 	hasOnlyInstaller := e.xds.Connectivity == response.NeverSeen && e.installer != nil && (!e.installer.isCurrent || e.installer.hasAll)
 	return e.expectsXDS() && !hasOnlyInstaller
 }
 
-// expectsXDS reports whether acknowledgments over xDS matter. With delivery: bundle they do while an istiod is still
-// connected to the hub, because its xDS copies hide those in the API server. An agent reads such copies back instead.
+// expectsXDS reports whether xDS acknowledgments affect the cluster's status. With "delivery: bundle", they
+// matter only while an istiod is still connected directly to the hub, because its xDS copies of objects shadow
+// the copies in the API server. An agent detects such copies by reading them back from istiod instead.
 func (e *evidence) expectsXDS() bool {
 	return e.summary.Delivery != intent.DeliverBundle || e.xds.Connectivity == response.Connected && !e.xds.ViaAgent
 }
 
-// xdsRevision returns the revision of the last snapshot that all istiods had exactly, or 0.
+// xdsRevision returns the revision of the last snapshot that all istiods acknowledged in full, or 0.
 func (e *evidence) xdsRevision() intent.Revision {
 	revision := e.state.AcknowledgedSnapshot(e.summary.Cluster).Revision
-	for _, c := range e.lagging { // the store has the newest one of any node
-		revision = min(revision, c.ConfirmedRevision)
+	for _, c := range e.lagging { // the store keeps the newest revision from any node
+		revision = min(revision, c.AcknowledgedRevision)
 	}
 	return revision
 }
@@ -117,7 +120,7 @@ func (e *evidence) ignoresBundle() bool {
 	return e.summary.Delivery == intent.DeliverBundle && e.agent != nil && e.agent.UnusedCount() > 0
 }
 
-// bundleRevision returns the revision of the installer's bundle if all of it is in use, or 0.
+// bundleRevision returns the revision of the installer's bundle if the whole bundle is in use, or 0.
 func (e *evidence) bundleRevision() intent.Revision {
 	if e.installer == nil || e.installer.Failed > 0 || e.installer.Error != "" || e.ignoresBundle() {
 		return 0
@@ -125,7 +128,7 @@ func (e *evidence) bundleRevision() intent.Revision {
 	return e.installer.Revision
 }
 
-// acknowledgedRevision is [Observer.Acknowledged] for one cluster.
+// acknowledgedRevision implements [Observer.Acknowledged] for one cluster.
 func (e *evidence) acknowledgedRevision(h *history) intent.Revision {
 	revision := e.state.Revision()
 	hasCurrentXDS := e.xds.Connectivity != response.NeverSeen && len(e.sync(scope{isWhole: true, overXDS: resource.XDSTypes})) == 0
@@ -133,12 +136,17 @@ func (e *evidence) acknowledgedRevision(h *history) intent.Revision {
 		revision = min(revision, e.xdsRevision())
 	}
 	needsInstaller := e.summary.Delivery == intent.DeliverBundle || e.summary.HasAmbientPods()
-	if e.installer == nil && needsInstaller || e.installer != nil && (e.installer.State != response.StateInSync || e.ignoresBundle()) {
+	lacksInstaller := e.installer == nil && needsInstaller
+	isBundleBehind := e.installer != nil && (e.installer.State != response.StateInSync || e.ignoresBundle())
+	if lacksInstaller || isBundleBehind {
 		revision = min(revision, e.bundleRevision())
 	}
-	// A channel confirms only its own changes, so the other one may know a later revision that holds for both.
+	// Each channel (xDS or bundle) acknowledges only the revisions that change its own objects, so the other
+	// channel may have reported a later revision that is valid for both.
 	later := max(e.xdsRevision(), e.bundleRevision())
-	if revision == 0 || later <= revision || later > e.state.Revision() || e.installer == nil || len(e.lagging) > 0 && later > e.xdsRevision() {
+	isCandidate := revision != 0 && later > revision && later <= e.state.Revision()
+	isAheadOfLaggingIstiod := len(e.lagging) > 0 && later > e.xdsRevision()
+	if !isCandidate || e.installer == nil || isAheadOfLaggingIstiod {
 		return revision
 	}
 	if later < e.state.HistoryHorizon() {
@@ -153,30 +161,31 @@ func (e *evidence) acknowledgedRevision(h *history) intent.Revision {
 	return revision
 }
 
-// ExplainUnknownRevision says why nobody can tell which configuration a cluster had at the revision
-// that it has confirmed. It returns "" if the history can.
+// ExplainUnknownRevision explains why the cluster's configuration at the acknowledged revision cannot be
+// determined. It returns "" if the configuration can be reconstructed from the history.
 func ExplainUnknownRevision(st *state.State, cluster intent.Path, acknowledged intent.Revision) string {
 	if acknowledged == 0 {
-		return "it has confirmed no configuration"
+		return "no istiod or installer there has acknowledged a configuration"
 	}
 	if since, _ := st.ExactSince(cluster); acknowledged < since {
-		return fmt.Sprintf("it has last confirmed revision %s, and the history goes back to revision %s only", acknowledged, since)
+		return fmt.Sprintf("the cluster last acknowledged revision %s, but the history only goes back to revision %s", acknowledged, since)
 	}
 	return ""
 }
 
-// pendingChanges compares the configuration that the cluster has confirmed with the current one. It
-// returns nil if they are equal, and lists only the intents that canRead allows. It leaves out the calls.
+// pendingChanges compares the configuration that the cluster has acknowledged with the current configuration.
+// It returns nil if they are equal. The result lists only the intents that canRead allows, and does not include
+// the affected calls.
 func (e *evidence) pendingChanges(h *history, current *snapshot.Snapshot, canRead func(...intent.Path) bool) *response.PendingChanges {
-	out := &response.PendingChanges{ConfirmedRevision: e.acknowledgedRevision(h)}
-	if out.ConfirmedRevision == e.state.Revision() {
+	out := &response.PendingChanges{AcknowledgedRevision: e.acknowledgedRevision(h)}
+	if out.AcknowledgedRevision == e.state.Revision() {
 		return nil
 	}
-	if out.Message = ExplainUnknownRevision(e.state, current.Cluster, out.ConfirmedRevision); out.Message != "" {
+	if out.Message = ExplainUnknownRevision(e.state, current.Cluster, out.AcknowledgedRevision); out.Message != "" {
 		return out
 	}
-	acknowledged := h.snapshotAt(out.ConfirmedRevision, current.Cluster)
-	if acknowledged == nil { // the installer has named a revision from before the cluster
+	acknowledged := h.snapshotAt(out.AcknowledgedRevision, current.Cluster)
+	if acknowledged == nil { // the installer reported a revision that predates the cluster
 		return &response.PendingChanges{Message: ExplainUnknownRevision(e.state, current.Cluster, 0)}
 	}
 	then, now := acknowledged.Summary(), current.Summary()
@@ -184,14 +193,15 @@ func (e *evidence) pendingChanges(h *history, current *snapshot.Snapshot, canRea
 	if then.Version(allTypes) == now.Version(allTypes) && then.HasAmbientPods() == now.HasAmbientPods() {
 		return nil
 	}
-	before, after := h.stateAt(out.ConfirmedRevision).ForCluster(current.Cluster), e.state.ForCluster(current.Cluster)
+	before, after := h.stateAt(out.AcknowledgedRevision).ForCluster(current.Cluster), e.state.ForCluster(current.Cluster)
 	intents := changedIntents(acknowledged, current, func(p intent.Path) bool { return before.Get(p) != after.Get(p) })
 	out.Intents = slices.DeleteFunc(intents, func(p intent.Path) bool { return !canRead(p) })
 	return out
 }
 
-// changedIntents lists the intents whose objects differ between two snapshots. If several intents share an
-// object, it prefers those that were written, or that only one version of the object has.
+// changedIntents returns the intents whose objects differ between old and next. If several intents share an
+// object, it prefers the intents that were modified (isWritten) or that contribute to only one version of the
+// object.
 func changedIntents(old, next *snapshot.Snapshot, isWritten func(intent.Path) bool) []intent.Path {
 	found := map[intent.Path]bool{}
 	for snap, other := range map[*snapshot.Snapshot]*snapshot.Snapshot{old: next, next: old} {

@@ -11,18 +11,18 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// agentReport is the last report of a cluster's agent. An agent acknowledges a configuration once it
-// is on its disk, so only its report is evidence of istiod.
+// agentReport is the latest report from a cluster's agent. An agent acknowledges a configuration as soon as it
+// is saved to disk, so only the report shows whether istiod has the configuration.
 type agentReport struct {
 	response.AgentStatus
-	hash string // of the configuration that it is about
+	hash string // the hash of the configuration that the report describes
 }
 
-// reportTimeout is how long after its acknowledgment an agent has to report. It usually takes less
-// than ten seconds.
+// reportTimeout is how long an agent may take to report after acknowledging a configuration. It usually takes
+// less than ten seconds.
 const reportTimeout = time.Minute
 
-// newAgentReport returns nil if no agent has reported.
+// newAgentReport returns the cluster's stored agent report, or nil if no agent has reported.
 func newAgentReport(st *state.State, cluster intent.Path) *agentReport {
 	stored := st.AgentStatus(cluster)
 	if stored.Report == nil {
@@ -36,21 +36,23 @@ func newAgentReport(st *state.State, cluster intent.Path) *agentReport {
 	return out
 }
 
-// isViaAgent reports whether the acknowledgments are those of an agent, and not of istiod itself.
-// For a cluster that is not connected, any trace of an agent in the store counts.
+// isViaAgent reports whether the acknowledgments come from an agent rather than from istiod itself. For a
+// cluster that is not connected, any record of an agent in the store counts.
 func (e *evidence) isViaAgent() bool {
 	hasAgent := e.xds.ViaAgent || e.xds.Connectivity != response.Connected && e.state.HasAgent(e.summary.Cluster)
 	return hasAgent && e.summary.Delivery != intent.DeliverBundle
 }
 
-// mayHaveChangedSinceReport reports whether the agent may have had another configuration after its
-// last report. If a write is undone, that report has the current hash again before istiod is back.
+// mayHaveChangedSinceReport reports whether the agent may have received a different configuration since its
+// last report. If a write is reverted, the old report matches the current hash again before istiod has actually
+// reverted.
 func (e *evidence) mayHaveChangedSinceReport() bool {
 	for _, c := range e.xds.Connections {
 		isUnanswered := func(t response.TypeStatus) bool {
 			return t.Sent != nil && (t.Acknowledged == nil || t.Acknowledged.Version != t.Sent.Version)
 		}
-		// A new connection has no types yet. The last one may have ended before the answer to an update.
+		// A new connection has no types yet, and the previous connection may have closed before it responded to
+		// an update.
 		if c.Protocol == clusters.AgentProtocol && (len(c.Types) == 0 || slices.ContainsFunc(c.Types, isUnanswered)) {
 			return true
 		}
@@ -66,23 +68,24 @@ func (e *evidence) isReportExpired() bool {
 	return e.agent != nil && e.xds.Connectivity == response.Connected && e.now.Sub(e.agent.At) > clusters.MaxReportAge
 }
 
-// explainMissingReport returns the state of objects that the agent has acknowledged, but not reported on.
+// explainMissingReport returns the state and message for objects that the agent has acknowledged but not yet
+// reported on.
 func (e *evidence) explainMissingReport() (response.State, string) {
 	isRecent := func(t response.TypeStatus) bool {
 		return t.Acknowledged != nil && e.now.Sub(t.Acknowledged.At) < reportTimeout
 	}
 	switch {
 	case slices.ContainsFunc(e.xds.Types, isRecent), e.xds.Connectivity == response.Connected && e.now.Sub(e.xds.Since) < reportTimeout:
-		return response.StateSent, "the agent has not reported on istiod yet"
+		return response.StateSent, "the agent has not reported istiod's status yet"
 	case e.agent == nil:
-		return response.StateUnverified, "the cluster's agent has never reported on istiod: check that it runs and reaches its hub"
+		return response.StateUnverified, "the cluster's agent has never reported istiod's status: check that the agent is running and can reach the hub"
 	}
-	return response.StateUnverified, "the cluster's agent has not reported on istiod since a report became due: check that it runs and reaches its hub"
+	return response.StateUnverified, "the agent's report of istiod's status is overdue: check that the agent is running and can reach the hub"
 }
 
 func explainExtraneous(count int) string {
 	if count == 1 {
-		return "istiod has 1 surplus object"
+		return "istiod has 1 extraneous object"
 	}
-	return fmt.Sprintf("istiod has %d surplus objects", count)
+	return fmt.Sprintf("istiod has %d extraneous objects", count)
 }

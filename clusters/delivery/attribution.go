@@ -14,21 +14,21 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// attribution decides which complaints of a cluster are about a rollout. All projects share a cluster's
-// reports, and the objects of one must neither fail nor delay the rollout of another.
+// attribution decides which of a cluster's reported failures count against a rollout. A cluster's reports cover
+// all projects, and one project's objects must neither fail nor delay another project's rollout.
 type attribution struct {
 	state   *state.State
 	rollout *intent.Object
-	known   intent.Failures // from before the rollout
+	known   intent.Failures // the failures that predate the rollout
 
-	// These are called only if the cluster complains or lags.
+	// These functions are called only if the cluster reports failures or is behind.
 	snapshot func() *snapshot.Snapshot          // returns the cluster's current objects
-	changed  func() map[response.ObjectRef]bool // returns the objects that the rollout changes there
+	changed  func() map[response.ObjectRef]bool // returns the objects that the rollout changes on the cluster
 }
 
 func (a *attribution) spec() *intent.RolloutSpec { return a.rollout.RolloutSpec() }
 
-// changesKind reports whether the rollout changes any object of a kind.
+// changesKind reports whether the rollout changes any object of the given kind.
 func (a *attribution) changesKind(kind string) bool {
 	for ref := range a.changed() {
 		if ref.Kind == kind {
@@ -38,13 +38,13 @@ func (a *attribution) changesKind(kind string) bool {
 	return false
 }
 
-// includes reports whether a failed object counts against the rollout: it comes from the rollout's
-// projects alone, or the rollout changes it and no other project is responsible for it.
+// includes reports whether the failed object f counts against the rollout. It does if the object comes only
+// from the rollout's projects, or if the rollout changes the object and no other project is responsible for it.
 func (a *attribution) includes(f intent.FailedObject) bool {
 	if slices.Contains(a.known.Objects, f) {
 		return false
 	}
-	if f.Name == "*" { // the failure is about a kind, or about the whole bundle
+	if f.Name == "*" { // the failure applies to a whole kind or to the whole bundle
 		return f.Kind == intent.BundleKind || a.changesKind(f.Kind)
 	}
 	hasOwn, others := false, []intent.Path(nil)
@@ -60,19 +60,20 @@ func (a *attribution) includes(f intent.FailedObject) bool {
 	if hasOwn && len(others) == 0 {
 		return true
 	}
-	// The record of a cluster shapes the objects of all projects.
+	// A change to a cluster record affects the objects of all projects.
 	isResponsible := hasOwn || len(others) == 0 || a.spec().HasProject("") && !slices.ContainsFunc(others, a.isNewOfTenant)
 	return isResponsible && a.changed()[response.ObjectRef{Kind: f.Kind, Namespace: f.Namespace, Name: f.Name}]
 }
 
-// isNewOfTenant reports whether a tenant may have changed an intent since the start of the rollout.
+// isNewOfTenant reports whether a tenant may have changed the intent at origin since the rollout started.
 func (a *attribution) isNewOfTenant(origin intent.Path) bool {
 	o := a.state.Get(origin)
 	return a.state.Project(origin) != nil && (o == nil || o.Revision() > intent.RolloutStart(a.rollout.Path) || len(a.state.RolloutsAt(origin)) > 0)
 }
 
-// mayBeOmitted reports whether a report that names only some of its failures may omit one of the rollout.
-// Projects take turns in it, see [resource.TakeTurns], so it has all failures of a project that has missed a turn.
+// mayBeOmitted reports whether a truncated report, which names only some of its total failures, may omit a
+// failure that counts against the rollout. Reports select failures round-robin by project (see
+// [resource.TakeTurns]), so a project's failures are all listed if the project has skipped a round.
 func (a *attribution) mayBeOmitted(total int, named []intent.FailedObject) bool {
 	if total <= a.known.Count {
 		return false
@@ -87,21 +88,27 @@ func (a *attribution) mayBeOmitted(total int, named []intent.FailedObject) bool 
 		turns = max(turns, counts[project])
 	}
 	for project, count := range counts {
-		if count >= turns-1 && (project == "" || a.spec().HasProject(project) || a.spec().HasProject("") && a.state.Project(project) == nil) {
+		if count < turns-1 {
+			continue
+		}
+		isOwn := project == "" || a.spec().HasProject(project)
+		if isOwn || a.spec().HasProject("") && a.state.Project(project) == nil {
 			return true
 		}
 	}
 	return turns < 2
 }
 
-// canName reports whether the rollout's status may name an object. Its readers may read the groups that it changes.
+// canName reports whether the rollout's status may name the object f. Anyone who can read the status is allowed
+// to read the groups that the rollout changes.
 func (a *attribution) canName(f intent.FailedObject) bool {
 	return !slices.ContainsFunc(originsOf(a.snapshot(), f), func(origin intent.Path) bool {
 		return origin.Group() == "" || !slices.Contains(a.state.RolloutsAt(origin), a.rollout)
 	})
 }
 
-// changedObjectsCache keeps the objects that each active rollout changes, which have to be generated.
+// changedObjectsCache caches the objects that each active rollout changes, because finding them requires
+// generating configuration.
 type changedObjectsCache struct {
 	mu        sync.Mutex // guards byRollout
 	byRollout map[intent.Path]*changedObjects
@@ -112,7 +119,7 @@ type changedObjects struct {
 	byCluster func() map[intent.Path]map[response.ObjectRef]bool
 }
 
-// of returns the objects that a rollout changes, by cluster. They are generated again for each revision.
+// of returns the objects that rollout changes, by cluster. They are regenerated for each revision.
 func (c *changedObjectsCache) of(st *state.State, rollout *intent.Object) map[intent.Path]map[response.ObjectRef]bool {
 	c.mu.Lock()
 	known := c.byRollout[rollout.Path]
@@ -133,7 +140,8 @@ func (c *changedObjectsCache) of(st *state.State, rollout *intent.Object) map[in
 // objectsByCluster returns the objects that differ on each cluster. Clusters with the same changes share a map.
 func objectsByCluster(d *diff.Diff) map[intent.Path]map[response.ObjectRef]bool {
 	out := map[intent.Path]map[response.ObjectRef]bool{}
-	// Requests share the result, so none of them may cancel the work. There is no other error.
+	// The result is shared between requests, so no single request may cancel the work. Cancellation is the only
+	// possible error.
 	effects, _ := d.Effects(context.Background())
 	for _, e := range effects {
 		refs := make(map[response.ObjectRef]bool, len(e.Objects))

@@ -11,7 +11,8 @@ func (r *rig) newStates() *States {
 	return r.observer.NewStates(r.t.Context(), r.State(), func(intent.Path) bool { return true })
 }
 
-// newDeletedChain returns a rig whose chain has lost its group, and whose snapshots are built.
+// newDeletedChain returns a rig for chain in which the chain's group has been deleted and the snapshots are
+// already built.
 func newDeletedChain(t testing.TB, chain fleettest.Chain) *rig {
 	store := fleettest.Shops(t, chain)
 	store.MustApply(t, fleettest.RemoveOp(fleettest.ChainGroup))

@@ -17,8 +17,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Cluster returns the status of a cluster that exists in set, without its DNS names. It names only
-// the problems and objects whose intents canRead allows.
+// Cluster returns the status of cluster, which must exist in st, without its DNS names. The status includes
+// only the problems and objects whose intents canRead allows.
 func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.Path, canRead func(...intent.Path) bool) response.ClusterStatus {
 	var snap *snapshot.Snapshot
 	var summary *snapshot.Summary
@@ -50,15 +50,15 @@ func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.
 		i.Objects = slices.DeleteFunc(append([]intent.FailedObject{}, i.Objects...), isHidden)
 		i.Repairs = slices.DeleteFunc(slices.Clone(i.Repairs), func(r intent.Repair) bool { return isHidden(r.FailedObject) })
 	}
-	if r := out.Agent; r != nil && r.Hold != nil && !canRead("") { // the store does not know the intents of these objects
-		counts := *r.Hold
-		counts.Objects, r.Hold = []intent.HeldObject{}, &counts
+	if r := out.Agent; r != nil && r.PausedUpdate != nil && !canRead("") { // the store cannot map these objects to intents
+		counts := *r.PausedUpdate
+		counts.Objects, r.PausedUpdate = []intent.PausedObject{}, &counts
 	}
 	if r := out.Agent; r != nil {
 		r.Unused = slices.DeleteFunc(append([]intent.UnusedObject{}, r.Unused...), func(u intent.UnusedObject) bool { return isHidden(u.FailedObject) })
-		r.SurplusObjects = slices.DeleteFunc(slices.Clone(r.SurplusObjects), isHidden)
+		r.ExtraneousObjects = slices.DeleteFunc(slices.Clone(r.ExtraneousObjects), isHidden)
 	}
-	if len(e.lagging) > 0 && len(e.lagging) < len(out.Connections) { // the fleet's status has no addresses, so that it can group clusters
+	if len(e.lagging) > 0 && len(e.lagging) < len(out.Connections) { // the fleet status omits addresses, so that it can group clusters by message
 		out.Sync.Message = strings.TrimPrefix(out.Sync.Message+"; the istiod at "+e.lagging[0].Address+" is behind the others", "; ")
 	}
 	if !st.IsShutOut(cluster) {
@@ -70,27 +70,27 @@ func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.
 	return out
 }
 
-// status returns the status of a cluster that has a number of generation problems, without the
-// lists of problems and warnings.
+// status returns the cluster's status without the lists of problems and warnings. problems is the number of
+// generation problems.
 func (e *evidence) status(problems int) response.ClusterStatus {
 	out := response.ClusterStatus{
 		Cluster: e.summary.Cluster.ClusterName(), Revision: e.summary.Revision, Delivery: e.summary.Delivery, XDSStatus: e.xds, Lag: e.lag(),
 	}
 	record := e.state.Get(e.summary.Cluster)
-	if record.IsShutOut() { // its last reports say nothing about it now
-		out.Sync.State, out.Sync.Message, out.Lag = response.StateQuarantined, "an admin shut it out at "+record.Metadata.QuarantinedAt.Format(time.RFC3339), response.Lag{}
+	if record.IsShutOut() { // the last reports from a quarantined or retired cluster are stale
+		out.Sync.State, out.Sync.Message, out.Lag = response.StateQuarantined, "an admin quarantined the cluster at "+record.Metadata.QuarantinedAt.Format(time.RFC3339), response.Lag{}
 		if record.IsRetired() {
-			out.Sync.State, out.Sync.Message = response.StateRetired, "an admin retired it at "+record.Metadata.RetiredAt.Format(time.RFC3339)
+			out.Sync.State, out.Sync.Message = response.StateRetired, "an admin retired the cluster at "+record.Metadata.RetiredAt.Format(time.RFC3339)
 		}
 		if record.IsRetired() && record.IsQuarantined() {
-			out.Sync.Message += ", and it is quarantined"
+			out.Sync.Message += ", and it is also quarantined"
 		}
 		out.Types = []response.TypeStatus{}
 		return out
 	}
 	out.Sync = e.clusterSync(problems)
 	if e.isPlanned() {
-		out.Sync.Message = strings.TrimSuffix("it is planned, and receives no calls from other clusters; "+out.Sync.Message, "; ")
+		out.Sync.Message = strings.TrimSuffix("the cluster is planned and receives no calls from other clusters; "+out.Sync.Message, "; ")
 		if !e.isOnline() {
 			out.Sync.State, out.Lag = response.StatePlanned, response.Lag{}
 		}
@@ -109,8 +109,8 @@ func (e *evidence) isPlanned() bool {
 	return record != nil && record.ClusterSpec().Planned
 }
 
-// originsOf returns the intents of an object. An object that an installer could not delete has none:
-// it gets the path "", which stands for the whole bundle.
+// originsOf returns the intents that generated the object f. An object that an installer could not delete has
+// no intents, so originsOf returns the path "", which stands for the whole bundle.
 func originsOf(snap *snapshot.Snapshot, f intent.FailedObject) []intent.Path {
 	if o := objectOf(snap, f); o != nil {
 		return snap.Origins(o)
@@ -118,7 +118,7 @@ func originsOf(snap *snapshot.Snapshot, f intent.FailedObject) []intent.Path {
 	return []intent.Path{""}
 }
 
-// objectOf returns the object of a snapshot that a failure names, or nil.
+// objectOf returns the object in snap that f refers to, or nil.
 func objectOf(snap *snapshot.Snapshot, f intent.FailedObject) (found *resource.Resource) {
 	for _, t := range resource.Types {
 		if o := snap.Resources(t.ID).Get(f.Namespace + "/" + f.Name); t.Kind == f.Kind && o != nil {
@@ -128,8 +128,8 @@ func objectOf(snap *snapshot.Snapshot, f intent.FailedObject) (found *resource.R
 	return found
 }
 
-// ReadableProblems returns the problems of the intents that canRead allows. Their messages name no
-// other intents.
+// ReadableProblems returns the problems whose intents canRead allows. Their messages do not name any intent
+// that canRead denies.
 func ReadableProblems(all []plan.Problem, canRead func(intent.Path) bool) []response.IntentProblem {
 	out := []response.IntentProblem{}
 	for _, p := range all {
@@ -140,25 +140,26 @@ func ReadableProblems(all []plan.Problem, canRead func(intent.Path) bool) []resp
 	return out
 }
 
-// dataPlaneWarnings compares the data plane in the intents with the one that the cluster reports.
+// dataPlaneWarnings returns warnings about mismatches between the data plane mode that the intents declare and
+// the mode that the cluster reports.
 func (e *evidence) dataPlaneWarnings() (out []plan.Problem) {
 	warn := func(message string) { out = append(out, plan.Problem{Intent: e.summary.Cluster, Message: message}) }
 	isAmbient := e.summary.HasAmbientPods()
 	if isAmbient && e.installer == nil {
-		warn("it has ambient pods, and no installer has reported: ztunnel enforces nothing until the bundle is in the API server")
+		warn("the cluster has ambient pods, but no installer has reported: ztunnel enforces no policies until the bundle is applied to the API server")
 	}
 	switch {
 	case e.agent == nil:
 	case e.agent.DataPlane == intent.Sidecar && isAmbient:
-		warn("the intents say that it has ambient pods, and no ztunnel is connected to its istiods: install ambient mode, or correct dataPlane")
+		warn("the intents declare ambient pods on the cluster, but no ztunnel is connected to its istiods: install ambient mode, or correct dataPlane")
 	case e.agent.DataPlane.HasZtunnel() && !isAmbient:
-		warn("ztunnel runs there, and the intents say that all their apps have sidecars: set dataPlane for those that don't, or nothing protects them")
+		warn("the cluster runs ztunnel, but the intents declare that all apps have sidecars: set dataPlane for apps without sidecars, or they are unprotected")
 	}
 	return out
 }
 
-// clusterSync returns the sync condition of a cluster that has a number of generation problems. The
-// message names every reason, so that the worst one does not hide the others.
+// clusterSync returns the cluster's sync condition. problems is the number of generation problems. The message
+// lists every reason, so that the most severe reason does not hide the others.
 func (e *evidence) clusterSync(problems int) response.Condition {
 	var found obstacles
 	if e.isOnline() {
@@ -166,9 +167,9 @@ func (e *evidence) clusterSync(problems int) response.Condition {
 	}
 	found.add(response.StateInSync, cmp.Or(e.explainRefusal(), e.explainRefusedConnection()))
 	if problems == 1 {
-		found.add(response.StateIncomplete, "it has 1 generation problem")
+		found.add(response.StateIncomplete, "the cluster has 1 generation problem")
 	} else if problems > 1 {
-		found.add(response.StateIncomplete, fmt.Sprintf("it has %d generation problems", problems))
+		found.add(response.StateIncomplete, fmt.Sprintf("the cluster has %d generation problems", problems))
 	}
 
 	worst := response.StateInSync
@@ -190,7 +191,7 @@ func (e *evidence) clusterSync(problems int) response.Condition {
 	return response.Condition{State: worst, Message: strings.Join(reasons, "; ")}
 }
 
-// wholeScope asks for exactly the current configuration.
+// wholeScope returns the scope that requires the cluster to have exactly the current configuration.
 func (e *evidence) wholeScope() scope {
 	s := scope{isWhole: true}
 	if e.usesXDS() {
@@ -214,12 +215,24 @@ func (e *evidence) typeState(t response.TypeStatus) response.State {
 	return e.sync(s).worst().State
 }
 
+// withNeverSeen changes the state of a condition that is waiting for the cluster to NeverSeen, if neither an xDS client
+// nor an installer of the cluster has ever contacted the hub. The cluster, its intents and its rollouts then all show
+// the same state.
+func (e *evidence) withNeverSeen(c response.Condition) response.Condition {
+	isWaiting := c.State == response.StatePending || c.State == response.StateDisconnected
+	if isWaiting && e.xds.Connectivity == response.NeverSeen && e.installer == nil {
+		c.State = response.StateNeverSeen
+	}
+	return c
+}
+
 func (e *evidence) isOnline() bool {
 	return e.xds.Connectivity == response.Connected || e.hasOnlyInstaller()
 }
 
-// hasOnlyInstaller reports whether the cluster takes only bundles, and so never connects. Its installer
-// speaks for it, unless the installer leaves some objects to an istiod.
+// hasOnlyInstaller reports whether the cluster receives only bundles and therefore never connects. The
+// installer's report then determines the cluster's status, unless the installer leaves some objects for istiod
+// to receive over xDS.
 func (e *evidence) hasOnlyInstaller() bool {
 	return e.xds.Connectivity == response.NeverSeen && e.installer != nil && (e.installer.State != response.StateInSync || e.installer.hasAll)
 }
@@ -231,13 +244,12 @@ func (e *evidence) explainRefusedConnection() string {
 	case len(e.xds.Refusals) == 0:
 		return ""
 	case e.xds.Refusals[0].Verified:
-		return "the hub refused its connection: " + e.xds.Refusals[0].Reason
+		return "the hub refused the cluster's connection: " + e.xds.Refusals[0].Reason
 	}
 	return "the hub refused an unverified client that claimed to be this cluster: " + e.xds.Refusals[0].Reason
 }
 
-// lag counts the types whose current version the cluster has not confirmed. The bundle counts as
-// one type.
+// lag counts the types whose current version the cluster has not acknowledged. The bundle counts as one type.
 func (e *evidence) lag() (lag response.Lag) {
 	add := func(since intent.Revision) {
 		lag.Types++
@@ -252,7 +264,9 @@ func (e *evidence) lag() (lag response.Lag) {
 			add(e.summary.Revision)
 		}
 	}
-	if e.installer != nil && e.installer.State != response.StateInSync || e.installer == nil && e.summary.HasAmbientPods() {
+	isBundleBehind := e.installer != nil && e.installer.State != response.StateInSync
+	lacksInstaller := e.installer == nil && e.summary.HasAmbientPods()
+	if isBundleBehind || lacksInstaller {
 		add(cmp.Or(lag.OldestRevision, e.summary.Revision))
 	}
 	return lag

@@ -14,13 +14,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestClusterStates brings a cluster into each state, and checks that the status of the cluster,
-// the status of the fleet, and its metrics agree, and checks an intent's status.
+// TestClusterStates puts a cluster into each state and checks that the cluster status, the fleet status and the
+// metrics agree. It also checks an intent's status.
 func TestClusterStates(t *testing.T) {
 	const (
-		awaited    = "the agent has not reported on istiod yet"
+		awaited    = "the agent has not reported istiod's status yet"
 		noIstiod   = "no istiod is connected to the agent"
-		unreported = "some objects are delivered in the bundle, and no installer has reported"
+		unreported = "some objects are delivered in the bundle, but no installer has reported"
 	)
 	used := intent.AgentReport{Istiods: []intent.Istiod{{Name: "i"}}, Objects: 40, Used: 40}
 	agent := func(r *rig) *clusters.Connection {
@@ -47,7 +47,7 @@ func TestClusterStates(t *testing.T) {
 	for name, test := range map[string]struct {
 		prepare         func(*rig)
 		later           time.Duration
-		cluster, intent string // the state of the cluster with the beginning of its message, and that of the intent
+		cluster, intent string // the cluster's state with the start of its message, and the intent's state
 	}{
 		"an istiod":                       {func(r *rig) { r.acknowledgeAll(r.connect(c0, "sotw"), c0) }, time.Hour, "InSync ", "InSync"},
 		"an agent that reads back":        {reporting(used), time.Hour, "InSync ", "InSync"},
@@ -57,9 +57,9 @@ func TestClusterStates(t *testing.T) {
 		"an agent about to report":        {func(r *rig) { agent(r) }, 0, "Pending " + awaited, "Sent"},
 		"an agent that never reports":     {func(r *rig) { agent(r) }, time.Hour, "Unverified the cluster's agent has never reported", "Unverified"},
 		"a change about to be reported":   {changed, 0, "Pending " + awaited, "Sent"},
-		"a change that is not reported":   {changed, time.Hour, "Unverified the cluster's agent has not reported on istiod since", "Unverified"},
-		"an agent that stopped reporting": {reporting(used), 3 * time.Hour, "Unverified the cluster's agent has not reported on istiod since", "Unverified"},
-		"more unused objects than named":  {reporting(intent.AgentReport{Istiods: used.Istiods, Objects: 40, Used: 1}), 0, "Rejected istiod does not use 39 of 40 objects", "Unverified"},
+		"a change that is not reported":   {changed, time.Hour, "Unverified the agent's report of istiod's status is overdue", "Unverified"},
+		"an agent that stopped reporting": {reporting(used), 3 * time.Hour, "Unverified the agent's report of istiod's status is overdue", "Unverified"},
+		"more unused objects than named":  {reporting(intent.AgentReport{Istiods: used.Istiods, Objects: 40, Used: 1}), 0, "Rejected istiod is not using 39 of 40 objects", "Unverified"},
 		"an agent that reconnects at a later revision, and reports": {func(r *rig) {
 			c := agent(r)
 			r.agentReports(used)
@@ -111,11 +111,11 @@ func TestClusterStates(t *testing.T) {
 		"a generation problem": {func(r *rig) {
 			withoutGateway(r)
 			r.acknowledgeAll(r.connect(c0, "sotw"), c0)
-		}, 0, "Incomplete it has 1 generation problem", "Incomplete"},
+		}, 0, "Incomplete the cluster has 1 generation problem", "Incomplete"},
 		"a generation problem and no istiod": {func(r *rig) {
 			withoutGateway(r)
 			reporting(intent.AgentReport{AckError: noIstiod})(r)
-		}, 0, "Unverified " + noIstiod + "; it has 1 generation problem", "Incomplete"},
+		}, 0, "Unverified " + noIstiod + "; the cluster has 1 generation problem", "Incomplete"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -135,7 +135,8 @@ func TestClusterStates(t *testing.T) {
 	}
 }
 
-// TestTypeStateBehindAgent checks that a lagging type is no evidence for the others.
+// TestTypeStateBehindAgent checks that when one resource type lags, the other types are not reported as in sync
+// unless the agent has reported.
 func TestTypeStateBehindAgent(t *testing.T) {
 	r := newRig(t)
 	r.acknowledgeAll(r.connect(c0, clusters.AgentProtocol), c0)
@@ -145,7 +146,8 @@ func TestTypeStateBehindAgent(t *testing.T) {
 	}
 }
 
-// TestAcknowledgedByBothChannels checks that an installer without news does not make a cluster look older than it is.
+// TestAcknowledgedByBothChannels checks that an installer with nothing new to apply does not lower the
+// cluster's acknowledged revision.
 func TestAcknowledgedByBothChannels(t *testing.T) {
 	r := newRig(t)
 	r.install(bundle.WithoutXDS)
@@ -153,10 +155,10 @@ func TestAcknowledgedByBothChannels(t *testing.T) {
 	r.visit(c0)
 	acknowledged := r.State().Revision()
 	policy := r.putNetworkPolicy()
-	expect(t, "pending", &response.PendingChanges{ConfirmedRevision: acknowledged, Intents: []intent.Path{policy}}, r.status().Pending)
+	expect(t, "pending", &response.PendingChanges{AcknowledgedRevision: acknowledged, Intents: []intent.Path{policy}}, r.status().Pending)
 }
 
-// TestReplicas checks that one istiod does not speak for another.
+// TestReplicas checks that a cluster is in sync only if every istiod replica is.
 func TestReplicas(t *testing.T) {
 	r := newRig(t)
 	state := func() []string {
@@ -170,16 +172,16 @@ func TestReplicas(t *testing.T) {
 	r.confirmAll(second, c0)
 	expect(t, "both have everything", []string{"InSync ", "InSync"}, state())
 
-	// The second one keeps an object for make before break.
+	// The second replica still has an object that was retained for make-before-break.
 	const typeName = "networking.istio.io/DestinationRule"
 	second.Sent(typeName, "with a removed host", r.State().Revision()+1)
 	second.Acknowledged(typeName, "with a removed host")
-	expect(t, "a replica with a surplus object", []string{behind, "Pending"}, state())
+	expect(t, "a replica with a extraneous object", []string{behind, "Pending"}, state())
 	second.Close()
 	expect(t, "without it", []string{"InSync ", "InSync"}, state())
 }
 
-// TestIgnoredBundle checks that objects in the API server count only if istiod uses them.
+// TestIgnoredBundle checks that objects in the API server count as delivered only if istiod uses them.
 func TestIgnoredBundle(t *testing.T) {
 	r, spec := newRig(t), fleettest.ClusterSpec(0)
 	spec.Delivery = intent.DeliverBundle
@@ -188,15 +190,16 @@ func TestIgnoredBundle(t *testing.T) {
 	r.install("")
 	for used, want := range map[int][]any{40: {"InSync", r.State().Revision()}, 0: {"Unverified", intent.Revision(0)}} {
 		r.agentReports(intent.AgentReport{Istiods: []intent.Istiod{{Name: "i"}}, Objects: 40, Used: used})
-		expect(t, "the intent and the confirmed revision", want, []any{r.states(servicePath)["edge/c0"], r.observer.Acknowledged(t.Context(), r.State(), c0)[c0]})
+		expect(t, "the intent and the acknowledged revision", want, []any{r.states(servicePath)["edge/c0"], r.observer.Acknowledged(t.Context(), r.State(), c0)[c0]})
 	}
 	r.agentReports(intent.AgentReport{ReadError: "no token"})
 	expect(t, "an istiod that can't be read", "Unverified", r.states(servicePath)["edge/c0"])
-	r.agentReports(intent.AgentReport{Surplus: 1})
-	expect(t, "a leftover object", "Unverified istiod has 1 surplus object", r.clusterState())
+	r.agentReports(intent.AgentReport{Extraneous: 1})
+	expect(t, "a leftover object", "Unverified istiod has 1 extraneous object", r.clusterState())
 }
 
-// TestBundleBesideXDS checks that the bundle is not enough while an istiod still prefers its xDS copies.
+// TestBundleBesideXDS checks that applying the bundle does not bring a cluster in sync while an istiod still
+// prefers its xDS copies.
 func TestBundleBesideXDS(t *testing.T) {
 	r, spec := newRig(t), fleettest.ClusterSpec(0)
 	spec.Delivery = intent.DeliverBundle

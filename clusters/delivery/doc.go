@@ -1,14 +1,15 @@
-// Package delivery decides whether a cluster has its configuration. The REST API, the fleet's event
-// stream, the metrics and the rollout controller all ask one [Observer], so they agree.
+// Package delivery determines whether a cluster has received its configuration. The REST API, the fleet's event
+// stream, the metrics and the rollout controller all query the same [Observer], so their results agree.
 //
-// The evidence has three sources: xDS acknowledgments (xds.go), the report of the cluster's
-// installer (installer.go), and the report of its agent (agent.go). One method, in sync.go, judges
-// it for a scope: a whole cluster (cluster.go), the objects of an intent (intent.go), the objects that an
-// intent had earlier (removal.go), or the change of a rollout (rollout.go). The status of an intent is
-// evaluated once for each class of equal clusters (states.go).
+// The evidence comes from three sources: xDS acknowledgments (xds.go), the installer's report (installer.go),
+// and the agent's report (agent.go). A single method, in sync.go, evaluates the evidence for a scope, which is
+// a whole cluster (cluster.go), an intent's current objects (intent.go), an intent's former objects
+// (removal.go), or a rollout's change (rollout.go). An intent's status is evaluated once per class of
+// equivalent clusters (states.go).
 //
-// A cluster that is behind has the configuration of an earlier revision. acknowledged.go finds that
-// revision, and history.go builds its objects again, so the store keeps nothing else for it.
+// A cluster that is behind still runs the configuration of an earlier revision. acknowledged.go finds that
+// revision, and history.go regenerates its objects, so the store does not need to keep them.
 //
-// That state is the sync condition. Each status also has a health condition, which package health evaluates.
+// The result is the sync condition. Each status also includes a health condition, which package health
+// evaluates.
 package delivery

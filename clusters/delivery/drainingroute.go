@@ -12,11 +12,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// An AwaitedFunc returns those of some clusters for which a draining route waits, in the order given.
+// An AwaitedFunc returns the subset of clusters that the draining route is still waiting for, in their original
+// order.
 type AwaitedFunc func(route *intent.Object, clusters ...intent.Path) []intent.Path
 
-// Awaited returns the AwaitedFunc for the draining routes of a State. It asks about each cluster once, and leaves out
-// those that have never confirmed anything.
+// Awaited returns the AwaitedFunc for the draining routes in st. The function looks up each cluster only once,
+// and omits clusters that have never acknowledged a configuration.
 func (o *Observer) Awaited(ctx context.Context, st *state.State) AwaitedFunc {
 	acknowledged := map[intent.Path]intent.Revision{}
 	return func(route *intent.Object, clusters ...intent.Path) []intent.Path {
@@ -34,12 +35,14 @@ func (o *Observer) Awaited(ctx context.Context, st *state.State) AwaitedFunc {
 	}
 }
 
-// DrainingRouteWarnings says which routes to the services at or below a path stay, for which clusters, and until when.
+// DrainingRouteWarnings returns warnings that describe the draining routes to the services at or below p: which
+// clusters each route is kept for, and until when.
 func (o *Observer) DrainingRouteWarnings(ctx context.Context, st *state.State, p intent.Path) []plan.Problem {
 	return o.describeDrainingRoutes(ctx, st, p, "")
 }
 
-// describeDrainingRoutes is like DrainingRouteWarnings. With a cluster it describes only the draining routes that wait for it.
+// describeDrainingRoutes is like DrainingRouteWarnings, but if cluster is not empty, it describes only the
+// draining routes that are waiting for that cluster.
 func (o *Observer) describeDrainingRoutes(ctx context.Context, st *state.State, p, cluster intent.Path) (out []plan.Problem) {
 	awaited := o.Awaited(ctx, st)
 	for route := range st.List(intent.KindDrainingRoute, "") {
@@ -64,7 +67,7 @@ func (o *Observer) describeDrainingRoutes(ctx context.Context, st *state.State, 
 		}
 		for _, service := range services {
 			if routes := plan.DescribeDrainingRoute(st, route, service); len(routes) > 0 {
-				out = append(out, plan.NewProblem(service.Path, "gateways keep the routes to %s until revision %s is confirmed by %s, %s",
+				out = append(out, plan.NewProblem(service.Path, "gateways keep the routes to %s until revision %s is acknowledged by %s, %s",
 					strings.Join(routes, " and "), route.Revision(), st.DescribeClusters(callers), limit))
 			}
 		}

@@ -12,13 +12,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plugin"
 )
 
-// VisitFleet calls visit with the status of each cluster in set, and the number of its generation
-// problems. The status lacks connections, problems and warnings. VisitFleet does not wait for the
-// snapshot cache: clusters that it has not built are Unknown. It returns the nodes that did not answer.
+// VisitFleet calls visit with the status of each cluster in st and its number of generation problems. The
+// status omits connections, problems and warnings. VisitFleet does not wait for the snapshot cache, so clusters
+// whose snapshots are not built yet are Unknown. It returns the nodes that did not respond.
 func (o *Observer) VisitFleet(ctx context.Context, st *state.State, visit func(cluster *intent.Object, status *response.ClusterStatus, problems int)) (silent []string) {
 	isBuilt := o.isBuilt(st.Revision())
 	v, failures := o.newView(ctx, st), o.generatorReport(ctx, st, plugin.Query{}).FailureCounts
-	var status response.ClusterStatus // one allocation serves all clusters, so visit must not keep it
+	var status response.ClusterStatus // reused for every cluster, so visit must not retain it
 	for cluster := range st.List(intent.KindCluster, "") {
 		var problems int
 		status, problems = v.briefStatus(cluster.Path, isBuilt, failures)
@@ -27,8 +27,8 @@ func (o *Observer) VisitFleet(ctx context.Context, st *state.State, visit func(c
 	return v.silent
 }
 
-// briefStatus returns the status of a cluster without its connections, problems and warnings, and the number of its
-// generation problems. failures has those of external generators.
+// briefStatus returns a cluster's status, without connections, problems and warnings, and its number of
+// generation problems. failures holds the number of external generator failures per cluster.
 func (v *view) briefStatus(cluster intent.Path, isBuilt bool, failures map[intent.Path]int) (status response.ClusterStatus, problems int) {
 	if summary := v.Snapshots.Summary(cluster); summary != nil && isBuilt {
 		problems = summary.Problems + failures[cluster]
@@ -43,8 +43,9 @@ func (v *view) briefStatus(cluster intent.Path, isBuilt bool, failures map[inten
 	return status, problems
 }
 
-// Fleet returns the totals of the fleet, and the worst clusters and groups up to a limit. A node that has just
-// started first has to build each cluster, and Fleet waits for that, at most for BuildTimeout.
+// Fleet returns the fleet's totals and up to limit of the clusters and cluster groups in the worst condition. A
+// node that has just started must first build every cluster's snapshot; Fleet waits up to BuildTimeout for it
+// to finish.
 func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) response.FleetStatus {
 	o.waitForCache(ctx, func() bool { return o.isBuilt(st.Revision()) && o.Snapshots.IsComplete() })
 	out := response.FleetStatus{Revision: st.Revision(), BuiltRevision: o.Snapshots.Revision(), NeedsAttention: []response.ListedCluster{}}
@@ -74,11 +75,11 @@ func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) respon
 	return out
 }
 
-// A condition is equal for clusters that the status of the fleet lists together.
+// A condition is the key by which the fleet status groups clusters.
 type condition struct {
 	sync, health response.Condition
 	isBehind     bool
-	objects      int // tells shops from data centers, even if each shop has objects with its own name
+	objects      int // distinguishes shops from data centers, even if each shop's objects contain the shop's name
 }
 
 // rank orders conditions, the worst first. Failing calls are as urgent as a rejected configuration.
@@ -97,15 +98,15 @@ func needsAttention(c *response.ClusterStatus) bool {
 	return c.Sync.State != response.StateInSync || c.Health.State == response.StateDegraded
 }
 
-// equalClusters are the clusters with one condition, in path order, and their lags.
+// equalClusters holds the clusters that share a condition, in path order, and their lags.
 type equalClusters struct {
 	condition
 	clusters []intent.Path
 	lags     []response.Lag
 }
 
-// listWorst returns at most limit entries, the worst states first and then by their first cluster.
-// It adds the members of groups to groups.
+// listWorst returns at most limit entries, sorted by severity and then by their first cluster. For each entry
+// that represents a cluster group, it appends the group and its clusters to groups.
 func listWorst(st *state.State, all []*equalClusters, limit int, groups *[]response.ClusterGroup) (out []response.ListedCluster) {
 	var entries []equalClusters
 	for _, e := range all {

@@ -12,7 +12,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plugin"
 )
 
-// generatorReport asks the leader about external generators, if there are any.
+// generatorReport returns the leader's report on external generators, or an empty report if none are
+// configured.
 func (o *Observer) generatorReport(ctx context.Context, st *state.State, q plugin.Query) plugin.Report {
 	if o.Generators == nil || st.Len(intent.KindGenerator) == 0 {
 		return plugin.Report{}
@@ -21,8 +22,8 @@ func (o *Observer) generatorReport(ctx context.Context, st *state.State, q plugi
 	return o.Generators.GeneratorReport(ctx, q)
 }
 
-// generatorStates returns the state of the clusters that have no current answer of an external
-// generator. If the leader does not answer, all clusters are pending.
+// generatorStates returns the state of each cluster for which the external generator has not returned a current
+// response. If the leader does not respond, all clusters are Pending.
 func (o *Observer) generatorStates(ctx context.Context, st *state.State, generator intent.Path) map[intent.Path]response.IntentDelivery {
 	out := map[intent.Path]response.IntentDelivery{}
 	add := func(cluster intent.Path, state response.State, message string, problems ...response.IntentProblem) {
@@ -33,20 +34,20 @@ func (o *Observer) generatorStates(ctx context.Context, st *state.State, generat
 	report := o.generatorReport(ctx, st, plugin.Query{Generator: generator})
 	if !report.IsLeader {
 		for cluster := range st.List(intent.KindCluster, "") {
-			add(cluster.Path, response.StatePending, "the leader of the store does not answer: try again")
+			add(cluster.Path, response.StatePending, "the store's leader is not responding: try again")
 		}
 	}
 	for _, cluster := range report.Pending {
-		add(cluster, response.StatePending, "the generator has not answered yet")
+		add(cluster, response.StatePending, "the generator has not responded yet")
 	}
 	for _, f := range report.Failures {
 		problem := response.IntentProblem{Intent: f.Generator, Message: describeFailure(f).Message}
-		add(f.Cluster, response.StateIncomplete, "the generator has no current objects for it: see problems", problem)
+		add(f.Cluster, response.StateIncomplete, "the generator has not produced current objects for the cluster: see problems", problem)
 	}
 	return out
 }
 
-// describeFailure returns the failure of an external generator as a problem of its cluster.
+// describeFailure converts an external generator's failure to a problem of the affected cluster.
 func describeFailure(f plugin.Failure) plan.Problem {
-	return plan.Problem{Intent: f.Generator, Message: fmt.Sprintf("%s (since %s). The cluster keeps the objects that it gave last.", f.Message, f.Since.Format(time.RFC3339))}
+	return plan.Problem{Intent: f.Generator, Message: fmt.Sprintf("%s (since %s). The cluster keeps the objects that the generator last returned.", f.Message, f.Since.Format(time.RFC3339))}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// history builds the configuration that clusters got at earlier revisions. It serves one request,
-// and shares the work among the clusters that ask for the same revision.
+// history regenerates the configuration that clusters had at earlier revisions. It is used for a single
+// request, and shares work between clusters that need the same revision.
 type history struct {
 	cache    *snapshot.Cache
 	current  *state.State
@@ -31,7 +31,7 @@ func (o *Observer) newHistory(st *state.State) *history {
 	return (&history{cache: o.Snapshots, current: st, states: map[intent.Revision]*state.State{st.Revision(): st}}).of("")
 }
 
-// stateAt returns the State of a revision. It goes back from the nearest later one that it has.
+// stateAt returns the State at revision. It rewinds from the nearest later State that is cached.
 func (h *history) stateAt(revision intent.Revision) *state.State {
 	revision = min(revision, h.current.Revision())
 	if h.states[revision] == nil {
@@ -46,7 +46,7 @@ func (h *history) stateAt(revision intent.Revision) *state.State {
 	return h.states[revision]
 }
 
-// snapshotAt returns the configuration of a cluster at a revision, or nil if it was not registered.
+// snapshotAt returns the cluster's configuration at revision, or nil if the cluster was not registered then.
 func (h *history) snapshotAt(revision intent.Revision, cluster intent.Path) *snapshot.Snapshot {
 	if h.builders[revision] == nil {
 		h.builders[revision] = h.cache.Builder(h.stateAt(revision), h.path)
@@ -61,10 +61,10 @@ func (h *history) snapshotAt(revision intent.Revision, cluster intent.Path) *sna
 	return h.built[key]
 }
 
-// maxBuilt limits the memory for fleets in which each cluster has its own objects.
+// maxBuilt bounds memory use for fleets in which every cluster has different objects.
 const maxBuilt = 64
 
-// of returns the history of one intent, which shares the States of h.
+// of returns a history for the single intent p. The result shares h's cached States.
 func (h *history) of(p intent.Path) *history {
 	return &history{
 		cache: h.cache, current: h.current, path: p, states: h.states,
@@ -72,8 +72,8 @@ func (h *history) of(p intent.Path) *history {
 	}
 }
 
-// rewritesOf returns the revisions after since that wrote something which was written again later, the newest
-// first. It considers an intent with its parts, its parents and its rollouts, and the records of some clusters.
+// rewritesOf returns the revisions after since that wrote an object that was later overwritten, newest first.
+// It considers the intent p, its children, its parents and its rollouts, and the cluster records of clusters.
 func (h *history) rewritesOf(p intent.Path, clusters []intent.Path, since intent.Revision) (revisions []intent.Revision) {
 	isRelated := func(op intent.Op) bool {
 		_, isMember := slices.BinarySearch(clusters, op.Path)
@@ -94,7 +94,7 @@ func (h *history) rewritesOf(p intent.Path, clusters []intent.Path, since intent
 	return slices.Compact(revisions)
 }
 
-// hasInstalled reports whether the bundle that a cluster's installer has last applied included a type.
+// hasInstalled reports whether the bundle that the cluster's installer last applied included the type t.
 func (h *history) hasInstalled(e *evidence, t *resource.Type) bool {
 	if e.installer == nil || e.installer.State != response.StatePending || !t.IsXDS() {
 		return e.installer != nil

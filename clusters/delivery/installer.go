@@ -15,7 +15,7 @@ import (
 type installerReport struct {
 	response.InstallerStatus
 	isCurrent bool // the report is about the current bundle
-	hasAll    bool // the installer also applies the types that go over xDS
+	hasAll    bool // the installer also applies the types that are normally sent over xDS
 }
 
 // newInstallerReport compares the last report with the current bundle. It returns nil if no
@@ -29,7 +29,7 @@ func newInstallerReport(st *state.State, summary *snapshot.Summary) *installerRe
 		State: response.StatePending, Revision: stored.Revision, At: stored.At, Failed: stored.Failed, Objects: stored.Failures,
 		Repairs: stored.Repairs, Error: stored.Error,
 	}}
-	if out.Error != "" { // nothing is known of the objects
+	if out.Error != "" { // the state of the objects is unknown
 		return out
 	}
 	if channel, isCurrent := findChannel(stored.Version, summary); isCurrent {
@@ -44,12 +44,13 @@ func newInstallerReport(st *state.State, summary *snapshot.Summary) *installerRe
 	return out
 }
 
-// isOnlyWaiting reports whether the report names objects, and all of them wait for a waypoint.
+// isOnlyWaiting reports whether the report lists at least one object, and every listed object is waiting for a
+// waypoint.
 func (r *installerReport) isOnlyWaiting() bool {
 	return len(r.Objects) > 0 && !slices.ContainsFunc(r.Objects, func(o intent.FailedObject) bool { return !o.IsPending })
 }
 
-// findChannel returns the channel whose bundle of a configuration has a hash. An agent's bundle counts as
+// findChannel returns the delivery channel whose bundle for summary matches hash. An agent's bundle counts as
 // [bundle.WithoutXDS], because its copies of the policies don't replace xDS.
 func findChannel(hash string, summary *snapshot.Summary) (channel intent.Delivery, isFound bool) {
 	for _, channel := range []intent.Delivery{"", intent.DeliverBundle, bundle.WithoutXDS} {
@@ -60,10 +61,11 @@ func findChannel(hash string, summary *snapshot.Summary) (channel intent.Deliver
 	return bundle.WithoutXDS, hash == bundle.AgentVersion(summary)
 }
 
-// explainMissingInstaller says why nothing is known of the objects that only the bundle delivers.
+// explainMissingInstaller explains why the state of the objects that are delivered only in the bundle is
+// unknown.
 func (e *evidence) explainMissingInstaller() string {
 	if e.agent != nil && e.agent.OnlyRelays {
-		return "some objects must be applied to the API server, and the agent only relays: give it permissions, or run an installer"
+		return "some objects must be applied to the API server, but the agent only relays xDS: grant the agent permissions, or run an installer"
 	}
-	return "some objects are delivered in the bundle, and no installer has reported"
+	return "some objects are delivered in the bundle, but no installer has reported"
 }

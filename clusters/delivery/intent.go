@@ -26,10 +26,11 @@ func isWorse(a, b response.State) bool {
 	return slices.Index(IntentStates, a) < slices.Index(IntentStates, b)
 }
 
-// Intent returns the delivery of an intent to each cluster or group of equal clusters that it affects, or on
-// which it is still in force. It also returns the members of the groups, and the nodes that did not answer.
-// deletedAt is the revision that deleted the intent, or 0. Only the problems of intents that canRead allows count.
-// With marksOffline, offline clusters are marked, and form their own groups.
+// Intent returns the delivery status of the intent p for each cluster, or group of equivalent clusters, that
+// the intent affects or on which it is still in effect. It also returns the clusters in each group, and the
+// nodes that did not respond. deletedAt is the revision that deleted the intent, or 0. Only problems of intents
+// that canRead allows are considered. If marksOffline is true, offline clusters are marked as such and grouped
+// separately.
 func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, deletedAt intent.Revision, marksOffline bool, canRead func(intent.Path) bool) (out []response.IntentDelivery, groups []response.ClusterGroup, silent []string) {
 	building, cancel := context.WithTimeout(ctx, o.BuildTimeout)
 	defer cancel()
@@ -45,7 +46,7 @@ func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, d
 	})
 	q.view = o.newView(ctx, st, listed...)
 
-	// Classes may differ in ways that don't show in this status.
+	// Merge cluster classes whose differences are not visible in this status.
 	var distinct []response.IntentDelivery
 	var members [][]intent.Path
 	indexes := map[string]int{}
@@ -72,14 +73,14 @@ func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, d
 	return out, groups, q.view.silent
 }
 
-// A query finds the deliveries of one intent.
+// A query computes the delivery status of one intent.
 type query struct {
 	*States
 	state        *state.State
 	path         intent.Path
 	deletedAt    intent.Revision                         // 0 if the intent exists
-	affected     []intent.Path                           // the clusters that should have its objects
-	unanswered   map[intent.Path]response.IntentDelivery // by an external generator
+	affected     []intent.Path                           // the clusters that should have the intent's objects
+	unanswered   map[intent.Path]response.IntentDelivery // the clusters for which an external generator has no current response
 	omitsObjects bool                                    // the caller needs only the states
 }
 
@@ -97,16 +98,16 @@ func (s *States) newQuery(ctx context.Context, o *Observer, p intent.Path, delet
 	return q
 }
 
-// A batch is a set of clusters on which an intent has the same objects now.
+// A batch is a set of clusters on which an intent currently has the same objects.
 type batch struct {
 	*class
 	isAffected      bool
 	isBeyondHistory bool
-	unanswered      intent.Path // the only member, if an external generator has no answer for it
+	unanswered      intent.Path // the batch's only cluster, if an external generator has no current response for it
 }
 
-// deliveries yields sets of equal clusters with their delivery. It skips the clusters that
-// neither need nor have the intent. listed is in path order, and includes the affected clusters.
+// deliveries yields sets of equivalent clusters together with their delivery status. It skips clusters that
+// neither need nor have the intent. listed must be in path order and include the affected clusters.
 func (q *query) deliveries(listed []intent.Path) iter.Seq2[[]intent.Path, response.IntentDelivery] {
 	var batches []batch
 	members, affected := map[batch][]intent.Path{}, q.affected
@@ -127,12 +128,12 @@ func (q *query) deliveries(listed []intent.Path) iter.Seq2[[]intent.Path, respon
 	return func(yield func([]intent.Path, response.IntentDelivery) bool) {
 		for _, b := range batches {
 			past, parts := q.pastOf(b.class, members[b]), [][]intent.Path{members[b]}
-			for _, revision := range past.revisions { // clusters that are equal now may have differed then
+			for _, revision := range past.revisions { // clusters that are equivalent now may have differed at that revision
 				parts = plan.SplitByIntent(q.history.stateAt(revision), q.path, parts)
 			}
 			for _, part := range parts {
 				d := q.delivery(b, part[0], past)
-				isListed := b.isAffected || d.Sync.State != response.StateInSync || len(d.StillInForce) > 0
+				isListed := b.isAffected || d.Sync.State != response.StateInSync || len(d.StillInEffect) > 0
 				if isListed && !yield(part, d) {
 					return
 				}
@@ -141,7 +142,7 @@ func (q *query) deliveries(listed []intent.Path) iter.Seq2[[]intent.Path, respon
 	}
 }
 
-// delivery returns the delivery of the intent to one member of a batch.
+// delivery returns the intent's delivery status on cluster, which belongs to batch b.
 func (q *query) delivery(b batch, cluster intent.Path, past past) response.IntentDelivery {
 	d := response.IntentDelivery{
 		Sync: response.Condition{State: response.StateInSync}, Health: b.health.Condition(q.path),
@@ -166,11 +167,11 @@ func (q *query) delivery(b batch, cluster intent.Path, past past) response.Inten
 	}
 	switch {
 	case len(d.Problems) > 0:
-		d.Sync = response.Condition{State: response.StateIncomplete, Message: "some of its objects could not be generated: see problems"}
+		d.Sync = response.Condition{State: response.StateIncomplete, Message: "some of the intent's objects could not be generated: see problems"}
 	case b.evidence == nil:
 		d.Sync = response.Condition{State: response.StatePending, Message: notBuiltMessage}
 	case len(objects) == 0:
-		d.Sync.Message = "this cluster needs no objects for it"
+		d.Sync.Message = "the intent requires no objects on this cluster"
 	default:
 		d.Sync = b.sync(q.scopeOf(b.evidence, cluster, objects, past)).worst()
 	}
@@ -180,10 +181,13 @@ func (q *query) delivery(b batch, cluster intent.Path, past past) response.Inten
 	if u, ok := q.unanswered[cluster]; ok && !isWorse(d.Sync.State, u.Sync.State) {
 		d.Sync, d.Problems = u.Sync, append(d.Problems, u.Problems...)
 	}
+	if b.evidence != nil {
+		d.Sync = b.withNeverSeen(d.Sync)
+	}
 	return d
 }
 
-// scopeOf asks for the current objects of the intent.
+// scopeOf returns the scope that requires the cluster to have the intent's current objects.
 func (q *query) scopeOf(e *evidence, cluster intent.Path, objects objectList, past past) scope {
 	s := scope{failures: objects}
 	byType := map[*resource.Type]objectList{}
@@ -191,7 +195,7 @@ func (q *query) scopeOf(e *evidence, cluster intent.Path, objects objectList, pa
 	for _, o := range objects {
 		t := o.Type
 		byType[t] = append(byType[t], o)
-		if len(byType[t]) > 1 || t.ID == resource.Namespace && !hasOnlyNamespaces { // where apps run, their namespace exists already
+		if len(byType[t]) > 1 || t.ID == resource.Namespace && !hasOnlyNamespaces { // a namespace in which apps run already exists
 			continue
 		}
 		isInstalled := e.summary.NeedsBundle(t) || e.installer != nil && e.installer.hasAll
@@ -220,7 +224,7 @@ func (q *query) scopeOf(e *evidence, cluster intent.Path, objects objectList, pa
 	return s
 }
 
-// objectList is the [failureFilter] for some objects that the reader may see.
+// objectList is a [failureFilter] that matches a list of objects that the reader is allowed to see.
 type objectList []*resource.Resource
 
 func (l objectList) includes(f intent.FailedObject) bool {

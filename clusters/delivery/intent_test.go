@@ -19,7 +19,8 @@ func (r *rig) putOtherService() intent.Path {
 	return p
 }
 
-// TestUntouchedService lets each channel lag because of another service.
+// TestUntouchedService checks a service's status while each delivery channel lags because of a change to
+// another service.
 func TestUntouchedService(t *testing.T) {
 	agent := func(r *rig) *clusters.Connection {
 		c := r.connect(c0, clusters.AgentProtocol)
@@ -53,6 +54,29 @@ func TestUntouchedService(t *testing.T) {
 	}
 }
 
+// TestIntentOnNeverSeenCluster checks that an undelivered intent is NeverSeen only until the cluster's first
+// contact with the hub, and Pending afterward.
+func TestIntentOnNeverSeenCluster(t *testing.T) {
+	for name, test := range map[string]struct {
+		prepare func(*rig)
+		want    string
+	}{
+		"never connected":                      {func(*rig) {}, "NeverSeen"},
+		"only another cluster connected":       {func(r *rig) { r.visit(fleettest.ClusterPath(1)) }, "NeverSeen"},
+		"connected":                            {func(r *rig) { r.connect(c0, "sotw") }, "Pending"},
+		"connected once":                       {func(r *rig) { r.visit(c0) }, "Pending"},
+		"connected once, acknowledged nothing": {func(r *rig) { r.connect(c0, "sotw").Close() }, "Pending"},
+		"only an installer reported":           {func(r *rig) { r.install("") }, "Pending"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRig(t)
+			test.prepare(r)
+			r.allow("PUT")
+			expect(t, "the intent", test.want, r.states(servicePath)["edge/c0"])
+		})
+	}
+}
+
 // TestClassesKeepDifferences deletes a group, after which shops and data centers have the same configuration.
 func TestClassesKeepDifferences(t *testing.T) {
 	r := newDeletedChain(t, fleettest.Chain{Shops: 6})
@@ -68,12 +92,12 @@ func TestClassesKeepDifferences(t *testing.T) {
 	}
 	got := map[string][]response.ObjectRef{}
 	for _, d := range r.deliveries(fleettest.ChainGroup) {
-		got[d.Cluster] = d.StillInForce
+		got[d.Cluster] = d.StillInEffect
 	}
-	expect(t, "in force", map[string][]response.ObjectRef{
-		"5 clusters with tier=shop (not edge/shop-0)": objectsOf(fleettest.ShopPath(5)),
-		"edge/dc-0": objectsOf(fleettest.DataCenterPath(0)),
-		"edge/dc-1": objectsOf(fleettest.DataCenterPath(1)),
+	expect(t, "still in effect", map[string][]response.ObjectRef{
+		"5 clusters with tier=shop (not shop-0)": objectsOf(fleettest.ShopPath(5)),
+		"edge/dc-0":                              objectsOf(fleettest.DataCenterPath(0)),
+		"edge/dc-1":                              objectsOf(fleettest.DataCenterPath(1)),
 	}, got)
 }
 
@@ -85,5 +109,5 @@ func TestEqualClustersAreEvaluatedOnce(t *testing.T) {
 	r.MustApply(t, fleettest.RemoveOp(fleettest.ChainService("local-5")+"/clients/local-6"))
 	states := r.newStates()
 	syncs, healths := states.Intent(t.Context(), fleettest.ChainService("local-0"))
-	expect(t, "sync, health and evaluations", []any{Tally{"InSync": 15, "Pending": 5}, Tally{"Unknown": 20}, 2}, []any{syncs, healths, states.Deliveries})
+	expect(t, "sync, health and evaluations", []any{Tally{"InSync": 15, "NeverSeen": 5}, Tally{"Unknown": 20}, 2}, []any{syncs, healths, states.Deliveries})
 }

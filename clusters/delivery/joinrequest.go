@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// JoinRequests returns the join requests of a collection. The denied ones come last.
+// JoinRequests returns the join requests in collection, with denied requests last.
 func JoinRequests(st *state.State, collection intent.Path, now time.Time) []response.JoinRequest {
 	var waiting, denied []response.JoinRequest
 	for o, spec := range st.JoinRequests(collection, now) {
@@ -36,13 +36,13 @@ func (e *evidence) explainRefusal() string {
 	requests := JoinRequests(e.state, intent.JoinRequestsOf(e.summary.Cluster), e.now)
 	switch {
 	case len(requests) == 0 && e.agent != nil && e.agent.Refusal != "":
-		return "the hub refuses its agent: " + e.agent.Refusal
+		return "the hub refuses the cluster's agent: " + e.agent.Refusal
 	case len(requests) == 0:
 		return ""
 	case requests[0].Denied:
-		return "the hub refuses its agent: " + requests[0].Reason + ", and an admin has denied it"
+		return "the hub refuses the cluster's agent: " + requests[0].Reason + ", and an admin has denied its join request"
 	}
-	return "the hub refuses its agent: " + requests[0].Reason + ": see `meshwright cluster requests`"
+	return "the hub refuses the cluster's agent: " + requests[0].Reason + ": see `meshwright cluster requests`"
 }
 
 // IsAgentConnected reports whether an agent of a cluster is connected to any node.

@@ -20,8 +20,8 @@ type Store interface {
 	IsLeader() bool
 }
 
-// NewCollector returns the metrics of the fleet. Only the leader of the store exports them, so that
-// sums over all nodes are right. It asks the other nodes at each scrape.
+// NewCollector returns a collector for the fleet metrics. Only the store's leader exports them, so that sums
+// across all nodes are correct. The leader queries the other nodes on each scrape.
 func NewCollector(o *Observer, store Store) prometheus.Collector {
 	return &fleetCollector{observer: o, store: store}
 }
@@ -40,9 +40,9 @@ type clusterType struct {
 	typeName string
 }
 
-// unacknowledged says since when a connected cluster lacks the current version of a type.
+// unacknowledged records how long a connected cluster has been missing the current version of a type.
 type unacknowledged struct {
-	acknowledged string // the version that it has instead, "" if none
+	acknowledged string // the version that the cluster last acknowledged; "" if none
 	since        time.Time
 }
 
@@ -51,16 +51,16 @@ func newFleetDesc(name, help string, labels ...string) *prometheus.Desc {
 }
 
 var (
-	fleetClusters     = newFleetDesc("clusters", "Clusters, by connectivity: Connected, Disconnected, NeverSeen. Only the leader exports the metrics of the fleet.", "connectivity")
+	fleetClusters     = newFleetDesc("clusters", "Clusters, by connectivity: Connected, Disconnected, NeverSeen. Only the leader exports fleet metrics.", "connectivity")
 	fleetStates       = newFleetDesc("cluster_states", "Clusters, by sync state: Quarantined, Rejected, Unverified, Incomplete, Pending, Disconnected, NeverSeen, Unknown, InSync, Planned, Retired.", "state")
 	fleetHealth       = newFleetDesc("cluster_health", "Clusters, by health: Degraded, Progressing, Unknown, Healthy.", "state")
-	fleetDisconnected = newFleetDesc("disconnected_clusters", "Clusters that were connected once and have been disconnected for longer than 5m, 1h and 1d.", "longer_than")
+	fleetDisconnected = newFleetDesc("disconnected_clusters", "Clusters that have connected before and have been disconnected for longer than 5m, 1h and 1d.", "longer_than")
 	fleetBehind       = newFleetDesc("behind_clusters", "Connected clusters that have not acknowledged their current configuration.")
 	fleetInstallers   = newFleetDesc("installers", "Clusters whose installer has reported, by the state of their bundle: InSync, Pending, Rejected.", "state")
-	fleetUnused       = newFleetDesc("unused_objects", "Objects that the istiods of a cluster do not use as they were sent, of all clusters whose agent has reported.")
-	fleetHeldBack     = newFleetDesc("held_back_clusters", "Clusters whose agent keeps an older configuration, for example because the store has lost writes that they have.")
-	fleetCAExpiry     = newFleetDesc("mesh_ca_expiration_timestamp_seconds", "When the first mesh CA that an agent has reported expires, in Unix time, or 0.")
-	fleetLag          = newFleetDesc("longest_lag_seconds", "Longest time for which a connected cluster has been behind without any progress, as the leader's scrapes have seen it.")
+	fleetUnused       = newFleetDesc("unused_objects", "Objects that istiod is not using as they were sent, summed over all clusters whose agent has reported.")
+	fleetPaused       = newFleetDesc("paused_clusters", "Clusters whose agent has paused updates, for example because the store has lost writes that the cluster already received.")
+	fleetCAExpiry     = newFleetDesc("mesh_ca_expiration_timestamp_seconds", "Earliest expiration time of any mesh CA reported by an agent, in Unix time, or 0 if none is reported.")
+	fleetLag          = newFleetDesc("longest_lag_seconds", "Longest time that a connected cluster has been behind without making progress, as observed by scrapes of the leader.")
 )
 
 // maxScrapeWait is how long a scrape waits for the snapshot cache. Prometheus gives up after ten seconds.
@@ -74,7 +74,7 @@ var disconnectedPeriods = []struct {
 
 // Describe implements prometheus.Collector.
 func (c *fleetCollector) Describe(descs chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{fleetClusters, fleetStates, fleetHealth, fleetDisconnected, fleetBehind, fleetInstallers, fleetUnused, fleetHeldBack, fleetCAExpiry, fleetLag} {
+	for _, d := range []*prometheus.Desc{fleetClusters, fleetStates, fleetHealth, fleetDisconnected, fleetBehind, fleetInstallers, fleetUnused, fleetPaused, fleetCAExpiry, fleetLag} {
 		descs <- d
 	}
 }
@@ -98,9 +98,9 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	connectivity, disconnected := map[response.Connectivity]int{}, make([]int, len(disconnectedPeriods))
 	behindClusters, behind := 0, map[clusterType]unacknowledged{}
 	states, healths, installers := map[response.State]int{}, map[response.State]int{}, map[response.State]int{}
-	unused, heldBack := 0, 0
+	unused, pauseReason := 0, 0
 	var caExpiry int64
-	// The queries to the other nodes have a time limit of their own.
+	// Queries to the other nodes have their own timeout.
 	c.observer.VisitFleet(context.Background(), st, func(o *intent.Object, status *response.ClusterStatus, _ int) {
 		states[status.Sync.State]++
 		healths[status.Health.State]++
@@ -109,8 +109,8 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 		}
 		if status.Agent != nil {
 			unused += status.Agent.UnusedCount()
-			if status.Agent.HeldBack != "" {
-				heldBack++
+			if status.Agent.PauseReason != "" {
+				pauseReason++
 			}
 		}
 		if facts := st.Facts(o.Path).Facts; facts != nil && !o.IsShutOut() {
@@ -152,7 +152,7 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 		gauge(fleetInstallers, float64(installers[state]), string(state))
 	}
 	gauge(fleetUnused, float64(unused))
-	gauge(fleetHeldBack, float64(heldBack))
+	gauge(fleetPaused, float64(pauseReason))
 	gauge(fleetCAExpiry, float64(caExpiry))
 	var longest time.Duration
 	for _, u := range behind {
@@ -162,9 +162,9 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	gauge(fleetLag, longest.Seconds())
 }
 
-// addLaggingTypes adds the types to behind whose current version a cluster lacks. The time of a
-// type starts again with each acknowledgment: a cluster whose configuration changes all the time
-// is not stuck.
+// addLaggingTypes adds to behind each type whose current version the cluster has not acknowledged. A type's
+// timer restarts with each acknowledgment, because a cluster whose configuration changes constantly is not
+// stuck.
 func (c *fleetCollector) addLaggingTypes(behind map[clusterType]unacknowledged, cluster intent.Path, report *response.ClusterStatus, now time.Time) {
 	for _, t := range report.Types {
 		if !isLagging(t) {

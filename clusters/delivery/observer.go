@@ -16,24 +16,24 @@ import (
 
 // OtherMembers asks the other nodes about the clusters that are connected to them.
 type OtherMembers interface {
-	// Reports returns a report of each node about some clusters. Without any it is
-	// about all clusters, in less detail. Silent names the nodes that did not answer.
+	// Reports returns each node's report on the clusters listed in only. If only is empty, the reports cover
+	// all clusters, in less detail. silent lists the nodes that did not respond.
 	Reports(ctx context.Context, only []intent.Path) (reports []clusters.MemberReport, silent []string)
 }
 
-// Generators knows which external generators fail, and which have not answered yet.
+// Generators reports which external generators are failing, and which have not responded yet.
 type Generators interface {
 	// GeneratorReport returns the report of the store's leader.
 	GeneratorReport(context.Context, plugin.Query) plugin.Report
 }
 
-// Observer compares the configuration of clusters with their reports. It has no state but caches,
-// and is safe for concurrent use.
+// Observer compares each cluster's configuration with the cluster's reports. Its only state is its caches, and
+// it is safe for concurrent use.
 type Observer struct {
 	Snapshots    *snapshot.Cache
-	Tracker      *clusters.Tracker // of this node
-	OtherMembers OtherMembers      // nil: there are none
-	Generators   Generators        // nil: nobody asks them
+	Tracker      *clusters.Tracker // this node's tracker
+	OtherMembers OtherMembers      // nil if there are no other nodes
+	Generators   Generators        // nil if external generators are not queried
 	Now          func() time.Time
 	BuildTimeout time.Duration // limits each wait for the snapshot cache
 
@@ -41,12 +41,12 @@ type Observer struct {
 	changedObjects changedObjectsCache
 }
 
-// notBuiltMessage is the message of a cluster that the snapshot cache has not reached. The cache
-// follows the store with a delay, and builds new clusters last.
-const notBuiltMessage = "its configuration has not been built yet"
+// notBuiltMessage is the status message for a cluster whose snapshot is not in the cache yet. The cache lags
+// behind the store, and builds new clusters last.
+const notBuiltMessage = "the cluster's configuration has not been built yet"
 
-// WaitForBuild waits until the snapshot cache has reached a revision, at most for BuildTimeout.
-// It reports whether the cache has. A new cluster may still lack its snapshot.
+// WaitForBuild waits up to BuildTimeout for the snapshot cache to reach revision, and reports whether it did. A
+// new cluster's snapshot may still be missing afterward.
 func (o *Observer) WaitForBuild(ctx context.Context, revision intent.Revision) bool {
 	return o.waitForCache(ctx, func() bool { return o.isBuilt(revision) })
 }
@@ -55,8 +55,8 @@ func (o *Observer) isBuilt(revision intent.Revision) bool {
 	return o.Snapshots.IsReady() && o.Snapshots.Revision() >= revision
 }
 
-// waitForCache waits until a condition on the snapshot cache holds, at most for BuildTimeout.
-// It reports whether the condition holds.
+// waitForCache waits up to BuildTimeout for condition to become true, and reports whether it did. It
+// reevaluates condition each time the snapshot cache advances.
 func (o *Observer) waitForCache(ctx context.Context, condition func() bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, o.BuildTimeout)
 	defer cancel()
@@ -73,8 +73,7 @@ func (o *Observer) waitForCache(ctx context.Context, condition func() bool) bool
 	}
 }
 
-// Snapshot returns the configuration of a cluster. If the cache does not hold it, it is built for
-// this call.
+// Snapshot returns the cluster's configuration. On a cache miss, it builds the snapshot for this call only.
 func (o *Observer) Snapshot(st *state.State, cluster intent.Path) *snapshot.Snapshot {
 	if snap := o.Snapshots.Snapshot(cluster); snap != nil {
 		return snap
@@ -88,18 +87,18 @@ type view struct {
 	state   *state.State
 	now     time.Time
 	reports []clusters.MemberReport
-	silent  []string // nodes that did not answer
+	silent  []string // nodes that did not respond
 	wanted  map[wantedKey][]wantedVersion
 
 	evaluator *health.Evaluator
 }
 
-// maxDetailedReports is the number of clusters up to which the other nodes are asked for their
-// acknowledgments. The store has them a few seconds later.
+// maxDetailedReports is the maximum number of clusters for which the other nodes are queried for their
+// acknowledgments. The same acknowledgments reach the store a few seconds later.
 const maxDetailedReports = 200
 
-// newView asks the other nodes about some clusters. Without any, or with many, it asks about all
-// clusters, in less detail.
+// newView queries the other nodes about the clusters listed in only. If only is empty or longer than
+// maxDetailedReports, it queries all clusters, in less detail.
 func (o *Observer) newView(ctx context.Context, st *state.State, only ...intent.Path) *view {
 	v := &view{Observer: o, state: st, now: o.Now(), wanted: map[wantedKey][]wantedVersion{}}
 	v.evaluator = health.NewEvaluator(st, v.now, &o.findings)
@@ -130,15 +129,15 @@ func (v *view) xdsStatus(cluster intent.Path) response.XDSStatus {
 	return out
 }
 
-// evidence is the current configuration of one cluster, and all its reports.
+// evidence holds one cluster's current configuration and all of its reports.
 type evidence struct {
 	state     *state.State
 	now       time.Time
 	summary   *snapshot.Summary
-	xds       response.XDSStatus          // with the wanted version of each type
-	lagging   []response.ConnectionStatus // of the istiods that lack a wanted version
-	installer *installerReport            // nil: none has reported
-	agent     *agentReport                // nil: none has reported
+	xds       response.XDSStatus          // includes the desired version of each type
+	lagging   []response.ConnectionStatus // the connections of istiods that are missing a desired version
+	installer *installerReport            // nil if no installer has reported
+	agent     *agentReport                // nil if no agent has reported
 
 	isReportCurrent bool            // the agent's report is about the current configuration
 	istiodRevision  intent.Revision // the oldest configuration that an istiod may have; 0 if unknown
@@ -155,10 +154,10 @@ func (v *view) evidence(summary *snapshot.Summary) *evidence {
 	}
 	e.isReportCurrent = e.agent != nil && e.agent.hash == summary.XDSHash() && !e.mayHaveChangedSinceReport()
 	e.istiodRevision = e.xdsRevision()
-	if e.agent != nil && e.isViaAgent() && len(lagging) == 0 { // its report names the exceptions
+	if e.agent != nil && e.isViaAgent() && len(lagging) == 0 { // the agent's report lists any exceptions
 		e.istiodRevision = e.agent.Revision
 	}
-	if e.hasOnlyInstaller() { // it needs no connection, and anybody can dial its name
+	if e.hasOnlyInstaller() { // the cluster needs no connection, and anyone can dial its host name
 		e.xds.Refusals = slices.DeleteFunc(e.xds.Refusals, func(r response.Refusal) bool { return !r.Verified })
 	}
 	return e

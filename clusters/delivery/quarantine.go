@@ -10,11 +10,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
-// UnconfirmedQuarantine lists the clusters that must enforce the quarantine of a cluster, and either have not
-// confirmed it or have proxies that are behind. The list is in path order.
-func (o *Observer) UnconfirmedQuarantine(ctx context.Context, st *state.State, record *intent.Object) []intent.Path {
+// UnacknowledgedQuarantine returns the clusters that must enforce the quarantine of the cluster in record, but
+// either have not acknowledged it or have proxies that are behind. The result is in path order.
+func (o *Observer) UnacknowledgedQuarantine(ctx context.Context, st *state.State, record *intent.Object) []intent.Path {
 	revision, clusters := scopeOfQuarantine(ctx, st, record)
-	// An older configuration, or that of a rollout, may admit the cluster although the stored intents did not.
+	// An older configuration, or a rollout's configuration, may allow calls from the cluster even though the
+	// stored intents did not.
 	reachable := slices.DeleteFunc(o.Behind(ctx, st), func(cluster intent.Path) bool { return st.Get(cluster).ClusterSpec().Gateway(intent.EastWest) == nil })
 	clusters = slices.DeleteFunc(state.UniteClusters(clusters, reachable), func(cluster intent.Path) bool { return st.Get(cluster) == nil || st.IsShutOut(cluster) })
 	if len(clusters) == 0 {
@@ -30,8 +31,9 @@ func (o *Observer) UnconfirmedQuarantine(ctx context.Context, st *state.State, r
 	})
 }
 
-// scopeOfQuarantine returns the revision at which a quarantine began, and the clusters whose configuration
-// it has changed. If the history no longer has that write, it returns the record's revision and all clusters.
+// scopeOfQuarantine returns the revision at which the quarantine began, and the clusters whose configuration it
+// changed. If that write is no longer in the history, it returns the cluster record's revision and all
+// clusters.
 func scopeOfQuarantine(ctx context.Context, st *state.State, record *intent.Object) (revision intent.Revision, clusters []intent.Path) {
 	for e := range st.HistoryOf(record.Path) {
 		if e.Before == nil || e.Revision <= st.HistoryHorizon() {

@@ -17,7 +17,8 @@ func (n refusingNode) Reports(_ context.Context, only []intent.Path) ([]clusters
 	return []clusters.MemberReport{n.Report(only)}, nil
 }
 
-// TestRefusalsInStatus has one node refuse connections, and asks another node for the status.
+// TestRefusalsInStatus checks that connections refused by one node appear in the status that another node
+// reports.
 func TestRefusalsInStatus(t *testing.T) {
 	r := newRig(t)
 	now := r.State().Get(c0).Metadata.CreatedAt.Add(-time.Second)
@@ -59,7 +60,7 @@ func TestRefusalsInStatus(t *testing.T) {
 	check("a connected cluster", response.StateInSync, "")
 	c.Close()
 	check("after the connection", response.StateDisconnected, "")
-	check("a stranger after the agent", response.StateDisconnected, "the hub refused its connection: revoked", refuse("revoked", true), refuse("no credential", false))
+	check("a stranger after the agent", response.StateDisconnected, "the hub refused the cluster's connection: revoked", refuse("revoked", true), refuse("no credential", false))
 
 	expect(t, "a node that only refused the cluster", response.Disconnected, other.Status(c0).Connectivity)
 }

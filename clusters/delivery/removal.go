@@ -12,12 +12,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// withFormerClusters lists the affected clusters and those on which the intent may still be in force, in path order.
+// withFormerClusters returns the affected clusters plus the clusters on which the intent may still be in
+// effect, in path order.
 func (q *query) withFormerClusters() []intent.Path {
 	known := q.affected
 	if q.deletedAt > 0 {
 		known = slices.DeleteFunc(plan.ClustersOf(q.history.stateAt(q.deletedAt-1), q.path), func(cluster intent.Path) bool {
-			return q.state.Get(cluster) == nil || q.state.IsShutOut(cluster) // it will confirm nothing, so nobody may wait for it
+			return q.state.Get(cluster) == nil || q.state.IsShutOut(cluster) // such a cluster will never acknowledge the deletion, so don't wait for it
 		})
 	}
 	var others []intent.Path
@@ -33,15 +34,16 @@ func (q *query) withFormerClusters() []intent.Path {
 	return state.UniteClusters(known, others)
 }
 
-// knownSince returns the revision from which on the history has the objects of the intent.
+// knownSince returns the earliest revision for which the history can reproduce the intent's objects.
 func (q *query) knownSince() intent.Revision {
-	if q.path.Kind() == intent.KindGenerator { // its objects have no history
+	if q.path.Kind() == intent.KindGenerator { // a generator's objects have no history
 		return q.state.Revision()
 	}
 	return q.exactSince()
 }
 
-// isBeyondHistory reports whether a cluster may have objects of the deleted intent that the history does not know.
+// isBeyondHistory reports whether cluster may have objects of the deleted intent from a revision that is no
+// longer in the history.
 func (q *query) isBeyondHistory(cluster intent.Path) bool {
 	if q.deletedAt == 0 || !q.state.HasAcknowledgments(cluster) || q.stored.isSettled(cluster) {
 		return false
@@ -57,17 +59,18 @@ func (q *query) isBeyondHistory(cluster intent.Path) bool {
 	return !isComplete
 }
 
-// past lists the earlier configurations from which some clusters may have objects of an intent.
+// past lists the earlier revisions from which a set of clusters may still have an intent's objects.
 type past struct {
 	revisions  []intent.Revision // the newest first
-	knownSince intent.Revision   // the list may lack older revisions
+	knownSince intent.Revision   // revisions older than this may be missing from the list
 }
 
-// maxRewrites limits the intermediate configurations that are built for one intent and class.
+// maxRewrites limits the number of intermediate configurations that are built for one intent and cluster class.
 const maxRewrites = 16
 
-// pastOf returns the past of some members of a class. Because an acknowledgment can get lost, that includes
-// the configuration from before the deletion, and the changes to the intent that a later write may have undone.
+// pastOf returns the earlier revisions for members, which are clusters of class c. Because an acknowledgment
+// can be lost, the result includes the revision just before the deletion, and any changes to the intent that a
+// later write may have reverted.
 func (q *query) pastOf(c *class, members []intent.Path) past {
 	out := past{knownSince: q.state.Revision()}
 	if c.evidence == nil || c.isInSync && q.deletedAt == 0 {
@@ -76,7 +79,7 @@ func (q *query) pastOf(c *class, members []intent.Path) past {
 	out.revisions = slices.DeleteFunc(slices.Clone(c.revisions), func(revision intent.Revision) bool { return revision == 0 })
 	if len(out.revisions) > 0 {
 		out.knownSince = q.knownSince()
-		if slices.Max(out.revisions) > max(q.state.Revision(), c.summary.Revision) { // it has a configuration that this node does not know
+		if slices.Max(out.revisions) > max(q.state.Revision(), c.summary.Revision) { // the cluster has a configuration that this node has not seen yet
 			out.knownSince = q.state.Revision() + 1
 		}
 		rewrites := q.history.rewritesOf(q.unit.path, members, slices.Min(out.revisions))
@@ -96,11 +99,11 @@ func (q *query) pastOf(c *class, members []intent.Path) past {
 	return out
 }
 
-// addFormerObjects adds the objects that are still in force although the intent no longer generates
-// them: it was deleted, it has left the cluster, or a part of it has.
+// addFormerObjects adds to d the objects that are still in effect even though the intent no longer generates
+// them, because the intent was deleted or because all or part of it no longer applies to the cluster.
 func (q *query) addFormerObjects(d *response.IntentDelivery, b batch, cluster intent.Path, past past) {
 	if d.Sync.State != response.StateInSync && b.xds.Connectivity == response.Connected {
-		return // the change is on its way
+		return // the change is still being delivered
 	}
 	enforcement := b.health.Enforcement(q.path)
 	areProxiesBehind := q.deletedAt > 0 && !response.IsReady(d.Sync, enforcement)
@@ -116,7 +119,7 @@ func (q *query) addFormerObjects(d *response.IntentDelivery, b batch, cluster in
 			continue
 		}
 		for _, o := range then.ObjectsOf(q.path) {
-			if isListed[refOf(o)] || o.Type.ID == resource.Namespace { // nobody deletes a namespace
+			if isListed[refOf(o)] || o.Type.ID == resource.Namespace { // namespaces are never deleted
 				continue
 			}
 			c := b.sync(b.removalScope(o, then)).worst()
@@ -124,12 +127,12 @@ func (q *query) addFormerObjects(d *response.IntentDelivery, b batch, cluster in
 			if isGone || q.isLeftoverRoute(o, then) || q.isStillWanted(o, cluster) {
 				continue
 			}
-			d.StillInForce, isListed[refOf(o)] = append(d.StillInForce, refOf(o)), true
-			found.add(c.State, "still in force: "+cmp.Or(c.Message, "istiod has the removal, but some proxies may not"))
+			d.StillInEffect, isListed[refOf(o)] = append(d.StillInEffect, refOf(o)), true
+			found.add(c.State, "still in effect: "+cmp.Or(c.Message, "istiod has received the removal, but some proxies may not have"))
 		}
 	}
 	if b.isBeyondHistory {
-		found.add(response.StateUnknown, "it may still be in force: the history does not have the last configuration that the cluster has confirmed")
+		found.add(response.StateUnknown, "the intent may still be in effect: the last configuration that the cluster acknowledged is no longer in the history")
 	}
 	if len(found) > 0 && d.Sync.State == response.StateInSync {
 		d.Sync = found.worst()
@@ -139,7 +142,8 @@ func (q *query) addFormerObjects(d *response.IntentDelivery, b batch, cluster in
 	}
 }
 
-// removalScope asks for the absence of an object of an earlier snapshot, on each channel that has confirmed no later one.
+// removalScope returns the scope that requires o, an object from the earlier snapshot then, to be absent. The
+// scope covers each delivery channel that has not acknowledged a later snapshot.
 func (e *evidence) removalScope(o *resource.Resource, then *snapshot.Snapshot) scope {
 	s := scope{
 		isRemoval: true, explainsDelay: true, failures: objectList{o},
@@ -148,11 +152,12 @@ func (e *evidence) removalScope(o *resource.Resource, then *snapshot.Snapshot) s
 	if o.Type.IsXDS() && e.usesXDS() && e.xdsRevision() <= then.Revision {
 		s.overXDS = []*resource.Type{o.Type}
 	}
-	// The snapshot may be too partial to show ambient pods.
+	// The snapshot may contain only one intent's objects, so it may not reveal ambient pods.
 	needsBundle := then.Summary().NeedsBundle(o.Type) || e.summary.NeedsBundle(o.Type) && e.installer != nil
 	hasOwnInstaller := e.installer != nil && !e.state.InstallerStatus(e.summary.Cluster).IsFromAgent
 	mayBeInstalled := !e.usesXDS() || hasOwnInstaller && e.summary.Delivery != intent.DeliverXDS
-	// Once xDS has removed a policy, istiod uses the agent's copy until that is deleted too.
+	// After a policy is removed over xDS, istiod uses the agent's copy in the API server until that copy is
+	// deleted too.
 	mayBeCopied := e.installer != nil && o.ControlsAccess() && (then.Summary().HasPolicyCopies() || e.summary.HasPolicyCopies())
 	if (needsBundle || mayBeInstalled || mayBeCopied) && e.bundleRevision() <= then.Revision {
 		s.inBundle = []*resource.Type{o.Type}
@@ -160,12 +165,12 @@ func (e *evidence) removalScope(o *resource.Resource, then *snapshot.Snapshot) s
 	return s
 }
 
-// isLeftoverRoute reports whether an object only leads revoked clients to a service on other clusters.
-// Those clusters enforce the revocation, so the object grants nothing.
+// isLeftoverRoute reports whether o only routes revoked clients to a service on other clusters. Those clusters
+// enforce the revocation, so the object grants no access.
 func (q *query) isLeftoverRoute(o *resource.Resource, then *snapshot.Snapshot) bool {
 	st := q.history.stateAt(then.Revision).ForCluster(then.Cluster)
 	service, record := st.Get(o.Origins[0].Service()), st.Get(then.Cluster)
-	if service == nil || o.Type.ID == resource.AuthorizationPolicy { // a former server keeps its policies while routes drain
+	if service == nil || o.Type.ID == resource.AuthorizationPolicy { // a cluster that used to run the service keeps its policies while routes drain
 		return false
 	}
 	current := q.state.Get(service.Path)
@@ -187,7 +192,8 @@ func (q *query) isLeftoverRoute(o *resource.Resource, then *snapshot.Snapshot) b
 	return isRevoked
 }
 
-// isStillWanted reports whether other intents give a cluster exactly the same object, so that it has nothing to remove.
+// isStillWanted reports whether other intents generate exactly the same object for cluster, in which case there
+// is nothing to remove.
 func (q *query) isStillWanted(o *resource.Resource, cluster intent.Path) bool {
 	owner, h := plan.UnitOf(intent.Path(o.Annotations[resource.IntentsAnnotation])), q.unit
 	if !owner.IsWithin(h.path) {
@@ -197,8 +203,8 @@ func (q *query) isStillWanted(o *resource.Resource, cluster intent.Path) bool {
 	return snap != nil && objectList{o}.isIn(snap)
 }
 
-// DeletedClusters lists the clusters that had a deleted intent, and that were deleted with it or later.
-// They keep their configuration, and report nothing.
+// DeletedClusters returns the clusters that had the deleted intent p and were themselves deleted at or after
+// deletedAt. Such clusters keep their configuration and no longer report.
 func DeletedClusters(st *state.State, p intent.Path, deletedAt intent.Revision) []intent.Path {
 	for e := range st.History() {
 		if e.Revision < deletedAt {

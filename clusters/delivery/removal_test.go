@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestDeletionBehindAgent checks that only a good report of the agent ends a deletion.
+// TestDeletionBehindAgent checks that a deletion completes only when the agent sends a report without problems.
 func TestDeletionBehindAgent(t *testing.T) {
 	r := newRig(t)
 	good := intent.AgentReport{Istiods: []intent.Istiod{{Name: "i"}}, Objects: 9, Used: 9}
@@ -25,7 +25,7 @@ func TestDeletionBehindAgent(t *testing.T) {
 	expect(t, "before it is sent", "Pending", state())
 
 	snap := r.build(c0)
-	policies := r.deliveries(accessPath)[0].StillInForce
+	policies := r.deliveries(accessPath)[0].StillInEffect
 	const typeName = "security.istio.io/AuthorizationPolicy"
 	version := snap.XDSResources(resource.AuthorizationPolicy).Version()
 	agent.Sent(typeName, version, snap.Revision)
@@ -41,14 +41,14 @@ func TestDeletionBehindAgent(t *testing.T) {
 	expect(t, "after the loss of istiod", map[string]string{}, r.states(accessPath))
 
 	stale := good
-	stale.Surplus, stale.SurplusObjects = 1, []intent.FailedObject{{Kind: policies[0].Kind, Namespace: policies[0].Namespace, Name: policies[0].Name, Message: "a copy"}}
+	stale.Extraneous, stale.ExtraneousObjects = 1, []intent.FailedObject{{Kind: policies[0].Kind, Namespace: policies[0].Namespace, Name: policies[0].Name, Message: "a copy"}}
 	r.agentReports(stale)
-	expect(t, "with a stale copy", map[string]string{"edge/c0": "Unverified AuthorizationPolicy"}, r.inForce(accessPath))
-	expect(t, "the cluster", "Unverified istiod has 1 surplus object", r.stateInFleet())
+	expect(t, "with a stale copy", map[string]string{"edge/c0": "Unverified AuthorizationPolicy"}, r.inEffect(accessPath))
+	expect(t, "the cluster", "Unverified istiod has 1 extraneous object", r.stateInFleet())
 }
 
-// TestUndoneGrant grants and revokes access before the cluster has answered. Its last acknowledgment is
-// then of the current version, and proves nothing.
+// TestUndoneGrant grants and revokes access before the cluster has responded. The cluster's last acknowledgment
+// then matches the current version, but does not prove that the revocation was applied.
 func TestUndoneGrant(t *testing.T) {
 	path := clientPath + "/access-points/write"
 	for _, protocol := range []string{"sotw", clusters.AgentProtocol} {
@@ -68,7 +68,7 @@ func TestUndoneGrant(t *testing.T) {
 			r.put(path, fleettest.AccessPointSpec("PUT"))
 			send()
 			r.MustApply(t, fleettest.RemoveOp(path))
-			if protocol != clusters.AgentProtocol { // an agent gets nothing before it has answered
+			if protocol != clusters.AgentProtocol { // an agent is sent nothing more until it has responded
 				send()
 			}
 			expect(t, "without an answer", "Sent", r.states(path)["edge/c0"])
@@ -78,7 +78,7 @@ func TestUndoneGrant(t *testing.T) {
 	}
 }
 
-// TestDeletionInBundle checks that the installer has to confirm the objects that it has applied.
+// TestDeletionInBundle checks that the installer must acknowledge the deletion of objects that it applied.
 func TestDeletionInBundle(t *testing.T) {
 	r := newRig(t)
 	raw := r.putNetworkPolicy()
@@ -86,13 +86,13 @@ func TestDeletionInBundle(t *testing.T) {
 	r.install(bundle.WithoutXDS)
 	r.MustApply(t, fleettest.RemoveOp(raw))
 	r.confirmAll(istiod, c0)
-	expect(t, "after xDS alone", map[string]string{"edge/c0": "Pending NetworkPolicy"}, r.inForce(raw))
+	expect(t, "after xDS alone", map[string]string{"edge/c0": "Pending NetworkPolicy"}, r.inEffect(raw))
 	r.install(bundle.WithoutXDS)
-	expect(t, "after the installer", map[string]string{}, r.inForce(raw))
+	expect(t, "after the installer", map[string]string{}, r.inEffect(raw))
 }
 
-// TestDeletionOfCopy checks that a revocation is complete only when the agent has deleted its copy of
-// the policy, and that a cluster without copies does not wait for that.
+// TestDeletionOfCopy checks that a revocation is complete only when the agent has deleted its copy of the
+// policy, and that a cluster without such copies does not wait for this step.
 func TestDeletionOfCopy(t *testing.T) {
 	for delivery, want := range map[intent.Delivery]map[string]string{
 		intent.DeliverBoth: {"edge/c0": "Pending AuthorizationPolicy"},
@@ -104,7 +104,7 @@ func TestDeletionOfCopy(t *testing.T) {
 		agent := r.connect(c0, clusters.AgentProtocol)
 		serve := func() {
 			r.acknowledgeAll(agent, c0)
-			r.agentReports(intent.AgentReport{}) // it does not read istiod back, so it sees no surplus
+			r.agentReports(intent.AgentReport{}) // the agent does not read istiod's configuration back, so it sees no extraneous objects
 		}
 		apply := func() {
 			summary := r.build(c0).Summary()
@@ -118,9 +118,9 @@ func TestDeletionOfCopy(t *testing.T) {
 
 		r.MustApply(t, fleettest.RemoveOp(accessPath))
 		serve()
-		expect(t, "after xDS alone", want, r.inForce(accessPath))
+		expect(t, "after xDS alone", want, r.inEffect(accessPath))
 		apply()
-		expect(t, "after both channels", map[string]string{}, r.inForce(accessPath))
+		expect(t, "after both channels", map[string]string{}, r.inEffect(accessPath))
 		expect(t, "the cluster", "InSync ", r.clusterState())
 	}
 }
@@ -134,15 +134,15 @@ func TestDeletionOfSecondClient(t *testing.T) {
 	r.put(second, spec)
 	r.visit(c0, fleettest.ClusterPath(1))
 	r.MustApply(t, fleettest.RemoveOp(second))
-	expect(t, "in force", map[string]string{"edge/c0": "Disconnected AuthorizationPolicy"}, r.inForce(second))
+	expect(t, "still in effect", map[string]string{"edge/c0": "Disconnected AuthorizationPolicy"}, r.inEffect(second))
 }
 
-// TestRevocationWithOfflineCaller checks that only the cluster of the service has to confirm a revocation.
+// TestRevocationWithOfflineCaller checks that only the service's cluster has to acknowledge a revocation.
 func TestRevocationWithOfflineCaller(t *testing.T) {
 	for _, isOpen := range []bool{false, true} {
 		r := newRig(t)
 		client, service := map[string]string{}, map[string]string{"edge/c0": "InSync"}
-		if isOpen { // the service refuses nobody, so the caller's routes still work
+		if isOpen { // the service allows all callers, so the caller's routes still work
 			spec := fleettest.ServiceSpec(0)
 			spec.Authorization = intent.AuthorizeOpen
 			r.MustApply(t, fleettest.RemoveOp(accessPath), fleettest.PutOp(t, servicePath, spec))
@@ -151,7 +151,7 @@ func TestRevocationWithOfflineCaller(t *testing.T) {
 		r.visit(c0, fleettest.ClusterPath(1))
 		r.MustApply(t, fleettest.RemoveOp(clientPath))
 		if !isOpen {
-			expect(t, "before the confirmation", map[string]string{"edge/c0": "Disconnected"}, r.states(clientPath))
+			expect(t, "before the acknowledgment", map[string]string{"edge/c0": "Disconnected"}, r.states(clientPath))
 		}
 		r.visit(c0)
 		expect(t, "the client", client, r.states(clientPath))
@@ -159,7 +159,8 @@ func TestRevocationWithOfflineCaller(t *testing.T) {
 	}
 }
 
-// TestRevocationAwaitsProxies checks that a revocation needs facts from after it, in which the service's proxies are current.
+// TestRevocationAwaitsProxies checks that a revocation completes only when facts reported after it show that
+// the service's proxies are up to date.
 func TestRevocationAwaitsProxies(t *testing.T) {
 	r := newRig(t)
 	agent := r.connect(c0, clusters.AgentProtocol)
@@ -194,7 +195,8 @@ func TestRevocationAwaitsProxies(t *testing.T) {
 	expect(t, "with current proxies and other findings", []string(nil), conditions())
 }
 
-// TestQuarantineOfFormerCaller checks a cluster that still admits the stolen one through a client that was revoked earlier.
+// TestQuarantineOfFormerCaller covers a cluster that still allows calls from the stolen cluster because it has
+// not applied an earlier revocation of a client.
 func TestQuarantineOfFormerCaller(t *testing.T) {
 	r, stolen := newRig(t), fleettest.ClusterPath(1)
 	r.visit(c0)
@@ -203,7 +205,7 @@ func TestQuarantineOfFormerCaller(t *testing.T) {
 		t.Fatal(err)
 	}
 	unconfirmed := func() string {
-		return fmt.Sprint(r.observer.UnconfirmedQuarantine(t.Context(), r.State(), r.State().Get(stolen)))
+		return fmt.Sprint(r.observer.UnacknowledgedQuarantine(t.Context(), r.State(), r.State().Get(stolen)))
 	}
 
 	expect(t, "while it is offline", fmt.Sprint([]intent.Path{c0}), unconfirmed())

@@ -29,7 +29,7 @@ var (
 	accessPath  = clientPath + "/access-points/ap"
 )
 
-// rig observes a service on cluster c0 with a client on c1. Methods that take no cluster are about c0.
+// rig observes a service on cluster c0 with a client on c1. Methods without a cluster parameter apply to c0.
 type rig struct {
 	*fleettest.MemoryStore
 	t        testing.TB
@@ -62,7 +62,7 @@ func expect(t *testing.T, what string, want, got any) {
 
 func (r *rig) put(p intent.Path, spec intent.Spec) { r.MustApply(r.t, fleettest.PutOp(r.t, p, spec)) }
 
-// allow sets the method of the access point, which is GET at first.
+// allow sets the access point's HTTP method, which is initially GET.
 func (r *rig) allow(method string) { r.put(accessPath, fleettest.AccessPointSpec(method)) }
 
 // putNetworkPolicy stores an intent whose object only an installer can deliver.
@@ -98,7 +98,7 @@ func (r *rig) acknowledgeAll(c *clusters.Connection, cluster intent.Path) {
 	}
 }
 
-// confirmAll stores that an istiod has exactly the current configuration.
+// confirmAll records in the store that an istiod has acknowledged exactly the current configuration.
 func (r *rig) confirmAll(c *clusters.Connection, cluster intent.Path) {
 	r.acknowledgeAll(c, cluster)
 	snap := r.build(cluster)
@@ -106,7 +106,7 @@ func (r *rig) confirmAll(c *clusters.Connection, cluster intent.Path) {
 	r.store(r.tracker.TakeAcknowledgments()...)
 }
 
-// visit lets an istiod of each cluster connect, confirm its configuration, and leave.
+// visit simulates an istiod in each cluster that connects, acknowledges its configuration, and disconnects.
 func (r *rig) visit(paths ...intent.Path) {
 	for _, cluster := range paths {
 		c := r.connect(cluster, "sotw")
@@ -122,7 +122,7 @@ func (r *rig) agentReports(report intent.AgentReport) {
 	r.store(r.tracker.TakeAcknowledgments()...)
 }
 
-// install stores that an installer has applied the current bundle of a channel.
+// install records in the store that an installer has applied the current bundle for channel.
 func (r *rig) install(channel intent.Delivery) {
 	summary := r.build(c0).Summary()
 	hash := summary.Version(func(t *resource.Type) bool { return bundle.IsDeliveredBy(channel, summary, t) })
@@ -150,7 +150,8 @@ func (r *rig) stateInFleet() string {
 	return "InSync "
 }
 
-// stateMetric returns the number of clusters in each state that occurs, according to the collector.
+// stateMetric returns the number of clusters per state, as reported by the metrics collector. States without
+// clusters are omitted.
 func (r *rig) stateMetric() map[string]float64 {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(NewCollector(r.observer, r))
@@ -169,7 +170,7 @@ func (r *rig) stateMetric() map[string]float64 {
 	return out
 }
 
-// deliveries returns the delivery of a stored or deleted intent to all clusters.
+// deliveries returns the delivery status of the stored or deleted intent p on all clusters.
 func (r *rig) deliveries(p intent.Path) []response.IntentDelivery {
 	st := r.State()
 	var deletedAt intent.Revision
@@ -189,11 +190,11 @@ func (r *rig) states(p intent.Path) map[string]string {
 	return out
 }
 
-// inForce is like states, and appends the kinds that are still in force.
-func (r *rig) inForce(p intent.Path) map[string]string {
+// inEffect is like states, but appends the kinds of the objects that are still in effect.
+func (r *rig) inEffect(p intent.Path) map[string]string {
 	out := r.states(p)
 	for _, d := range r.deliveries(p) {
-		for _, o := range d.StillInForce {
+		for _, o := range d.StillInEffect {
 			if !strings.Contains(out[d.Cluster], o.Kind) {
 				out[d.Cluster] += " " + o.Kind
 			}

@@ -15,9 +15,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Rollout returns the states of the clusters that have got the change of a rollout, even if they
-// have lost it since, by provider/cluster. It does not wait for the snapshot cache: clusters that
-// it has not built are Pending.
+// Rollout returns the state of each cluster that has received the rollout's change, even if it has since been
+// rolled back. The keys have the form provider/cluster. Rollout does not wait for the snapshot cache, so
+// clusters whose snapshots are not built yet are Pending.
 func (o *Observer) Rollout(ctx context.Context, st *state.State, rollout *intent.Object) map[string]response.RolloutCluster {
 	spec, isBuilt := rollout.RolloutSpec(), o.isBuilt(rollout.Revision())
 	watched := watchedClusters(st, spec)
@@ -51,7 +51,7 @@ func (o *Observer) Rollout(ctx context.Context, st *state.State, rollout *intent
 	return out
 }
 
-// strongest returns the best kind of evidence that the cluster gives.
+// strongest returns the strongest kind of evidence that is available for the cluster.
 func (e *evidence) strongest(report *health.Report) response.Evidence {
 	switch {
 	case report.SeesProxies():
@@ -62,8 +62,8 @@ func (e *evidence) strongest(report *health.Report) response.Evidence {
 	return response.EvidenceAcknowledgment
 }
 
-// watchedClusters returns the existing clusters that have got the change of a rollout, even if they
-// have lost it since. It leaves out quarantined ones.
+// watchedClusters returns the existing clusters that have received the rollout's change, even if it has since
+// been rolled back. It omits quarantined and retired clusters.
 func watchedClusters(st *state.State, r *intent.RolloutSpec) (out []intent.Path) {
 	for _, step := range r.Progress.Steps {
 		for _, name := range step.Clusters {
@@ -97,7 +97,7 @@ func (e *evidence) rolloutSync(a *attribution) response.Condition {
 	if e.installer != nil {
 		s.inBundle = resource.Types[:]
 	} else if !isRollback && (!isXDSEnough || !hasAnswered) {
-		return response.Condition{State: response.StateDisconnected, Message: "its istiod or its installer has not reported"}
+		return e.withNeverSeen(response.Condition{State: response.StateDisconnected, Message: "the cluster's istiod or installer has not reported"})
 	}
 
 	c := e.sync(s).worst()
@@ -108,5 +108,5 @@ func (e *evidence) rolloutSync(a *attribution) response.Condition {
 	case c.State == response.StateSent:
 		c.State = response.StatePending
 	}
-	return c
+	return e.withNeverSeen(c)
 }

@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,7 +31,7 @@ func (r *rig) rolloutState(rollout intent.Path) string {
 	return string(c.State) + " " + c.Message
 }
 
-// TestRolloutState checks which reports of agents and installers confirm a change on a busy cluster.
+// TestRolloutState checks which agent and installer reports count as acknowledging a change on a busy cluster.
 func TestRolloutState(t *testing.T) {
 	snap := newRig(t).build(c0)
 	failure := func(id resource.TypeID) intent.FailedObject {
@@ -56,20 +57,20 @@ func TestRolloutState(t *testing.T) {
 		report func(*rig)
 		want   string
 	}{
-		{func(*rig) {}, "Pending the agent has not reported on istiod yet"},
+		{func(*rig) {}, "Pending the agent has not reported istiod's status yet"},
 		{agent(intent.AgentReport{AckError: "no istiod"}), "Unverified no istiod"},
 		{agent(intent.AgentReport{AckError: "it is starting", Istiods: istiods, Objects: 9, Unused: []intent.UnusedObject{{FailedObject: fresh}}}), "Unverified it is starting"},
 		{agent(intent.AgentReport{ReadError: "no token"}), "Unverified the agent can't read istiod's configuration: no token"},
 		{agent(intent.AgentReport{Istiods: istiods, ReadError: "one is down"}), "Unverified the agent can't read istiod's configuration: one is down"},
-		{agent(intent.AgentReport{}), "InSync "}, // an agent that is not told to read back
+		{agent(intent.AgentReport{}), "InSync "}, // an agent that is not configured to read istiod's configuration back
 		{unused(known), "InSync "},
-		{unused(fresh), "Rejected istiod does not use AuthorizationPolicy shop/" + fresh.Name + ": no"},
-		{installer(21, known), "Pending the installer could not apply more objects than the report names"},
+		{unused(fresh), "Rejected istiod is not using AuthorizationPolicy shop/" + fresh.Name + ": no"},
+		{installer(21, known), "Pending the installer could not apply some objects that the cluster's report does not list"},
 		{installer(1, pending), "Pending a waypoint is not ready, so the rules that need it don't apply yet: see the cluster's status"},
 		{installer(1, fresh), "Rejected the installer could not apply AuthorizationPolicy shop/" + fresh.Name + ": no"},
 		{func(r *rig) {
 			r.store(intent.ClusterStatus{Cluster: c0, Installer: &intent.InstallerStatus{}})
-		}, "Pending its installer has not applied the bundle"},
+		}, "Pending the cluster's installer has not applied the bundle"},
 	} {
 		r := newRig(t)
 		c := r.connect(c0, clusters.AgentProtocol)
@@ -82,14 +83,26 @@ func TestRolloutState(t *testing.T) {
 	}
 }
 
+// TestRolloutAfterFirstContact checks that a cluster in a rollout is NeverSeen only until it first connects.
+func TestRolloutAfterFirstContact(t *testing.T) {
+	r := newRig(t)
+	rollout := r.startRollout()
+	state := func() string { return strings.Fields(r.rolloutState(rollout))[0] }
+	expect(t, "before the first connection", "NeverSeen", state())
+	c := r.connect(c0, "sotw")
+	expect(t, "while connected", "Pending", state())
+	c.Close()
+	expect(t, "after disconnecting", "Disconnected", state())
+}
+
 func TestRolloutOnSilentCluster(t *testing.T) {
-	for _, wasConnected := range []bool{false, true} {
+	for wasConnected, want := range map[bool]string{false: "NeverSeen", true: "Disconnected"} {
 		r := newRig(t)
 		if wasConnected {
 			r.visit(c0)
 		}
 		rollout := r.startRollout()
-		expect(t, "the rollout", "Disconnected its istiod or its installer has not reported", r.rolloutState(rollout))
+		expect(t, "the rollout", want+" the cluster's istiod or installer has not reported", r.rolloutState(rollout))
 		if err := r.Run(rules.Command{Kind: rules.ControlRollout, At: time.Now(), Control: &rules.RolloutControl{Rollout: rollout, Action: waves.Abort}}); err != nil {
 			t.Fatal(err)
 		}

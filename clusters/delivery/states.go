@@ -13,16 +13,16 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plugin"
 )
 
-// States finds the conditions of many clusters and intents for one request. It asks the other nodes
-// once, and evaluates each intent once for each class of clusters.
+// States computes the conditions of many clusters and intents for a single request. It queries the other nodes
+// once, and evaluates each intent once per cluster class.
 type States struct {
 	view       *view
 	stored     *storedProgress
 	history    *history
-	failures   map[intent.Path]int // of external generators, by cluster
+	failures   map[intent.Path]int // the number of external generator failures, by cluster
 	canRead    func(intent.Path) bool
-	behind     func() []intent.Path   // clusters that may have objects which no intent generates any more
-	exactSince func() intent.Revision // from which on the history has all intents
+	behind     func() []intent.Path   // clusters that may have objects that no intent generates anymore
+	exactSince func() intent.Revision // the earliest revision for which the history has all intents
 
 	byCluster map[intent.Path]*class
 	byKey     map[classKey]*class
@@ -30,11 +30,12 @@ type States struct {
 	// Consecutive parts of one service, such as its clients, share the snapshots of that service.
 	unit *history
 
-	// Deliveries counts the pairs of an intent and a class whose objects were examined so far.
+	// Deliveries counts the (intent, cluster class) pairs whose objects have been examined so far.
 	Deliveries int
 }
 
-// NewStates waits for the snapshot cache like [Observer.Fleet]. Only the problems of intents that canRead allows count.
+// NewStates returns a States for st, after waiting for the snapshot cache as [Observer.Fleet] does. Only
+// problems of intents that canRead allows are considered.
 func (o *Observer) NewStates(ctx context.Context, st *state.State, canRead func(intent.Path) bool) *States {
 	o.waitForCache(ctx, func() bool { return o.isBuilt(st.Revision()) && o.Snapshots.IsComplete() })
 	var only []intent.Path
@@ -60,7 +61,7 @@ func (o *Observer) newStatesWithoutView(st *state.State, canRead func(intent.Pat
 	}
 }
 
-// SilentMembers lists the nodes that did not answer.
+// SilentMembers returns the nodes that did not respond.
 func (s *States) SilentMembers() []string { return s.view.silent }
 
 // Cluster returns the status of a cluster, without its connections, problems and warnings.
@@ -72,7 +73,8 @@ func (s *States) Cluster(cluster intent.Path) response.ClusterStatus {
 // A Tally counts the clusters in each state.
 type Tally map[response.State]int
 
-// Intent sums up the result of [Observer.Intent] for a stored intent.
+// Intent summarizes the result of [Observer.Intent] for the stored intent p, as the number of clusters in each
+// sync state and each health state.
 func (s *States) Intent(ctx context.Context, p intent.Path) (syncs, healths Tally) {
 	syncs, healths = Tally{}, Tally{}
 	q := s.newQuery(ctx, s.view.Observer, p, 0)
@@ -84,12 +86,12 @@ func (s *States) Intent(ctx context.Context, p intent.Path) (syncs, healths Tall
 	return syncs, healths
 }
 
-// A class stands for the clusters that have the same configuration, and have reported the same about it.
+// A class represents the clusters that have the same configuration and have sent equivalent reports about it.
 type class struct {
-	*evidence // of any member; nil if the snapshot cache has not built the cluster
+	*evidence // from any cluster in the class; nil if the cluster's snapshot is not built yet
 	health    *health.Report
-	isInSync  bool              // as a whole, even if it is offline
-	revisions []intent.Revision // of the configurations that it is known to have received, and may still have
+	isInSync  bool              // the whole cluster is in sync, even if it is offline
+	revisions []intent.Revision // the revisions that the clusters are known to have received, and may still have
 }
 
 type classKey struct {
@@ -111,7 +113,7 @@ func (s *States) classOf(cluster intent.Path) *class {
 	acknowledged, sent := e.latestRevisions()
 	c.revisions = []intent.Revision{e.xdsRevision(), e.istiodRevision, acknowledged, sent}
 
-	// The key leaves out times, addresses and the numbers of proxies, in which all clusters differ.
+	// The key omits timestamps, addresses and proxy counts, which differ for every cluster.
 	missingReport, _ := e.explainMissingReport()
 	reports := fmt.Appendln(nil, c.revisions, isSettled, e.isPlanned(), e.xds.Connectivity, e.isViaAgent(), e.expectsXDS(), e.isReportCurrent, e.isReportExpired(), missingReport)
 	for _, t := range e.xds.Types {
@@ -124,7 +126,7 @@ func (s *States) classOf(cluster intent.Path) *class {
 		}
 	}
 	if a := e.agent; a != nil {
-		reports = fmt.Appendln(reports, a.Revision, a.HeldBack, a.AckError, a.ReadError, a.OnlyRelays, a.UnusedCount(), a.Unused, a.Surplus, a.SurplusObjects)
+		reports = fmt.Appendln(reports, a.Revision, a.PauseReason, a.AckError, a.ReadError, a.OnlyRelays, a.UnusedCount(), a.Unused, a.Extraneous, a.ExtraneousObjects)
 	}
 	if i := e.state.ClusterStatus(cluster).Installer; i != nil {
 		reports = fmt.Appendln(reports, i.Version, i.Revision, i.IsFromAgent, i.Error, i.Failed, i.Failures)

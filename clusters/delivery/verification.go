@@ -9,10 +9,11 @@ import (
 	"github.com/meshwright/meshwright/snapshot"
 )
 
-// Verify returns acknowledgments as the store may keep them. The report of an installer or an agent names its own
-// revision, by which it confirms rollouts, draining routes and deletions. It keeps that revision only if its hash is
-// that of a configuration which the cluster was sent, and otherwise gets revision 0, which confirms nothing.
-// Acknowledgments over xDS stay as they are, because their stream knows what it has sent.
+// Verify returns a copy of acknowledgments that is safe to store. A report from an installer or an agent states
+// its own revision, which the hub relies on to complete rollouts, draining routes and deletions. Verify keeps
+// that revision only if the report's hash matches a configuration that the cluster was sent. Otherwise it sets
+// the revision to 0, which acknowledges nothing. xDS acknowledgments are left unchanged, because the xDS stream
+// tracks what it has sent.
 func (o *Observer) Verify(st *state.State, acknowledgments ...intent.ClusterStatus) []intent.ClusterStatus {
 	out, h := slices.Clone(acknowledgments), o.newHistory(st)
 	for i, a := range out {
@@ -32,8 +33,8 @@ func (o *Observer) Verify(st *state.State, acknowledgments ...intent.ClusterStat
 	return out
 }
 
-// verifiedRevision returns the revision for which a report counts. Only a report that is behind needs the history.
-// known is the stored report of the same kind.
+// verifiedRevision returns the revision that report can be trusted to acknowledge. The history is needed only
+// for a report that is behind. known is the stored report of the same kind.
 func (o *Observer) verifiedRevision(h *history, cluster intent.Path, report, known intent.Acknowledgment, isHashOf func(string, *snapshot.Summary) bool) intent.Revision {
 	if report.Revision == 0 || report.Version == "" {
 		return 0
@@ -48,7 +49,7 @@ func (o *Observer) verifiedRevision(h *history, cluster intent.Path, report, kno
 		}
 	}
 	if known.Version == report.Version {
-		return min(known.Revision, report.Revision) // the history may have lost it since
+		return min(known.Revision, report.Revision) // the revision may have been dropped from the history since it was verified
 	}
 	return 0
 }

@@ -14,7 +14,7 @@ import (
 // A wantedVersion is the current version of a type in a view.
 type wantedVersion struct {
 	typeName, version string
-	isRequired        bool // the type has objects, and the cluster depends on xDS for them
+	isRequired        bool // the type has objects, and the cluster relies on xDS to receive them
 }
 
 // wantedKey holds everything that wanted versions depend on.
@@ -23,7 +23,7 @@ type wantedKey struct {
 	delivery intent.Delivery
 }
 
-// wantedVersions returns the version of each type. Equal clusters share the result.
+// wantedVersions returns the current version of each type. Equivalent clusters share the result.
 func (v *view) wantedVersions(summary *snapshot.Summary) []wantedVersion {
 	key := wantedKey{summary.View(), summary.Delivery}
 	if v.wanted[key] == nil {
@@ -49,8 +49,9 @@ func withWantedVersions(types []response.TypeStatus, wanted []wantedVersion) []r
 	return types
 }
 
-// applyLaggingReplicas returns the connections of istiods that lack a wanted version. It takes back the
-// cluster's acknowledgment of that version, which is of another replica or of an earlier connection.
+// applyLaggingReplicas returns the connections of istiods that are missing a desired version. It also retracts
+// the cluster's acknowledgment of that version in xds, because the acknowledgment came from another replica or
+// an earlier connection.
 func applyLaggingReplicas(xds *response.XDSStatus, wanted []wantedVersion) (lagging []response.ConnectionStatus) {
 	for _, c := range xds.Connections {
 		if c.Protocol == clusters.AgentProtocol {
@@ -62,7 +63,7 @@ func applyLaggingReplicas(xds *response.XDSStatus, wanted []wantedVersion) (lagg
 			if i := indexOfType(c.Types, w.typeName); i >= 0 {
 				own = settledVersion(c.Types[i])
 			} else if !w.isRequired {
-				continue // its release may lack the kind
+				continue // this istiod's release may not support the kind
 			}
 			if own != nil && own.Version == w.version {
 				continue
@@ -79,8 +80,9 @@ func applyLaggingReplicas(xds *response.XDSStatus, wanted []wantedVersion) (lagg
 	return lagging
 }
 
-// settledVersion returns the version that one istiod has, or nil if nobody knows. After a change that
-// was undone, its last acknowledgment is of the wanted version although it may have the one in between.
+// settledVersion returns the version that one istiod has, or nil if it is unknown. After a change is reverted,
+// the istiod's last acknowledgment matches the desired version even though the istiod may still have the
+// intermediate version.
 func settledVersion(t response.TypeStatus) *response.VersionAt {
 	if a := t.Acknowledged; a != nil && t.Sent != nil && t.Sent.Version == a.Version && t.Sent.Revision > a.Revision {
 		return nil
@@ -92,13 +94,16 @@ func indexOfType(types []response.TypeStatus, name string) int {
 	return slices.IndexFunc(types, func(t response.TypeStatus) bool { return t.Type == name })
 }
 
-// isLagging reports whether the cluster has not acknowledged the current version of a type. Its
-// rejection outweighs an acknowledgment: the cluster may have had that version before a restore, too.
+// isLagging reports whether the cluster has not acknowledged the current version of a type. A rejection takes
+// precedence over an acknowledgment, because the acknowledgment may date from before a restore.
 func isLagging(t response.TypeStatus) bool {
-	return t.Wanted != "" && (t.Acknowledged == nil || t.Acknowledged.Version != t.Wanted || t.Rejected != nil && t.Rejected.Version == t.Wanted)
+	isAcknowledged := t.Acknowledged != nil && t.Acknowledged.Version == t.Wanted
+	isRejected := t.Rejected != nil && t.Rejected.Version == t.Wanted
+	return t.Wanted != "" && (!isAcknowledged || isRejected)
 }
 
-// latestRevisions returns the newest revisions that the cluster has acknowledged and was sent, of any type.
+// latestRevisions returns the newest revision that the cluster has acknowledged and the newest revision that it
+// was sent, across all types.
 func (e *evidence) latestRevisions() (acknowledged, sent intent.Revision) {
 	for _, t := range e.xds.Types {
 		acknowledged = max(acknowledged, cmp.Or(t.Acknowledged, &response.VersionAt{}).Revision)

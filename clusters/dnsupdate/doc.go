@@ -1,25 +1,22 @@
-// Package dnsupdate publishes the external names of services at DNS name servers, with
-// dynamic updates (RFC 2136) that are signed with a TSIG key (RFC 8945). It does so for
-// the clusters whose DNS provider is rfc2136. The other clusters get DNSEndpoint objects
-// for their external-dns.
+// Package dnsupdate publishes services' external names to DNS name servers, using dynamic updates (RFC 2136)
+// signed with a TSIG key (RFC 8945). It handles the clusters whose DNS provider is rfc2136. Other clusters
+// receive DNSEndpoint objects for external-dns instead.
 //
-// The member that leads the store is the only one that sends updates. [Updater] follows
-// the store and tells each zone which records its names should have. A zone sends the
-// changed records, many names in one message, and tries again until the name server has them.
+// Only the store's leader sends updates. [Updater] watches the store and sets the desired records for each name
+// in each zone. A zone sends the changed records, batching many names into one message, and retries until the
+// name server accepts them.
 //
 // # Ownership
 //
-// For each name that it publishes, Meshwright adds a TXT record with its mark, at the
-// name with the prefix _meshwright. Each update has prerequisites: the name server changes
-// a name only if the mark is there, and creates one only if it has no address and no mark
-// yet. So records that others have made are never touched, even if they appear between a
-// query and an update.
+// For each name that it publishes, Meshwright adds an ownership mark: a TXT record at the same name with the
+// prefix _meshwright. Every update has prerequisites: the name server changes a name only if the mark is
+// present, and creates a name only if it has no address records and no mark yet. Records created by others are
+// therefore never modified, even if they appear between a query and an update.
 //
-// # Comparison
+// # Reconciliation
 //
-// The store has no record of published names. When a member becomes the leader, and
-// regularly after that, it transfers the zone (AXFR) if its serial number has changed. It
-// finds there the missing and different records, and the names with its mark that no
-// intent asks for any more. This also corrects an update that a former leader sent late,
-// because its process had been stopped for a while.
+// The store does not record which names are published. When a node becomes the leader, and periodically after
+// that, it transfers the zone (AXFR) if the serial number has changed. From the transfer it finds records that
+// are missing or wrong, and names with its mark that no intent requires anymore. This also corrects a late
+// update from a former leader whose process was suspended for a while.
 package dnsupdate

@@ -17,11 +17,11 @@ import (
 
 const (
 	messageTimeout = 5 * time.Second // to connect, and for each message
-	tsigFudge      = 300             // seconds that the clocks may differ
+	tsigFudge      = 300             // allowed clock skew, in seconds
 )
 
-// markPrefix begins the name of the TXT record that marks a name as ours. It is a name of
-// its own, because a name with a CNAME record can't have others.
+// markPrefix is the prefix of the name of the TXT record that marks a name as ours. The mark needs a separate
+// name, because a name with a CNAME record can't have other records.
 const markPrefix = "_meshwright."
 
 // addressTypes are the types of the records that a published name can have.
@@ -31,14 +31,14 @@ var addressTypes = []uint16{dns.TypeA, dns.TypeAAAA, dns.TypeCNAME}
 type nameServer struct {
 	zone     ZoneSettings
 	mark     string        // text of the TXT record
-	limiter  *rate.Limiter // of messages
+	limiter  *rate.Limiter // limits the message rate
 	isLeader func() bool
 	metrics  *metrics
 }
 
-var errNotLeader = errors.New("this member no longer leads the store")
+var errNotLeader = errors.New("this node is no longer the store's leader")
 
-// send signs a message, sends it and returns the answer, which is signed, too.
+// send signs and sends m, and returns the response, which must also be signed.
 func (s *nameServer) send(ctx context.Context, m *dns.Msg) (*dns.Msg, error) {
 	key, err := s.prepare(ctx, m)
 	if err != nil {
@@ -66,13 +66,13 @@ func (s *nameServer) send(ctx context.Context, m *dns.Msg) (*dns.Msg, error) {
 		return nil, err
 	}
 	if answer.IsTsig() == nil {
-		return nil, fmt.Errorf("the answer of the name server of zone %s is not signed", s.zone.Name)
+		return nil, fmt.Errorf("the response from the name server for zone %s is not signed", s.zone.Name)
 	}
 	return answer, nil
 }
 
-// prepare waits until a message may be sent, and asks for its signature. The key is read
-// each time, so that it can be changed while the server runs.
+// prepare waits for the rate limiter, and then sets up m to be signed. The key is read every time, so that it
+// can be rotated without restarting the node.
 func (s *nameServer) prepare(ctx context.Context, m *dns.Msg) (tsigKey, error) {
 	if err := s.limiter.Wait(ctx); err != nil {
 		return tsigKey{}, err
@@ -98,11 +98,11 @@ func (s *nameServer) connect(ctx context.Context) (*dns.Conn, error) {
 }
 
 func (s *nameServer) unreachable(err error) error {
-	return fmt.Errorf("the name server of zone %s can't be reached: %w", s.zone.Name, reasonOf(err))
+	return fmt.Errorf("the name server for zone %s is unreachable: %w", s.zone.Name, reasonOf(err))
 }
 
-// reasonOf returns an error of the network without its addresses, which those who may read
-// a status need not know. The log has the address of the name server.
+// reasonOf strips the addresses from a network error, because users who can read a status don't need to know
+// them. The name server's address is in the log.
 func reasonOf(err error) error {
 	var lookup *net.DNSError
 	var operation *net.OpError
@@ -128,18 +128,18 @@ func (s *nameServer) serial(ctx context.Context) (uint32, error) {
 			return soa.Serial, nil
 		}
 	}
-	return 0, s.newRejection(dns.RcodeNotAuth, "does not have the zone")
+	return 0, s.newRejection(dns.RcodeNotAuth, "is not authoritative for the zone")
 }
 
-// content holds the records of a zone that matter here.
+// content holds the records of a zone that are relevant to publishing.
 type content struct {
 	serial  uint32
 	marks   map[string]string   // texts of the marks, by published name
-	records map[string][]string // address records of some names, sorted
-	others  map[string]bool     // which of these names have records of other types
+	records map[string][]string // the sorted address records of the requested names
+	others  map[string]bool     // the requested names that have records of other types
 }
 
-// transfer returns the marks in the zone, and the records of some names.
+// transfer transfers the zone, and returns all ownership marks and the records of the given names.
 func (s *nameServer) transfer(ctx context.Context, names map[string]bool) (*content, error) {
 	m := new(dns.Msg)
 	m.SetAxfr(dns.Fqdn(s.zone.Name))
@@ -151,7 +151,7 @@ func (s *nameServer) transfer(ctx context.Context, names map[string]bool) (*cont
 	if err != nil {
 		return nil, err
 	}
-	defer context.AfterFunc(ctx, func() { _ = conn.Close() })() // ends the transfer
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })() // aborts the transfer
 	transfer := dns.Transfer{Conn: conn, ReadTimeout: messageTimeout, TsigSecret: map[string]string{key.name: key.secret}}
 	messages, err := transfer.In(m, s.zone.Server)
 	if err != nil {
@@ -159,7 +159,7 @@ func (s *nameServer) transfer(ctx context.Context, names map[string]bool) (*cont
 		return nil, s.unreachable(err)
 	}
 	c := &content{marks: map[string]string{}, records: map[string][]string{}, others: map[string]bool{}}
-	for message := range messages { // the transfer closes it
+	for message := range messages { // the transfer closes the channel
 		if message.Error != nil {
 			err = message.Error
 		}
@@ -168,8 +168,8 @@ func (s *nameServer) transfer(ctx context.Context, names map[string]bool) (*cont
 		}
 	}
 	switch {
-	case err != nil && strings.Contains(err.Error(), "rcode"): // package dns has no other way to tell
-		return nil, s.newRejection(dns.RcodeNotAuth, "refuses to transfer it: allow the transfer for the TSIG key %s", key)
+	case err != nil && strings.Contains(err.Error(), "rcode"): // package dns has no typed error for this
+		return nil, s.newRejection(dns.RcodeNotAuth, "refused the zone transfer: allow transfers for the TSIG key %s", key)
 	case err != nil:
 		return nil, s.unreachable(err)
 	}
@@ -194,7 +194,7 @@ func (c *content) add(rr dns.RR, names map[string]bool) {
 			cname.Target = dns.CanonicalName(cname.Target)
 		}
 		c.records[name] = append(c.records[name], rr.String())
-	case header.Rrtype != dns.TypeRRSIG && header.Rrtype != dns.TypeNSEC: // these may be beside a CNAME
+	case header.Rrtype != dns.TypeRRSIG && header.Rrtype != dns.TypeNSEC: // these types may coexist with a CNAME
 		c.others[name] = true
 	}
 }
@@ -202,11 +202,11 @@ func (c *content) add(rr dns.RR, names map[string]bool) {
 // change is the update of one name.
 type change struct {
 	name    string
-	records []response.DNSRecord // that the name should have; none if it is withdrawn
+	records []response.DNSRecord // the desired records; empty if the name is being withdrawn
 	isOurs  bool                 // the name has our mark
 }
 
-// update changes names, all or none.
+// update applies changes atomically.
 func (s *nameServer) update(ctx context.Context, changes []change) error {
 	m := s.newUpdate(changes)
 	if m.Len() > dns.MaxMsgSize-512 { // leaves room for the signature
@@ -224,8 +224,8 @@ func (s *nameServer) update(ctx context.Context, changes []change) error {
 	return err
 }
 
-// newUpdate returns the message that makes some changes. Its prerequisites refuse it if a
-// name belongs to somebody else.
+// newUpdate returns the update message for changes. Its prerequisites make the name server refuse the update if
+// a name belongs to someone else.
 func (s *nameServer) newUpdate(changes []change) *dns.Msg {
 	m := new(dns.Msg)
 	m.SetUpdate(dns.Fqdn(s.zone.Name))
@@ -242,7 +242,7 @@ func (s *nameServer) newUpdate(changes []change) *dns.Msg {
 			m.RemoveRRset(addresses)
 		case isAlias(c.records):
 			m.RRsetNotUsed([]dns.RR{mark})
-			m.NameNotUsed(addresses[:1]) // other records would keep the server from adding a CNAME, without an error
+			m.NameNotUsed(addresses[:1]) // if the name had other records, the name server would silently ignore the CNAME
 		default:
 			m.RRsetNotUsed([]dns.RR{mark})
 			m.RRsetNotUsed(addresses)

@@ -11,8 +11,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// recordsOf returns the records that a name should have, and the host names of gateways
-// that they can't lead to.
+// recordsOf returns the desired records for name, and the gateway host names that those records cannot include.
 func recordsOf(st *state.State, name string) (records []response.DNSRecord, omitted []string) {
 	wanted, omitted := plan.DNSRecords(st, name)
 	for _, r := range wanted {
@@ -25,12 +24,12 @@ func equalRecords(a, b []response.DNSRecord) bool {
 	return slices.EqualFunc(a, b, func(r, s response.DNSRecord) bool { return r.Type == s.Type && slices.Equal(r.Values, s.Values) })
 }
 
-// isAlias reports whether records lead to another name.
+// isAlias reports whether records is a single CNAME record.
 func isAlias(records []response.DNSRecord) bool {
 	return len(records) == 1 && records[0].Type == "CNAME"
 }
 
-// resourceRecords returns records as package dns has them.
+// resourceRecords converts records to the types of package dns.
 func resourceRecords(name string, ttl uint32, records []response.DNSRecord) []dns.RR {
 	var out []dns.RR
 	for _, r := range records {
@@ -53,7 +52,7 @@ func newHeader(name string, rrtype uint16, ttl uint32) dns.RR_Header {
 	return dns.RR_Header{Name: dns.CanonicalName(name), Rrtype: rrtype, Class: dns.ClassINET, Ttl: ttl}
 }
 
-// sortedTexts returns records in the text form of a zone file, to compare them.
+// sortedTexts returns records in zone file format, sorted for comparison.
 func sortedTexts(records []dns.RR) []string {
 	var out []string
 	for _, rr := range records {

@@ -17,10 +17,10 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Settings say which name server has which zone. They are the content of a YAML file.
+// Settings specifies the zones to update and their name servers. It is read from a YAML file.
 type Settings struct {
-	// Owner is part of the mark of the names that are published. Stores that share a
-	// zone must have different ones. The default is the id of the store.
+	// Owner is included in the ownership mark of each published name. Stores that share a zone must use
+	// different owners. It defaults to the store ID.
 	Owner string `yaml:"owner"`
 	// Zones are the zones that are updated.
 	Zones []ZoneSettings `yaml:"zones"`
@@ -32,22 +32,21 @@ type ZoneSettings struct {
 	Name string `yaml:"name"`
 	// Server is the host, or host:port, of the zone's primary name server.
 	Server string `yaml:"server"`
-	// KeyFile has the TSIG key in the format of BIND, as tsig-keygen writes it.
+	// KeyFile is the file that contains the TSIG key in BIND format, as written by tsig-keygen.
 	KeyFile string `yaml:"keyFile"`
 	// TTL is how many seconds resolvers may keep a record.
 	TTL uint32 `yaml:"ttl"`
-	// CheckInterval is the time between two comparisons with the name server.
+	// CheckInterval is how often the zone is reconciled with the name server.
 	CheckInterval time.Duration `yaml:"checkInterval"`
 }
 
-// The defaults of a zone.
+// Default zone settings.
 const (
 	defaultTTL           = 60
 	defaultCheckInterval = 5 * time.Minute
 )
 
-// ReadSettings reads a file of settings and checks it. The error has everything that is
-// wrong with it.
+// ReadSettings reads and validates a settings file. The returned error lists every validation problem.
 func ReadSettings(file string) (Settings, error) {
 	data, err := os.ReadFile(file)
 	if err != nil {
@@ -68,7 +67,7 @@ func ReadSettings(file string) (Settings, error) {
 	return s, nil
 }
 
-// setDefaults fills in the missing fields. A relative path of a key is relative to dir.
+// setDefaults fills in unset fields. A relative KeyFile is resolved against dir.
 func (z *ZoneSettings) setDefaults(dir string) {
 	z.Name = strings.TrimSuffix(strings.ToLower(z.Name), ".")
 	if _, _, err := net.SplitHostPort(z.Server); err != nil && z.Server != "" {
@@ -86,10 +85,10 @@ var ownerRE = regexp.MustCompile(`^[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?
 func (s Settings) validate() error {
 	var errs []error
 	if s.Owner != "" && !ownerRE.MatchString(s.Owner) {
-		errs = append(errs, fmt.Errorf("owner: %q must have at most 63 letters, digits, dashes, underscores and dots", s.Owner))
+		errs = append(errs, fmt.Errorf("owner: %q must be at most 63 letters, digits, dashes, underscores and dots", s.Owner))
 	}
 	if len(s.Zones) == 0 {
-		errs = append(errs, errors.New("zones: name at least one zone"))
+		errs = append(errs, errors.New("zones: specify at least one zone"))
 	}
 	seen := map[string]bool{}
 	for i, z := range s.Zones {
@@ -97,17 +96,17 @@ func (s Settings) validate() error {
 			errs = append(errs, fmt.Errorf("zones[%d].%s: %s", i, field, fmt.Sprintf(format, args...)))
 		}
 		if _, ok := dns.IsDomainName(z.Name); !ok || z.Name == "" {
-			add("name", "%q is not a domain such as example.com", z.Name)
+			add("name", "%q is not a valid domain name, such as example.com", z.Name)
 		}
 		if seen[z.Name] {
-			add("name", "%s is already in the list", z.Name)
+			add("name", "duplicate zone %s", z.Name)
 		}
 		seen[z.Name] = true
 		if host, _, err := net.SplitHostPort(z.Server); err != nil || host == "" {
 			add("server", "must be the host, or host:port, of the zone's primary name server")
 		}
 		if z.CheckInterval < time.Second {
-			add("checkInterval", "must be at least 1s, is %s", z.CheckInterval)
+			add("checkInterval", "must be at least 1s, got %s", z.CheckInterval)
 		}
 		if _, err := readKey(z.KeyFile); err != nil {
 			add("keyFile", "%v", err)

@@ -49,7 +49,7 @@ zones:
 	}
 }
 
-// TestInvalidSettings expects all that is wrong with the settings, and never a secret.
+// TestInvalidSettings checks that the error lists every problem in the settings and never contains a secret.
 func TestInvalidSettings(t *testing.T) {
 	dir := t.TempDir()
 	for name, content := range map[string]string{
@@ -64,15 +64,15 @@ func TestInvalidSettings(t *testing.T) {
 		settings string
 		want     []string
 	}{
-		{"", []string{"zones: name at least one zone"}},
+		{"", []string{"zones: specify at least one zone"}},
 		{"zone: []", []string{"field zone not found"}},
-		{"owner: a b", []string{`owner: "a b" must have`}},
-		{"zones: [{}]", []string{"zones[0].name:", "zones[0].server:", "zones[0].keyFile: name the file"}},
+		{"owner: a b", []string{`owner: "a b" must be at most 63 letters`}},
+		{"zones: [{}]", []string{"zones[0].name:", "zones[0].server:", "zones[0].keyFile: specify a TSIG key file"}},
 		{"zones: [{name: a.example, server: ns, keyFile: none.key, checkInterval: 1ms}]", []string{"none.key: no such file", "checkInterval: must be at least 1s"}},
-		{"zones: [{name: a.example, server: ns, keyFile: empty.key}]", []string{"empty.key must have one key as tsig-keygen writes it"}},
+		{"zones: [{name: a.example, server: ns, keyFile: empty.key}]", []string{"empty.key must contain exactly one key in the format of tsig-keygen"}},
 		{"zones: [{name: a.example, server: ns, keyFile: algorithm.key}]", []string{"algorithm must be hmac-sha256"}},
-		{"zones: [{name: a.example, server: ns, keyFile: secret.key}]", []string{"the secret is not base64"}},
-		{"zones: [{name: a.example, server: ns, keyFile: good.key}, {name: A.example., server: ns, keyFile: good.key}]", []string{"zones[1].name: a.example is already in the list"}},
+		{"zones: [{name: a.example, server: ns, keyFile: secret.key}]", []string{"the secret is not valid base64"}},
+		{"zones: [{name: a.example, server: ns, keyFile: good.key}, {name: A.example., server: ns, keyFile: good.key}]", []string{"zones[1].name: duplicate zone a.example"}},
 	} {
 		_, err := ReadSettings(testfile.Write(t, filepath.Join(dir, "dns.yaml"), test.settings))
 		if err == nil {

@@ -9,13 +9,13 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Report is one member's status of some names. Only the leader knows anything.
+// Report is one node's status for a set of names. Only the leader's report is meaningful.
 type Report struct {
 	IsLeader bool                        `json:"isLeader,omitempty"`
 	Names    map[string]response.DNSName `json:"names,omitempty"`
 }
 
-// Report returns this member's status of some names.
+// Report returns this node's status for names.
 func (u *Updater) Report(names []string) Report {
 	r := Report{IsLeader: u.config.Store.IsLeader(), Names: map[string]response.DNSName{}}
 	zones := u.currentZones()
@@ -23,7 +23,7 @@ func (u *Updater) Report(names []string) Report {
 		z := zoneOf(zones, name)
 		if z == nil {
 			if zones != nil || len(u.config.Settings.Zones) == 0 {
-				r.Names[name] = response.DNSName{Name: name, State: response.DNSFailed, Message: "the DNS settings of the leader have no zone for this name: add one to the file that --dns-config names"}
+				r.Names[name] = response.DNSName{Name: name, State: response.DNSFailed, Message: "the leader's DNS settings have no zone for this name: add a zone to the --dns-config file"}
 			}
 			continue
 		}
@@ -34,19 +34,18 @@ func (u *Updater) Report(names []string) Report {
 	return r
 }
 
-// Status returns the state of those names that the server publishes itself, in order. It
-// asks the leader.
+// Status returns the state of each of names that the hub publishes itself, in order. It queries the leader.
 func (u *Updater) Status(ctx context.Context, st *state.State, names []string) []response.DNSName {
 	var out []response.DNSName
 	notes := map[string]string{}
 	for _, name := range names {
 		records, omitted := recordsOf(st, name)
 		if len(records) == 0 {
-			continue // no cluster has provider rfc2136, or the problems of the cluster give the reason
+			continue // no cluster uses the rfc2136 provider, or the cluster's problems explain why there are no records
 		}
 		out = append(out, response.DNSName{Name: name, Records: records, State: response.DNSPending})
 		if len(omitted) > 0 {
-			notes[name] = fmt.Sprintf("the gateways at %s are left out: a DNS name has either addresses or one other name", strings.Join(omitted, ", "))
+			notes[name] = fmt.Sprintf("the gateways at %s are omitted: a DNS name can have either IP addresses or a single CNAME", strings.Join(omitted, ", "))
 		}
 	}
 	if len(out) == 0 {
@@ -58,7 +57,7 @@ func (u *Updater) Status(ctx context.Context, st *state.State, names []string) [
 		known, ok := leader.Names[s.Name]
 		switch {
 		case !leader.IsLeader:
-			s.Message = "the leader of the store does not answer: try again"
+			s.Message = "the store's leader is not responding: try again"
 		case ok && (known.State == response.DNSFailed || equalRecords(known.Records, s.Records)):
 			s.State, s.Message, s.Since = known.State, known.Message, known.Since
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/miekg/dns"
 )
 
-// tsigKey is a shared secret between the server and a name server.
+// tsigKey is a secret shared between the hub and a name server.
 type tsigKey struct {
 	name      string // canonical
 	algorithm string // as package dns names it
@@ -36,27 +36,27 @@ var tsigAlgorithms = map[string]string{
 	"hmac-sha512": dns.HmacSHA512,
 }
 
-// readKey reads a key clause of BIND's configuration. The error never has the secret.
+// readKey reads a key clause in BIND's configuration format. Errors never contain the secret.
 func readKey(file string) (tsigKey, error) {
 	if file == "" {
-		return tsigKey{}, errors.New("name the file of a TSIG key: tsig-keygen makes one")
+		return tsigKey{}, errors.New("specify a TSIG key file, which you can create with tsig-keygen")
 	}
 	data, err := os.ReadFile(file)
 	if err != nil {
 		return tsigKey{}, err
 	}
-	// A secret may have two slashes in a row, so it is taken before comments go.
+	// A secret may contain two consecutive slashes, so extract it before stripping comments.
 	secret := secretRE.FindSubmatch(data)
 	clause := keyRE.FindStringSubmatch(commentRE.ReplaceAllString(string(secretRE.ReplaceAll(data, nil)), ""))
 	if secret == nil || clause == nil {
-		return tsigKey{}, fmt.Errorf(`%s must have one key as tsig-keygen writes it: key "NAME" { algorithm hmac-sha256; secret "BASE64"; };`, file)
+		return tsigKey{}, fmt.Errorf(`%s must contain exactly one key in the format of tsig-keygen: key "NAME" { algorithm hmac-sha256; secret "BASE64"; };`, file)
 	}
 	algorithm := algorithmRE.FindStringSubmatch(clause[2])
 	if algorithm == nil || tsigAlgorithms[strings.ToLower(algorithm[1])] == "" {
 		return tsigKey{}, fmt.Errorf("%s: the algorithm must be hmac-sha256, or hmac-sha1, -sha224, -sha384 or -sha512", file)
 	}
 	if raw, err := base64.StdEncoding.DecodeString(string(secret[1])); err != nil || len(raw) == 0 {
-		return tsigKey{}, fmt.Errorf("%s: the secret is not base64", file)
+		return tsigKey{}, fmt.Errorf("%s: the secret is not valid base64", file)
 	}
 	return tsigKey{dns.CanonicalName(clause[1]), tsigAlgorithms[strings.ToLower(algorithm[1])], string(secret[1])}, nil
 }

@@ -18,10 +18,10 @@ type Store interface {
 	State() *state.State
 	// Changed returns a channel that is closed when State next changes.
 	Changed() <-chan struct{}
-	// Since returns the transactions after a revision, in order. It returns false if
-	// it no longer has all of them.
+	// Since returns the transactions after the given revision, in order. It returns false if some of them are
+	// no longer available.
 	Since(intent.Revision) ([]state.Transaction, bool)
-	// IsLeader reports whether this member leads the store, as far as it knows.
+	// IsLeader reports whether this node believes that it is the store's leader.
 	IsLeader() bool
 }
 
@@ -29,30 +29,30 @@ type Store interface {
 type Config struct {
 	Store    Store
 	Settings Settings // without zones, nothing is published
-	// AskMembers asks the other members for their reports on some names.
+	// AskMembers queries the other nodes for their reports on names.
 	AskMembers func(ctx context.Context, names []string) []Report
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
 }
 
-// Updater publishes external names while this member leads the store.
+// Updater publishes external names while this node is the store's leader.
 type Updater struct {
 	config  Config
 	metrics *metrics
 
 	mu    sync.Mutex // guards zones
-	zones []*zone    // nil while this member does not lead
+	zones []*zone    // nil while this node is not the leader
 }
 
-// New returns an Updater, which works while Run runs.
+// New returns an Updater. It does nothing until Run is called.
 func New(c Config) *Updater {
 	u := &Updater{config: c}
 	u.metrics = newMetrics(c.Registerer, c.Settings, u.currentZones)
 	return u
 }
 
-// Run publishes names until ctx ends. Only the leader may run it, and only with all committed
-// intents: it withdraws the names that it does not know.
+// Run publishes names until ctx is done. It must run only on the leader, and only after all committed intents
+// have been applied, because it withdraws any name that it does not find in the store.
 func (u *Updater) Run(ctx context.Context) error {
 	if len(u.config.Settings.Zones) == 0 {
 		return nil
@@ -74,7 +74,7 @@ func (u *Updater) Run(ctx context.Context) error {
 	}
 	defer u.setZones(nil)
 	defer running.Wait()
-	u.config.Logger.Info("this member updates the DNS zones", "zones", len(zones))
+	u.config.Logger.Info("this node now updates the DNS zones", "zones", len(zones))
 	for {
 		changed := u.config.Store.Changed()
 		if next := u.config.Store.State(); next != st {
@@ -90,7 +90,7 @@ func (u *Updater) Run(ctx context.Context) error {
 	}
 }
 
-// publish tells the zones which records some names should have.
+// publish sets the desired records for each of names in its zone.
 func (u *Updater) publish(st *state.State, names map[string]bool) {
 	zones := u.currentZones()
 	for name := range names {
@@ -101,7 +101,7 @@ func (u *Updater) publish(st *state.State, names map[string]bool) {
 	}
 }
 
-// externalNames returns all external names of a State.
+// externalNames returns all external names in st.
 func externalNames(st *state.State) map[string]bool {
 	names := map[string]bool{}
 	for service := range st.List(intent.KindService, "") {
@@ -112,7 +112,7 @@ func externalNames(st *state.State) map[string]bool {
 	return names
 }
 
-// affectedNames returns the external names that the changes between two States concern.
+// affectedNames returns the external names that are affected by the changes from old to next.
 func (u *Updater) affectedNames(old, next *state.State) map[string]bool {
 	transactions, ok := u.config.Store.Since(old.Revision())
 	if !ok || next.Revision() < old.Revision() {
@@ -149,7 +149,7 @@ func (u *Updater) setZones(zones []*zone) {
 	u.zones = zones
 }
 
-// zoneOf returns the smallest zone that a name belongs to, or nil.
+// zoneOf returns the most specific zone that contains name, or nil.
 func zoneOf(zones []*zone, name string) *zone {
 	var best *zone
 	for _, z := range zones {

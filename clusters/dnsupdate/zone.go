@@ -17,17 +17,17 @@ import (
 	"github.com/meshwright/meshwright/internal/backoff"
 )
 
-// A zone keeps the published names of one DNS zone up to date while this member leads
-// the store. Its Run sends the updates, one message at a time.
+// A zone keeps the published names in one DNS zone up to date while this node is the store's leader. Its run
+// method sends the updates, one message at a time.
 type zone struct {
 	settings ZoneSettings
 	server   *nameServer
 	log      *slog.Logger
-	changed  chan struct{} // has an element when there is something to send
+	changed  chan struct{} // signaled when there is something to send
 
-	serial    uint32    // of the zone at the last comparison
+	serial    uint32    // the zone's serial number at the last comparison
 	checkedAt time.Time // zero before the first comparison
-	refused   int       // names that were refused in a row
+	refused   int       // the number of consecutively refused names
 
 	mu    sync.Mutex // guards the rest
 	names map[string]*publishedName
@@ -35,12 +35,12 @@ type zone struct {
 }
 
 const (
-	maxNames   = 100  // in one message
-	maxRecords = 1000 // in one message with several names
-	maxRefused = 5    // names that are refused in a row before the zone waits
+	maxNames   = 100  // per message
+	maxRecords = 1000 // per message that contains several names
+	maxRefused = 5    // consecutively refused names before the zone backs off
 
 	messagesPerSecond = 10
-	changeDelay       = 100 * time.Millisecond // collects changes before they are sent
+	changeDelay       = 100 * time.Millisecond // time to batch changes before sending them
 )
 
 func newZone(settings ZoneSettings, owner string, c *Config, m *metrics) *zone {
@@ -59,15 +59,14 @@ func newZone(settings ZoneSettings, owner string, c *Config, m *metrics) *zone {
 // markOf returns the text of the TXT record that marks the names of an owner.
 func markOf(owner string) string { return "heritage=meshwright,meshwright/owner=" + owner }
 
-// set tells the zone which records a name should have. Without any, the name is
-// withdrawn.
+// set sets the desired records for name. If records is empty, the name is withdrawn.
 func (z *zone) set(name string, records []response.DNSRecord) {
 	z.mu.Lock()
 	defer z.mu.Unlock()
 	known := z.names[name]
 	switch {
 	case known == nil && len(records) == 0:
-		return // if it is published, the comparison finds it
+		return // if the name is published, the next comparison will find it
 	case known == nil:
 		known = &publishedName{}
 		z.names[name] = known
@@ -82,7 +81,7 @@ func (z *zone) set(name string, records []response.DNSRecord) {
 	}
 }
 
-// run keeps the name server up to date until ctx ends.
+// run keeps the name server up to date until ctx is done.
 func (z *zone) run(ctx context.Context) {
 	retries := backoff.New(time.Second, time.Minute)
 	for ctx.Err() == nil {
@@ -90,7 +89,7 @@ func (z *zone) run(ctx context.Context) {
 		z.setError(ctx, err)
 		pause, changed := z.settings.CheckInterval, z.changed
 		if err != nil {
-			pause, changed = retries.Next(), nil // changes don't make it try sooner
+			pause, changed = retries.Next(), nil // new changes don't shorten the backoff
 		} else {
 			retries.Reset()
 		}
@@ -105,7 +104,7 @@ func (z *zone) run(ctx context.Context) {
 	}
 }
 
-// setError remembers why the zone can't be updated, and logs a new reason.
+// setError records why the zone can't be updated, and logs the error if it is new.
 func (z *zone) setError(ctx context.Context, err error) {
 	if ctx.Err() != nil || errors.Is(err, errNotLeader) {
 		return
@@ -116,13 +115,13 @@ func (z *zone) setError(ctx context.Context, err error) {
 	z.mu.Unlock()
 	switch {
 	case err != nil && (last == nil || last.Error() != err.Error()):
-		z.log.Warn("updating the DNS zone failed, the server will try again", "error", err.Error())
+		z.log.Warn("failed to update the DNS zone, will retry", "error", err.Error())
 	case err == nil && last != nil:
 		z.log.Info("the DNS zone is up to date again")
 	}
 }
 
-// synchronize compares the zone with the name server if that is due, and sends the pending
+// synchronize compares the zone with the name server if a comparison is due, and then sends the pending
 // changes.
 func (z *zone) synchronize(ctx context.Context) error {
 	if time.Since(z.checkedAt) >= z.settings.CheckInterval {
@@ -180,14 +179,14 @@ func (z *zone) retryRefused() {
 	}
 }
 
-// adopt compares the name server's records with the wanted ones. compared has the names
-// whose records were read.
+// adopt compares the records found on the name server with the desired records, and updates each name's state.
+// compared contains the names whose records were read.
 func (z *zone) adopt(found *content, compared map[string]bool) {
 	z.mu.Lock()
 	defer z.mu.Unlock()
 	for name, mark := range found.marks {
 		if z.names[name] == nil && mark == z.server.mark {
-			z.names[name] = &publishedName{since: time.Now(), state: response.DNSPending, isOurs: true} // no intent asks for it any more
+			z.names[name] = &publishedName{since: time.Now(), state: response.DNSPending, isOurs: true} // no intent requires the name anymore
 		}
 	}
 	for name, n := range z.names {
@@ -197,7 +196,8 @@ func (z *zone) adopt(found *content, compared map[string]bool) {
 			continue
 		}
 		records := found.records[name]
-		n.isTaken = !n.isOurs && (mark != "" || len(records) > 0) || isAlias(n.records) && found.others[name]
+		hasOtherOwner := !n.isOurs && (mark != "" || len(records) > 0)
+		n.isTaken = hasOtherOwner || isAlias(n.records) && found.others[name]
 		switch {
 		case len(n.records) == 0:
 			if !n.isOurs {
@@ -206,7 +206,7 @@ func (z *zone) adopt(found *content, compared map[string]bool) {
 		case n.isOurs && slices.Equal(records, sortedTexts(resourceRecords(name, z.settings.TTL, n.records))):
 			n.setState(response.DNSPublished, "")
 		case n.isTaken && !n.isOurs && mark != "":
-			n.setState(response.DNSFailed, fmt.Sprintf("the name belongs to another store: %s has the text %q. If that store no longer exists, set its owner in the DNS settings", markPrefix+name, mark))
+			n.setState(response.DNSFailed, fmt.Sprintf("the name belongs to another store: the TXT record %s contains %q. If that store no longer exists, set owner in the DNS settings to that store's owner", markPrefix+name, mark))
 		case n.isTaken:
 			n.setState(response.DNSFailed, z.conflictMessage(name, n))
 		default:
@@ -215,12 +215,12 @@ func (z *zone) adopt(found *content, compared map[string]bool) {
 	}
 }
 
-// conflictMessage returns the fix for a name that has records of somebody else.
+// conflictMessage returns the message, including the fix, for a name that has records created by someone else.
 func (z *zone) conflictMessage(name string, n *publishedName) string {
 	if name == z.settings.Name && isAlias(n.records) {
-		return "the name of the zone itself can't lead to a host name: give the gateways IP addresses, or choose another externalName"
+		return "the zone apex can't be a CNAME for a host name: assign IP addresses to the gateways, or choose another externalName"
 	}
-	return fmt.Sprintf("the name has records that somebody else has made, and they stay as they are: delete them, or hand the name over with the record %s TXT %q", markPrefix+name, z.server.mark)
+	return fmt.Sprintf("the name has records that Meshwright did not create and will not modify: delete them, or transfer ownership by adding the record %s TXT %q", markPrefix+name, z.server.mark)
 }
 
 func countValues(records []response.DNSRecord) int {
@@ -231,9 +231,8 @@ func countValues(records []response.DNSRecord) int {
 	return n
 }
 
-// pendingChanges returns the changes for the next message. A name that the name server
-// has refused to change gets a message of its own, because none of the changes in a
-// message is made if one is refused.
+// pendingChanges returns the changes for the next message. A name that the name server has previously refused
+// is sent in a separate message, because one refused change makes the whole message fail.
 func (z *zone) pendingChanges() []change {
 	z.mu.Lock()
 	defer z.mu.Unlock()
@@ -254,8 +253,8 @@ func (z *zone) pendingChanges() []change {
 	return changes
 }
 
-// send sends changes in one message. If the name server refuses it, the changes are sent
-// in smaller messages, to find the names that it refuses.
+// send sends changes in one message. If the name server refuses the message, send bisects the changes to find
+// the refused names.
 func (z *zone) send(ctx context.Context, changes []change) error {
 	err := z.server.update(ctx, changes)
 	var refused *rejection
@@ -275,7 +274,7 @@ func (z *zone) send(ctx context.Context, changes []change) error {
 	}
 	c := changes[0]
 	if refused.isUnmetPrerequisite() {
-		if len(c.records) == 0 { // the mark is gone, and so the name is not ours any more
+		if len(c.records) == 0 { // the mark is gone, so the name is no longer ours
 			z.finish(changes)
 			return nil
 		}
@@ -301,7 +300,7 @@ func (z *zone) refuse(c change, refused *rejection) error {
 		message = z.conflictMessage(c.name, n)
 	}
 	if n.message != message {
-		z.log.Warn("the DNS records of a name can't be changed", "name", c.name, "reason", message)
+		z.log.Warn("failed to update the DNS records for a name", "name", c.name, "reason", message)
 	}
 	n.isOurs, n.isTaken, n.isRefused = false, refused.isUnmetPrerequisite(), !refused.isUnmetPrerequisite()
 	n.setState(response.DNSFailed, message)
@@ -316,7 +315,7 @@ func (z *zone) refuse(c change, refused *rejection) error {
 	return refused
 }
 
-// finish notes that the name server has made some changes.
+// finish records that the name server has applied changes.
 func (z *zone) finish(changes []change) {
 	z.mu.Lock()
 	defer z.mu.Unlock()
@@ -325,7 +324,7 @@ func (z *zone) finish(changes []change) {
 		n.isOurs, n.isTaken, n.isRefused = len(c.records) > 0, false, false
 		switch {
 		case !equalRecords(c.records, n.records):
-			// The name has changed since, and is still pending.
+			// The desired records have changed in the meantime, so the name is still pending.
 		case len(n.records) == 0:
 			delete(z.names, c.name)
 		default:
@@ -346,8 +345,8 @@ func (z *zone) status(name string) (response.DNSName, bool) {
 	return response.DNSName{Name: name, Records: n.records, State: state, Message: message, Since: n.since}, true
 }
 
-// effectiveState returns the state of a name. If the zone can't be updated, that is the
-// reason why a name is pending. The caller holds mu.
+// effectiveState returns a name's state and message. If the zone can't be updated, a pending name reports the
+// zone's error. The caller must hold mu.
 func (z *zone) effectiveState(n *publishedName) (response.DNSState, string) {
 	refused := (*rejection)(nil)
 	switch {
@@ -385,15 +384,14 @@ func (z *zone) publishedNames() []string {
 
 // publishedName is a name that is published, or has to be withdrawn.
 type publishedName struct {
-	records []response.DNSRecord // that it should have; none if it has to be withdrawn
-	isOurs  bool                 // it has our mark, as far as known
-	isTaken bool                 // it has records of somebody else, as far as known
-	// isRefused is true after the name server has refused to change the name for another
-	// reason.
+	records []response.DNSRecord // the desired records; empty if the name must be withdrawn
+	isOurs  bool                 // the name had our mark when last checked
+	isTaken bool                 // the name had someone else's records when last checked
+	// isRefused is true if the name server refused to change the name for a reason other than a conflict.
 	isRefused bool
 	state     response.DNSState
 	message   string
-	since     time.Time // when it got into the state
+	since     time.Time // when the name entered its current state
 }
 
 func (n *publishedName) setState(s response.DNSState, message string) {

@@ -18,7 +18,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// memberStore is a store whose leader this member is.
+// memberStore is a fake store in which this node is the leader.
 type memberStore struct{ Store }
 
 func (memberStore) IsLeader() bool { return true }
@@ -37,8 +37,8 @@ var (
 	oneAlias   = []response.DNSRecord{{Type: "CNAME", Values: []string{"LB.cloud.example"}}}
 )
 
-// TestUpdateMessage checks the prerequisites, which protect the records of others, and the
-// changes of an update.
+// TestUpdateMessage checks an update's changes and its prerequisites, which protect records that belong to
+// other owners.
 func TestUpdateMessage(t *testing.T) {
 	m := newTestZone(t).server.newUpdate([]change{
 		{name: "new.example.com", records: []response.DNSRecord{oneAddress[0], {Type: "AAAA", Values: []string{"2001:db8::a"}}}},
@@ -87,7 +87,7 @@ func TestAdoptContent(t *testing.T) {
 		z.set(name, records)
 		compared[name] = true
 	}
-	z.set("new.example.com", oneAddress) // while the zone is transferred
+	z.set("new.example.com", oneAddress) // changed during the zone transfer
 	found := &content{marks: map[string]string{}, records: map[string][]string{}, others: map[string]bool{}}
 	for _, line := range []string{
 		`_meshwright.same.example.com. 60 IN TXT "heritage=meshwright,meshwright/owner=store1"`,
@@ -136,7 +136,7 @@ func TestAdoptContent(t *testing.T) {
 	}
 }
 
-// TestChangeWhileSending changes a name while its earlier records are on their way.
+// TestChangeWhileSending changes a name while an update with its previous records is in flight.
 func TestChangeWhileSending(t *testing.T) {
 	z := newTestZone(t)
 	z.set("web.example.com", oneAddress)
@@ -159,7 +159,7 @@ func TestChangeWhileSending(t *testing.T) {
 	}
 }
 
-// TestZoneError expects the reason in the state of names that wait for the name server.
+// TestZoneError checks that the state of names that are waiting for the name server includes the zone's error.
 func TestZoneError(t *testing.T) {
 	z := newTestZone(t)
 	z.set("web.example.com", oneAddress)
@@ -181,8 +181,7 @@ func TestZoneError(t *testing.T) {
 	}
 }
 
-// TestMessageOfRefusedName expects that a name which the name server refuses does not hold
-// up others.
+// TestMessageOfRefusedName checks that a name that the name server rejects does not block other names.
 func TestMessageOfRefusedName(t *testing.T) {
 	z := newTestZone(t)
 	z.set("taken.example.com", oneAddress)

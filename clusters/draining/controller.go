@@ -1,6 +1,6 @@
-// Package draining ends draining routes: the routes that east-west gateways keep for callers whose clusters
-// lack a change (see [intent.DrainingRouteSpec]). The leader of the store deletes a draining route when these
-// clusters have confirmed the change, or when its time is over.
+// Package draining removes draining routes, which east-west gateways keep for callers whose clusters have not
+// yet received a change (see [intent.DrainingRouteSpec]). The store's leader deletes a draining route once
+// those clusters have acknowledged the change, or when the route expires.
 package draining
 
 import (
@@ -26,21 +26,21 @@ type Store interface {
 // Config configures a Controller.
 type Config struct {
 	Store    Store
-	Delivery *delivery.Observer // its clock decides when a time is over
+	Delivery *delivery.Observer // its clock determines when a route expires
 	Logger   *slog.Logger
 
-	// Delay is how long all callers must have confirmed a change before the routes go. An istiod needs time
-	// to tell its proxies. And until the store has its latest acknowledgments, a cluster may seem to have
-	// the current configuration only because it had an equal one earlier.
+	// Delay is how long to keep a route after all callers have acknowledged the change. An istiod needs time to
+	// update its proxies. In addition, until a cluster's latest acknowledgments reach the store, the cluster
+	// may appear to be up to date only because it had an identical configuration earlier.
 	Delay time.Duration
 }
 
 const (
 	checkInterval = 500 * time.Millisecond
-	idleFactor    = 10 // in a large fleet, a pause is so many times as long as the check before it
+	idleFactor    = 10 // in a large fleet, the pause after a check is this multiple of the check's duration
 )
 
-// Controller ends draining routes while its node leads the store.
+// Controller removes draining routes while its node is the store's leader.
 type Controller struct {
 	config   Config
 	progress map[*intent.Object]progress // by draining route
@@ -48,16 +48,16 @@ type Controller struct {
 
 // progress is the result of the last check of a draining route.
 type progress struct {
-	awaited        intent.Path // one cluster that has not confirmed the change, so that the others need no check
-	acknowledgedAt time.Time   // since when all have; zero if they have not
+	awaited        intent.Path // one cluster that has not acknowledged the change, so the other clusters need not be checked
+	acknowledgedAt time.Time   // when all clusters had acknowledged the change; zero until then
 }
 
 // NewController returns a Controller. It does nothing until Run is called.
 func NewController(config Config) *Controller { return &Controller{config: config} }
 
-// Run checks the draining routes until ctx ends. Only the leader may run it.
+// Run checks the draining routes until ctx is done. It must run only on the leader.
 func (c *Controller) Run(ctx context.Context) error {
-	c.progress = nil // a new leader starts the clocks again
+	c.progress = nil // a new leader restarts the timers
 	for {
 		start := time.Now()
 		c.check(ctx)
@@ -67,7 +67,8 @@ func (c *Controller) Run(ctx context.Context) error {
 	}
 }
 
-// check deletes the draining routes that have ended. If that fails, the next check tries again.
+// check deletes the draining routes that are no longer needed or have expired. If the deletion fails, the next
+// check retries it.
 func (c *Controller) check(ctx context.Context) {
 	st, now, known := c.config.Store.State(), c.config.Delivery.Now(), c.progress
 	c.progress = map[*intent.Object]progress{}
@@ -86,7 +87,7 @@ func (c *Controller) check(ctx context.Context) {
 		}
 		if p.awaited != "" {
 			pods := o.DrainingRouteSpec().Pods
-			c.config.Logger.Warn("gateways drop routes that a cluster may still use, because it has not confirmed their removal in time",
+			c.config.Logger.Warn("removing gateway routes that a cluster may still use, because the cluster did not acknowledge their removal in time",
 				"cluster", p.awaited.ClusterName(), "group", string(pods.Group), "app", pods.App)
 		}
 		ops = append(ops, intent.Op{Method: intent.Delete, Path: o.Path, IfMatch: []string{o.Metadata.ResourceVersion}})
@@ -96,11 +97,12 @@ func (c *Controller) check(ctx context.Context) {
 	}
 	command := rules.Command{Kind: rules.Transact, At: now.Truncate(time.Millisecond), By: rollout.Author, Ops: ops}
 	if _, err := rules.Commit(ctx, c.config.Store, command); err != nil && ctx.Err() == nil {
-		c.config.Logger.Warn("retained routes could not be removed, the leader will try again", "error", err.Error())
+		c.config.Logger.Warn("failed to remove draining routes, will retry", "error", err.Error())
 	}
 }
 
-// update checks the callers of a draining route. While one of them stays away, it checks only that one.
+// update checks whether the callers of the draining route o have acknowledged the change. As long as one known
+// caller has not, it checks only that caller.
 func (p progress) update(st *state.State, o *intent.Object, awaited delivery.AwaitedFunc, now time.Time) progress {
 	callers := st.DrainingRouteCallers(o.DrainingRouteSpec())
 	if _, isCaller := slices.BinarySearch(callers, p.awaited); isCaller && len(awaited(o, p.awaited)) > 0 {

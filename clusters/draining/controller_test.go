@@ -19,7 +19,8 @@ import (
 
 const delay = 5 * time.Second
 
-// rig has a service on cluster 0 with a client on clusters 1, 2 and 3. The last has never confirmed anything.
+// rig has a service on cluster 0 with a client on clusters 1, 2 and 3. Cluster 3 has never acknowledged a
+// configuration.
 type rig struct {
 	*fleettest.MemoryStore
 	t          *testing.T
@@ -57,7 +58,7 @@ func (r *rig) run(c rules.Command) {
 	}
 }
 
-// acknowledge stores that a cluster has its current configuration.
+// acknowledge records in the store that cluster i has acknowledged its current configuration.
 func (r *rig) acknowledge(i int) {
 	r.t.Helper()
 	summary := r.snapshots.Build(r.State(), fleettest.ClusterPath(i)).Summary()
@@ -69,7 +70,8 @@ func (r *rig) acknowledge(i int) {
 	r.run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: all})
 }
 
-// expect checks the draining routes now and after some time, and then counts them.
+// expect runs the controller, advances the clock by after, runs the controller again, and checks that want
+// draining routes remain.
 func (r *rig) expect(when string, after time.Duration, want int) {
 	r.t.Helper()
 	r.controller.check(r.t.Context())
@@ -107,8 +109,9 @@ func TestDrainingRouteEndsAtLimit(t *testing.T) {
 	r.expect("at the limit", 1, 0)
 }
 
-// TestDrainingRouteOutlastsRollout checks that callers which a rollout has not reached don't count as confirmed,
-// although they have their current configuration, and that the time begins at the rollout's end.
+// TestDrainingRouteOutlastsRollout checks that callers that a rollout has not reached don't count as having
+// acknowledged the change, even though they have their current configuration. It also checks that the time
+// limit starts when the rollout ends.
 func TestDrainingRouteOutlastsRollout(t *testing.T) {
 	r := newRig(t)
 	plan := &rules.RolloutPlan{Steps: []waves.Step{{Wave: 1, Clusters: []string{"edge/c0", "edge/c4"}}}}

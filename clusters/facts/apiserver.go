@@ -38,7 +38,7 @@ func newAPIServer(config *rest.Config) (*apiServer, error) {
 	return &apiServer{client: client, url: base, watches: map[string]*watch{}}, err
 }
 
-// read passes the answer for a path below /api/v1 to a function.
+// read gets path, which is relative to /api/v1, and passes the response body to decode.
 func (s *apiServer) read(ctx context.Context, path string, query url.Values, timeout time.Duration, decode func(*json.Decoder) error) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -58,7 +58,7 @@ func (s *apiServer) read(ctx context.Context, path string, query url.Values, tim
 	case http.StatusOK:
 		err = decode(json.NewDecoder(io.LimitReader(resp.Body, maxPageBytes)))
 	case http.StatusForbidden:
-		err = errors.New("it is forbidden: give the agent the ClusterRole of its chart")
+		err = errors.New("access is forbidden: grant the agent the ClusterRole from its chart")
 	default:
 		err = errors.New(resp.Status)
 	}
@@ -107,7 +107,7 @@ func decodePage[T any](d *json.Decoder, visit func(*T)) (metadata listMetadata, 
 			return metadata, err
 		}
 	}
-	_, err = d.Token() // without the end, the page is incomplete
+	_, err = d.Token() // the page is incomplete without the closing brace
 	return metadata, err
 }
 

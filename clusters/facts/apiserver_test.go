@@ -10,8 +10,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// FuzzDecodePage checks that no part of a page passes for a whole one, and that any pod can be summed up.
-// TestFacts in test/kubernetes reads from a real API server.
+// FuzzDecodePage checks that a truncated page is never accepted as complete, and that any pod can be
+// summarized. TestFacts in test/kubernetes reads from a real API server.
 func FuzzDecodePage(f *testing.F) {
 	f.Add([]byte(`{"kind":"PodList","metadata":{"continue":"next"},"items":[{"metadata":{"labels":{"app":"a"}},"spec":{"containers":[{"name":"discovery","args":["--domain"]}]}}]}`))
 	f.Add([]byte(`{"items":null}`))

@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/istiod"
 )
 
-// metadata has the fields of an object's metadata that facts depend on.
+// metadata contains the fields of an object's metadata that facts depend on.
 type metadata struct {
 	Name, Namespace, ResourceVersion string
 	Labels                           map[string]string
@@ -29,7 +29,7 @@ type metadata struct {
 
 func (m metadata) key() string { return m.Namespace + "/" + m.Name }
 
-// header is the part that all objects have.
+// header contains the fields that are common to all objects.
 type header struct{ Metadata metadata }
 
 func (h header) meta() metadata { return h.Metadata }
@@ -73,8 +73,8 @@ type cluster struct {
 	ztunnels      map[string][]*pod // by node
 	localities    []intent.Locality
 	nodeAddresses []string
-	labels        map[string]namespaceLabels // of all namespaces
-	namespaces    map[string]*namespace      // of the workloads
+	labels        map[string]namespaceLabels // for all namespaces
+	namespaces    map[string]*namespace      // the workloads' namespaces
 }
 
 // readCluster returns the objects that the workloads depend on. It continues after an error, so that all watches keep running.
@@ -114,8 +114,8 @@ func (v *view) readCluster(ctx context.Context, workloads []intent.Workload, mes
 	return c, err
 }
 
-// withoutImpostors keeps only the pods in the system namespaces if an istiod runs there. Any tenant
-// can give its own pods the labels of istiod or ztunnel.
+// withoutImpostors keeps only the pods in the system namespaces, provided that an istiod runs in one of them.
+// Any tenant can put the labels of istiod or ztunnel on its own pods.
 func withoutImpostors(pods []*pod, meshes []istiod.MeshConfig) []*pod {
 	namespaces := []string{"istio-system", "kube-system"}
 	for _, m := range meshes {
@@ -132,7 +132,8 @@ func activePods(pods []*pod) []*pod {
 	return slices.DeleteFunc(pods, func(p *pod) bool { return p == nil })
 }
 
-// proxiesOf returns the pods that run the proxies for some pods. The proxy of an ambient pod is its node's ztunnel.
+// proxiesOf returns the pods that run the proxies for pods. An ambient pod's proxy is the ztunnel on its
+// Kubernetes node.
 func (c *cluster) proxiesOf(pods []*pod) (out []*pod) {
 	for _, p := range pods {
 		if p.facts.DataPlane == intent.Ambient {

@@ -12,7 +12,8 @@ type namespace struct {
 	workloads []intent.Workload
 	services  map[string]*service
 	pods      map[labelSet][]*pod
-	// unselected lists, by a service's selector, the pods that match it although no Service of such a service selects them.
+	// unselected maps a service's pod selector to the pods that match it, but that are not selected by the
+	// Kubernetes Service of any service with that selector.
 	unselected map[string][]*pod
 }
 
@@ -35,7 +36,7 @@ func newNamespace(name string, workloads []intent.Workload, services []*service,
 			if !ok {
 				remaining = n.podsOf(w)
 			}
-			// A Service without a selector may have any pod as an endpoint, so it leaves none.
+			// A Service without a selector may have any pod as an endpoint, so no pod counts as unselected.
 			n.unselected[w.Selector] = slices.DeleteFunc(remaining, newSelector(s.Spec.Selector).selects)
 		}
 	}
@@ -83,7 +84,7 @@ func (n *namespace) workloadFacts(w intent.Workload, pods []*pod, nodeAddresses 
 	}
 	out.Pods = distinct(out.Pods)
 
-	// A ready replica is no help to a Service that selects only the primary.
+	// Ignore ready pods that the Service doesn't select, such as replicas when it selects only the primary.
 	serving := slices.DeleteFunc(slices.Clone(pods), func(p *pod) bool { return !n.isBehindService(w, p) })
 	if len(serving) == 0 {
 		serving = pods
@@ -99,7 +100,7 @@ func (n *namespace) workloadFacts(w intent.Workload, pods []*pod, nodeAddresses 
 func (n *namespace) serviceFacts(w intent.Workload, s *service, pods []*pod, nodeAddresses []string) *intent.ServiceFacts {
 	out := &intent.ServiceFacts{IsHeadless: s.Spec.ClusterIP == "None", HasUnselectedPods: len(n.unselected[w.Selector]) > 0}
 	var selected []*pod
-	if len(s.Spec.Selector) > 0 { // otherwise its owner manages the endpoints
+	if len(s.Spec.Selector) > 0 { // without a selector, the Service's owner manages the endpoints
 		ofService, ofWorkload := newSelector(s.Spec.Selector), selectorOf(w)
 		selected = n.selectPods(ofService)
 		out.MissesPods = len(pods) > 0 && !slices.ContainsFunc(pods, ofService.selects)

@@ -72,7 +72,8 @@ func TestPodStates(t *testing.T) {
 	}
 }
 
-// TestPodsOfService checks that neither a ready replica nor a migration Job speaks for the primary's Service.
+// TestPodsOfService checks that neither a ready replica nor a migration Job is counted as a pod of the
+// primary's Service.
 func TestPodsOfService(t *testing.T) {
 	pods := summarize[podObject](t, "metadata: {labels: {app: db, role: primary}}",
 		"{metadata: {labels: {app: db, role: replica}}, status: {conditions: [{type: Ready, status: 'True'}]}}",

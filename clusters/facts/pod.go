@@ -22,8 +22,8 @@ const (
 	pushRootsVariable  = "PROXY_CONFIG_XDS_AGENT"
 )
 
-// A pod that is not ready counts as starting for startGrace after its creation, unless a container has
-// restarted, and for restartGrace after it was last ready.
+// A pod that is not ready counts as starting for startGrace after its creation (unless a container has
+// restarted), and for restartGrace after it was last ready.
 const (
 	startGrace   = 5 * time.Minute
 	restartGrace = 30 * time.Second
@@ -75,7 +75,7 @@ func (p *pod) bypassesProxy(port int) bool {
 	return !isIn(p.includedPorts)
 }
 
-// podObject has the fields of a Pod that facts depend on.
+// podObject contains the fields of a Pod that facts depend on.
 type podObject struct {
 	header
 	Spec struct {
@@ -101,7 +101,7 @@ type containerStatus struct {
 	}
 }
 
-// summary returns nil for a pod that is terminating or has finished.
+// summary returns the pod's summary, or nil if the pod is terminating or has finished.
 func (p podObject) summary() *pod {
 	m := p.Metadata
 	if m.DeletionTimestamp != "" || p.Status.Phase == "Succeeded" || p.Status.Phase == "Failed" {
@@ -166,7 +166,7 @@ type containerPort struct {
 	ContainerPort int
 }
 
-// container returns the container with a name. A native sidecar is among the init containers.
+// container returns the named container. It also searches the init containers, which include native sidecars.
 func (p podObject) container(name string) (container, bool) {
 	for _, c := range slices.Concat(p.Spec.Containers, p.Spec.InitContainers) {
 		if c.Name == name {
@@ -200,7 +200,8 @@ func (p podObject) istiodFacts() intent.IstiodFacts {
 	}
 }
 
-// variable returns the value of an environment variable. Of several, the last one counts.
+// variable returns the value of the named environment variable. If the variable is set more than once, the last
+// value wins.
 func (c container) variable(name string) (value string) {
 	for _, v := range c.Env {
 		if v.Name == name {
@@ -210,7 +211,7 @@ func (c container) variable(name string) (value string) {
 	return value
 }
 
-// flag returns the value of a command-line flag. Of several, the last one counts.
+// flag returns the value of the named command-line flag. If the flag is repeated, the last value wins.
 func (c container) flag(name string) (value string) {
 	for i, arg := range c.Args {
 		if v, ok := strings.CutPrefix(arg, "--"+name+"="); ok {
@@ -222,7 +223,7 @@ func (c container) flag(name string) (value string) {
 	return value
 }
 
-// isTrue reads a Boolean variable as Istio does.
+// isTrue parses a Boolean environment variable as Istio does.
 func isTrue(text string) bool {
 	value, err := strconv.ParseBool(text)
 	return err == nil && value

@@ -14,7 +14,7 @@ type policyTarget struct {
 	waypoint string // the value of waypointLabel on its Service or namespace
 }
 
-// foreignPolicies returns the policies of other owners that apply to the target.
+// foreignPolicies returns the policies that apply to the target but are not managed by Meshwright.
 func (t policyTarget) foreignPolicies(seen istiod.Observation) (out []intent.PolicyFacts) {
 	for _, p := range seen.ForeignPolicies {
 		isInRoot := slices.ContainsFunc(seen.Meshes, func(m istiod.MeshConfig) bool { return m.RootNamespace == p.Namespace })
@@ -28,7 +28,7 @@ func (t policyTarget) foreignPolicies(seen istiod.Observation) (out []intent.Pol
 func (t policyTarget) isSubjectTo(p istiod.Policy, isInRoot bool) bool {
 	isLocal := p.Namespace == t.Namespace
 	if len(p.TargetRefs) == 0 {
-		isMeshWide := isInRoot && p.Kind != "PeerAuthentication" // whose selector never reaches other namespaces
+		isMeshWide := isInRoot && p.Kind != "PeerAuthentication" // a PeerAuthentication's selector never applies to other namespaces
 		return (isLocal || isMeshWide) && t.hasLabels(p.Selector)
 	}
 
@@ -46,7 +46,7 @@ func (t policyTarget) isSubjectTo(p istiod.Policy, isInRoot bool) bool {
 	})
 }
 
-// hasLabels reports whether one of the pods has the labels, or every future pod will have them.
+// hasLabels reports whether any of the target's pods has labels, or all of its future pods will.
 func (t policyTarget) hasLabels(labels map[string]string) bool {
 	s := newSelector(labels)
 	return slices.ContainsFunc(t.pods, s.selects) || s.matches(selectorOf(t.Workload).labelSet())

@@ -9,13 +9,13 @@ import (
 	"github.com/meshwright/meshwright/clusters/istiod"
 )
 
-// proxyGrace is how long a proxy may be out of sync before that is a problem. Proxies reconnect
+// proxyGrace is how long a proxy may be out of sync before it is reported as a problem. Proxies reconnect
 // routinely, and need a moment to acknowledge an update.
 const proxyGrace = 20 * time.Second
 
-// proxyTracker follows the proxies over successive observations of the istiods.
+// proxyTracker tracks the proxies across successive observations of the istiods.
 type proxyTracker struct {
-	version   string                  // of istiod's configuration
+	version   string                  // the version of istiod's configuration
 	changedAt time.Time               // when that version was first observed
 	records   map[string]*proxyRecord // by the proxy's ID
 }
@@ -26,7 +26,7 @@ type proxyRecord struct {
 	checkedAt     time.Time
 }
 
-// problems returns the problems of the proxies in some pods, one for each state.
+// problems returns the problems of the proxies in pods, at most one per proxy state.
 func (t *proxyTracker) problems(pods []*pod, seen istiod.Observation, hasOldRoot func(*pod) bool, now time.Time) []intent.ProxyProblem {
 	byState := map[intent.ProxyState]intent.ProxyProblem{}
 	add := func(problem intent.ProxyProblem) {
@@ -90,7 +90,7 @@ func (t *proxyTracker) check(p *pod, seen istiod.Observation, now time.Time) (no
 	return intent.ProxyProblem{State: intent.ProxyStale, Pod: p.name()}
 }
 
-// prune forgets the proxies that were not checked at the given time.
+// prune drops the records of proxies that were not checked at now.
 func (t *proxyTracker) prune(now time.Time) {
 	maps.DeleteFunc(t.records, func(_ string, r *proxyRecord) bool { return !r.checkedAt.Equal(now) })
 }

@@ -1,5 +1,5 @@
-// Package facts reads the facts of a cluster from its istiods and its API server. An agent reports
-// them, and package health judges them.
+// Package facts reads a cluster's facts from its istiods and its API server. The agent reports the facts, and
+// package health evaluates them.
 package facts
 
 import (
@@ -30,21 +30,21 @@ const retryPeriod = time.Minute
 
 // Reader reads the facts of one cluster. Only one goroutine may use it.
 type Reader struct {
-	apiServer *apiServer // nil: there is none to ask
+	apiServer *apiServer // nil if the agent has no access to the API server
 	proxies   proxyTracker
 	roots     *rootHistory
 	resolver  resolver
-	readAt    time.Time // when all watches last worked
+	readAt    time.Time // when all watches were last healthy
 }
 
-// File keeps data across restarts.
+// File persists data across restarts.
 type File interface {
 	Load() ([]byte, error)
 	Store([]byte) error
 }
 
-// NewReader returns a Reader that keeps the history of the mesh's roots in a file. If kubernetes is
-// nil, the facts from the API server are missing.
+// NewReader returns a Reader that persists the history of the mesh's root certificates in roots. If kubernetes
+// is nil, the facts from the API server are omitted.
 func NewReader(kubernetes *rest.Config, roots File) (r *Reader, err error) {
 	r = &Reader{
 		proxies:  proxyTracker{records: map[string]*proxyRecord{}},
@@ -53,14 +53,15 @@ func NewReader(kubernetes *rest.Config, roots File) (r *Reader, err error) {
 	}
 	if kubernetes != nil {
 		if r.apiServer, err = newAPIServer(kubernetes); err != nil {
-			return nil, fmt.Errorf("prepare the client of the API server: %w", err)
+			return nil, fmt.Errorf("create the API server client: %w", err)
 		}
 	}
 	return r, nil
 }
 
-// Read combines an observation of the istiods with the objects in the API server. Failures are among the facts.
-// It starts the watches that the workloads require, which run until ctx ends or a later call no longer needs them.
+// Read combines an observation of the istiods with the objects in the API server. Failures are reported as part
+// of the facts. Read starts the watches that workloads require, which run until ctx is done or a later call no
+// longer needs them.
 func (r *Reader) Read(ctx context.Context, workloads []intent.Workload, seen istiod.Observation, now time.Time) *intent.ClusterFacts {
 	out := &intent.ClusterFacts{}
 	addError(out, "the agent can't read from istiod", seen.Err)
@@ -90,12 +91,12 @@ func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFact
 
 	k := &intent.KubernetesFacts{Istiods: c.istiods, Localities: c.localities}
 	if len(k.Istiods) == 0 {
-		out.Errors = append(out.Errors, "no pod with the label app=istiod runs in the cluster")
+		out.Errors = append(out.Errors, "no pod with the label app=istiod is running in the cluster")
 	} else {
 		roots, err := v.readRoots(ctx, k.Istiods[0].Namespace)
 		addError(out, "the agent can't read the mesh's root certificate", err)
 		if err == nil {
-			addError(out, "the agent can't store the history of the mesh's roots", r.roots.update(roots, now))
+			addError(out, "the agent can't store the history of the mesh's root certificates", r.roots.update(roots, now))
 		}
 		k.Roots, k.Network = roots.fingerprints, c.labels[k.Istiods[0].Namespace].network
 	}
@@ -134,8 +135,8 @@ func (r *Reader) readWorkload(ctx context.Context, c *cluster, w intent.Workload
 	return out
 }
 
-// sourceAddress matches the local end of a connection in an error. Its port differs in each
-// attempt, which would be news each time.
+// sourceAddress matches the local address of a connection in an error message. The port differs on every
+// attempt, which would make every report look like a change.
 var sourceAddress = regexp.MustCompile(`\S+:\d+->`)
 
 func addError(f *intent.ClusterFacts, subject string, err error) {
@@ -144,7 +145,8 @@ func addError(f *intent.ClusterFacts, subject string, err error) {
 	}
 }
 
-// Encode returns facts as JSON. It leaves out the last workloads if they exceed the hub's limit.
+// Encode returns f as JSON. If the result would exceed the hub's size limit, it drops workloads from the end of
+// the list.
 func Encode(f *intent.ClusterFacts) ([]byte, error) {
 	errs := slices.Clip(f.Errors)
 	for {
@@ -153,7 +155,7 @@ func Encode(f *intent.ClusterFacts) ([]byte, error) {
 			return text, err
 		}
 		f.Kubernetes.Workloads = f.Kubernetes.Workloads[:len(f.Kubernetes.Workloads)*9/10]
-		f.Errors = append(errs, "the cluster has more workloads than fit into a report")
+		f.Errors = append(errs, "the cluster has too many workloads to fit in a report")
 	}
 }
 
@@ -163,7 +165,8 @@ func newMeshFacts(c istiod.MeshConfig, hasOneRoot bool) intent.MeshFacts {
 		DNSCapture: isTrue(c.DefaultConfig.ProxyMetadata[dnsCaptureVariable]), DNSRefreshRate: c.DNSRefreshRate, PathNormalization: c.PathNormalization.Normalization,
 		DualStack: isTrue(c.DefaultConfig.ProxyMetadata[dualStackVariable]), PushesRoots: isTrue(c.DefaultConfig.ProxyMetadata[pushRootsVariable]),
 	}
-	// istiod shows the expiry of its first root only. If there are several, the chain may end at another one.
+	// istiod exposes the expiration time of its first root only. If there are several roots, the chain may end
+	// at a different one.
 	out.CAExpiry = c.CA.ChainExpiry
 	rootExpiresFirst := !c.CA.RootExpiry.IsZero() && c.CA.RootExpiry.Before(out.CAExpiry)
 	if out.CAExpiry.IsZero() || hasOneRoot && rootExpiresFirst {
@@ -188,7 +191,7 @@ func fingerprints(text string) (out []string) {
 	return distinct(out)
 }
 
-// distinct returns values in a fixed order, without duplicates, and within the hub's limit.
+// distinct returns values sorted, deduplicated and truncated to the hub's limit.
 func distinct[T any](values []T) (out []T) {
 	byText := map[string]T{}
 	for _, v := range values {

@@ -23,7 +23,8 @@ type lookup struct {
 	at        time.Time
 }
 
-// addHosts adds each of the comma-separated hosts to the addresses of a Service if it resolves to one of them.
+// addHosts adds each of the comma-separated hosts to the Service's addresses if the host resolves to one of
+// those addresses.
 func (r resolver) addHosts(ctx context.Context, s *intent.ServiceFacts, hosts string, now time.Time) {
 	own := slices.Clone(s.NodeAddresses)
 	for _, address := range s.Addresses {

@@ -40,7 +40,7 @@ func (v *view) readRoots(ctx context.Context, namespace string) (rootBundle, err
 		return rootBundle{}, err
 	}
 	if len(found) == 0 || len(found[0].fingerprints) == 0 {
-		return rootBundle{}, errors.New("the ConfigMap istio-ca-root-cert is missing or has no certificate")
+		return rootBundle{}, errors.New("ConfigMap istio-ca-root-cert is missing or contains no certificate")
 	}
 	return found[0], nil
 }

@@ -8,7 +8,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// TestRootHistory publishes a set of roots each hour, and starts a pod under each set. The agent restarts every time.
+// TestRootHistory publishes a set of root certificates every hour and starts a pod under each set. The agent
+// restarts at every step.
 func TestRootHistory(t *testing.T) {
 	for sets, want := range map[string]string{ // an x marks a pod with an old root
 		"a a":                          "--",

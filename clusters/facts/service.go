@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// service has the fields of a Service that facts depend on.
+// service contains the fields of a Service that facts depend on.
 type service struct {
 	header
 	Spec struct {
@@ -34,7 +34,8 @@ type servicePort struct {
 	TargetPort                  intstr.IntOrString
 }
 
-// PortProtocol returns the protocol that Istio reads from a Service's port, or "" if it has to guess.
+// PortProtocol returns the protocol that Istio derives from a Service port, or "" if Istio has to detect the
+// protocol automatically.
 func PortProtocol(portName, appProtocol string) intent.Protocol {
 	name := strings.ToUpper(cmp.Or(appProtocol, portName))
 	switch {

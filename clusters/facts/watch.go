@@ -14,7 +14,7 @@ import (
 	"github.com/meshwright/meshwright/internal/backoff"
 )
 
-// watchTimeout is the time after which the API server ends a watch request, and the agent sends the next one.
+// watchTimeout is how long the API server keeps a watch request open before the agent must send a new request.
 const watchTimeout = 5 * time.Minute
 
 // An object is decoded from the API server's JSON. Only its summary, of type S, stays in memory.
@@ -23,13 +23,13 @@ type object[S any] interface {
 	summary() S
 }
 
-// A watch keeps the summaries of a collection current. Unlike client-go's Reflector, it tells its
-// readers when it is broken, and never holds a whole page of objects in memory.
+// A watch keeps the summaries of a collection up to date. Unlike client-go's Reflector, it reports failures to
+// its readers, and never holds a whole page of objects in memory.
 type watch struct {
 	path      string
 	selectors url.Values
 	stop      context.CancelFunc
-	started   func() // is called when the watch is established or has failed
+	started   func() // called when the watch is established or has failed
 
 	mu        sync.Mutex     // guards the rest
 	summaries map[string]any // by namespace and name
@@ -39,19 +39,19 @@ type watch struct {
 // A view reads from the watches for one set of facts.
 type view struct {
 	apiServer *apiServer
-	deadline  time.Time // until which it waits for new watches
+	deadline  time.Time // how long to wait for new watches
 	used      map[*watch]bool
 }
 
-// watched returns the summaries of a collection. The first call starts a watch, which runs until ctx
-// ends or a view no longer uses it.
+// watched returns the summaries of a collection. The first call starts a watch, which runs until ctx is done or
+// a view no longer uses it.
 func watched[T object[S], S any](ctx context.Context, v *view, path string, selectors url.Values) ([]S, error) {
 	key := path + "?" + selectors.Encode()
 	w := v.apiServer.watches[key]
 	if w == nil {
 		ctx, stop := context.WithCancel(ctx)
 		starting, started := context.WithDeadline(ctx, v.deadline)
-		w = &watch{path: path, selectors: selectors, stop: stop, started: started, err: errors.New("it has not answered yet")}
+		w = &watch{path: path, selectors: selectors, stop: stop, started: started, err: errors.New("no response yet")}
 		v.apiServer.watches[key] = w
 		go runWatch[T](ctx, v.apiServer, w)
 		<-starting.Done()

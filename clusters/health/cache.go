@@ -7,8 +7,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A Cache keeps the results that depend only on the intents and on a cluster's own facts, until either
-// changes. The zero value is ready, and is safe for concurrent use.
+// A Cache stores the results that depend only on the intents and on a cluster's own facts, until either
+// changes. The zero value is ready to use. A Cache is safe for concurrent use.
 type Cache struct {
 	mu     sync.Mutex // guards the rest, and the contents of each revisionCache
 	latest *revisionCache
@@ -16,13 +16,13 @@ type Cache struct {
 
 // revisionCache holds the results for one revision of the intents.
 type revisionCache struct {
-	state        *state.State // the first one with this revision; the later ones differ only in their reports
+	state        *state.State // the first State seen at this revision; later States differ only in cluster reports
 	apps         appCache
 	trustDomains map[listKey][]string
 	clusters     map[intent.Path]*checks
 }
 
-// at returns the results for the revision of a State. The caller holds mu.
+// at returns the results for st's revision. The caller must hold mu.
 func (c *Cache) at(st *state.State) *revisionCache {
 	if c.latest != nil && c.latest.state.Revision() == st.Revision() {
 		return c.latest

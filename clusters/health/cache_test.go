@@ -37,8 +37,8 @@ func newChain(t testing.TB, shops int) *fleettest.MemoryStore {
 	return m
 }
 
-// TestCache checks that the cache follows the facts of a cluster, those of its peers, the
-// intents and the time.
+// TestCache checks that cached results are updated when a cluster's facts, its peers' facts, the intents or the
+// time change.
 func TestCache(t *testing.T) {
 	m, cache, now := newChain(t, 3), &health.Cache{}, fleettest.Epoch
 	changeFacts := func(i int, change func(*intent.ClusterFacts)) {
@@ -76,7 +76,7 @@ func TestCache(t *testing.T) {
 	}
 }
 
-// BenchmarkReports measures the share of the facts in one status of a fleet with 10,000 shops.
+// BenchmarkReports measures the cost of evaluating facts for one status request in a fleet of 10,000 shops.
 func BenchmarkReports(b *testing.B) {
 	st := newChain(b, 10_000).State()
 	pass := func(cache *health.Cache) {
@@ -103,7 +103,7 @@ func BenchmarkReports(b *testing.B) {
 	})
 }
 
-// BenchmarkWorkloads measures the answer to an agent's report, for a shop with 500 services.
+// BenchmarkWorkloads measures computing the response to an agent's report, for a shop with 500 services.
 func BenchmarkWorkloads(b *testing.B) {
 	m, cache := fleettest.NewMemoryStore(), &health.Cache{}
 	chain := fleettest.Chain{Shops: 10, MoreServices: 500 - fleettest.LocalServices}

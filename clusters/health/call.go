@@ -13,14 +13,14 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// CallExaminer applies the findings about two clusters to the explanation of a call between them.
+// CallExaminer applies the health findings for two clusters to the explanation of a call between them.
 //
-// A finding refuses the call only if all calls fail. It makes the verdict unknown if some calls may fail, if a
-// refused call may pass, or if the facts may be out of date.
+// A finding changes the verdict to refused only if all such calls fail. It changes the verdict to unknown if
+// only some calls may fail, if a refused call may get through, or if the facts may be stale.
 type CallExaminer struct {
 	State  *state.State
 	Report func(cluster intent.Path) *Report
-	// CanSee reports whether the reader may know the effects of some intents on a cluster.
+	// CanSee reports whether the reader is allowed to see the effects of intents on cluster.
 	CanSee func(cluster intent.Path, intents ...intent.Path) bool
 }
 
@@ -35,22 +35,22 @@ type examinedCall struct {
 	notes          []string
 }
 
-// An effect is a finding that concerns the call.
+// An effect is a finding that affects the call.
 type effect struct {
 	*finding
 	report   *Report
-	hops     []response.HopKind // that the affected proxy decides, the main one first
+	hops     []response.HopKind // the hops that the affected proxy handles, most important first
 	failsAll bool
 }
 
-// These are the hops that each proxy on the way decides.
+// These are the hops that each proxy along the call's path handles.
 var (
 	clientHops  = []response.HopKind{response.HopRoute, response.HopName}
 	gatewayHops = []response.HopKind{response.HopGateway}
 	serverHops  = []response.HopKind{response.HopPolicy, response.HopTLS}
 )
 
-// Examine changes the hops of a destination by the findings. It returns notes about the facts that it lacks.
+// Examine updates the hops of d according to the findings. It returns notes about missing facts.
 func (x *CallExaminer) Examine(leg traffic.Leg, d *response.Destination) (notes []string) {
 	if x.State.Get(leg.From) == nil || leg.To != "" && x.State.Get(leg.To) == nil {
 		return nil
@@ -65,7 +65,7 @@ func (x *CallExaminer) Examine(leg traffic.Leg, d *response.Destination) (notes 
 		c.selectAtClient()
 	}
 
-	// Doubts about the configuration come first, so that they can't replace a certain failure.
+	// Apply the uncertain results first, so that they can't overwrite a definite failure.
 	for _, e := range c.effects {
 		c.doubtRefusals(e)
 	}
@@ -119,8 +119,8 @@ func (c *examinedCall) selectAtClient() {
 	}
 }
 
-// evaluateIdentities asks the service's policies about the identities that the client's pods really have. A wrong
-// identity does no harm at a service that admits it, too.
+// evaluateIdentities evaluates the service's policies against the identities that the client's pods actually
+// have. A wrong identity is harmless if the service allows that identity too.
 func (c *examinedCall) evaluateIdentities(f *finding, pods []intent.PodFacts) {
 	meshes := c.client.facts.Meshes
 	if f.check != checkTrustDomain {
@@ -137,7 +137,7 @@ func (c *examinedCall) evaluateIdentities(f *finding, pods []intent.PodFacts) {
 	}
 
 	last := &c.destination.Hops[len(c.destination.Hops)-1]
-	isUnconfirmed := last.Cause == response.CauseNotConfirmed || last.Cause == response.CauseUnknownRevision
+	isUnconfirmed := last.Cause == response.CauseNotAcknowledged || last.Cause == response.CauseUnknownRevision
 	if isUnconfirmed || all(verdicts, func(v response.Verdict) bool { return v == last.Verdict }) {
 		return
 	}
@@ -148,7 +148,8 @@ func (c *examinedCall) evaluateIdentities(f *finding, pods []intent.PodFacts) {
 	}
 }
 
-// selectAtServer selects the findings about the service, its cluster, and the gateway that the call passes.
+// selectAtServer selects the findings about the service, its cluster, and the gateway that the call passes
+// through.
 func (c *examinedCall) selectAtServer() {
 	isInMesh := c.Service.ServiceSpec().HasSidecar()
 	for _, f := range c.server.findings {
@@ -179,13 +180,13 @@ func (c *examinedCall) selectAtServer() {
 			e.failsAll = applies && f.isTotal && c.needsService()
 		}
 		if applies {
-			// The call may as well go to another cluster with an equal configuration.
+			// The call could also go to another cluster with the same configuration.
 			e.failsAll = e.failsAll && c.destination.Alike == 0
 			c.add(e)
 		}
 	}
 
-	// A report names only the first peer with another root.
+	// A report names only the first peer that has a different root CA.
 	own, isKnown := trustOf(c.server.facts)
 	peer, isPeerKnown := trustOf(c.client.facts)
 	if isInMesh && isKnown && isPeerKnown && !own.allowsMutualTLS(peer) {
@@ -193,8 +194,8 @@ func (c *examinedCall) selectAtServer() {
 	}
 }
 
-// selectAmbientPods covers the calls of sidecars that fail at ambient pods. With the data plane mixed, only
-// the facts tell which pods have sidecars.
+// selectAmbientPods adds findings for calls from sidecars that fail at ambient pods. In a mixed data plane,
+// only the facts show which pods have sidecars.
 func (c *examinedCall) selectAmbientPods() {
 	if !c.State.MayUseAmbient() || c.NeedsWaypoint == nil || c.State.Get(c.Service.Path) == nil {
 		return
@@ -212,10 +213,10 @@ func (c *examinedCall) selectAmbientPods() {
 	switch {
 	case c.isRemote:
 		f.check, f.fix = checkRemoteAmbient, "Restart the pods with sidecars."
-		f.message = fmt.Sprintf("Pods with the label %s are ambient, so they accept no calls from other clusters.", describePods(service))
+		f.message = fmt.Sprintf("Pods with the label %s run in ambient mode, so they can't accept calls from other clusters.", describePods(service))
 	case slices.ContainsFunc(callers, hasSidecar) && c.NeedsWaypoint():
 		f.check, f.fix = checkWaypointBypass, "Move the caller to ambient mode, or keep the service on sidecars."
-		f.message = fmt.Sprintf("Pods with the label %s are ambient, and the caller's sidecar bypasses the waypoint that checks their requests.", describePods(service))
+		f.message = fmt.Sprintf("Pods with the label %s run in ambient mode, and the caller's sidecar bypasses the waypoint that authorizes requests to them.", describePods(service))
 		failsAll = failsAll && all(callers, hasSidecar)
 	default:
 		return
@@ -223,9 +224,9 @@ func (c *examinedCall) selectAmbientPods() {
 	c.add(effect{finding: f, report: c.server, hops: serverHops, failsAll: failsAll})
 }
 
-// These checks apply only to a call, so no report has their findings.
+// These checks apply only to individual calls, so their findings never appear in a report.
 var (
-	checkRemoteAmbient  = &check{summary: "ambient pods accept no calls from other clusters", hop: response.HopTLS, cause: response.CauseNoSidecar}
+	checkRemoteAmbient  = &check{summary: "ambient pods can't accept calls from other clusters", hop: response.HopTLS, cause: response.CauseNoSidecar}
 	checkWaypointBypass = &check{summary: "a sidecar bypasses the waypoint of ambient pods", cause: response.CauseBypassesWaypoint}
 )
 
@@ -233,7 +234,8 @@ func (c *examinedCall) hasSidecars() bool {
 	return c.State.DataPlane(c.Group, c.App, c.State.Get(c.From)) == intent.Sidecar
 }
 
-// passes reports whether the call goes through a gateway. Callers dial the first one that has an address.
+// passes reports whether the call goes through gateway g. Callers dial the first east-west gateway that has an
+// address.
 func (c *examinedCall) passes(g *intent.Gateway) bool {
 	for _, first := range c.State.Get(c.To).ClusterSpec().GatewaysOf(intent.EastWest) {
 		if len(first.Addresses) > 0 {
@@ -247,7 +249,7 @@ func (c *examinedCall) passes(g *intent.Gateway) bool {
 // services, ambient pods and versions may bypass it. See docs/design/routing.md.
 func (c *examinedCall) needsService() bool {
 	services := c.State.IntentsOfService(c.Service)
-	if len(services) == 0 { // only a rollout has the service
+	if len(services) == 0 { // the service exists only in a rollout
 		return false
 	}
 	isLocalHeadless := !c.isRemote && intent.MergeServiceSpecs(services).Headless
@@ -255,18 +257,19 @@ func (c *examinedCall) needsService() bool {
 	return !isLocalHeadless && !isAmbient && len(plan.RoutingRules(c.State, services)) == 0
 }
 
-// add keeps an effect. A warning or a missing fact only becomes a note, because working calls have them too.
+// add records the effect e. A warning or a missing fact only produces a note, because working calls can have
+// those too.
 func (c *examinedCall) add(e effect) {
 	switch {
 	case e.check.cause != "" && e.level != response.LevelWarning:
 		c.effects = append(c.effects, e)
 	case e.report.facts == nil: // see describeGaps
 	case (e.check.cause != "" || e.check == checkFacts) && c.isVisible(e):
-		c.notes = append(c.notes, e.report.cluster.ClusterName()+": "+e.message)
+		c.notes = append(c.notes, e.report.cluster.ShortClusterName()+": "+e.message)
 	}
 }
 
-// doubtRefusals makes the hops unknown whose refusal the affected proxy may not enforce.
+// doubtRefusals changes a refused hop's verdict to unknown if the affected proxy may not enforce the refusal.
 func (c *examinedCall) doubtRefusals(e effect) {
 	e.failsAll = false
 	for i, hop := range c.destination.Hops {
@@ -276,8 +279,8 @@ func (c *examinedCall) doubtRefusals(e effect) {
 	}
 }
 
-// failHop puts a finding in the place of a hop. It keeps a hop that refuses the call already, or
-// whose doubt is at least as strong.
+// failHop replaces a hop's outcome with the finding in e. It keeps the existing outcome if the hop already
+// refuses the call, or if both verdicts are unknown, or if the hop was not evaluated.
 func (c *examinedCall) failHop(e effect) {
 	kind := cmp.Or(e.check.hop, e.hops[0])
 	i := slices.IndexFunc(c.destination.Hops, func(h response.Hop) bool { return h.Kind == kind })
@@ -298,7 +301,7 @@ func (c *examinedCall) isVisible(e effect) bool {
 }
 
 func (c *examinedCall) outcomeOf(e effect) response.Outcome {
-	name := e.report.cluster.ClusterName()
+	name := e.report.cluster.ShortClusterName()
 	o := response.Outcome{Verdict: response.VerdictUnknown, Cause: e.check.cause, Fix: e.fix, Message: name + " reports: " + strings.TrimSuffix(e.message, ".")}
 	if !c.isVisible(e) {
 		o.Message, o.Fix = name+" reports that "+e.check.summary, "Ask an admin to run `meshwright doctor "+name+"`."
@@ -309,19 +312,23 @@ func (c *examinedCall) outcomeOf(e effect) response.Outcome {
 	return o
 }
 
-// describeGaps names the clusters whose facts were not checked.
+// describeGaps returns notes that name the clusters whose facts were not checked.
 func (c *examinedCall) describeGaps() (notes []string) {
 	var silent []string
 	for _, r := range []*Report{c.client, c.server} {
 		if r.facts == nil {
-			silent = append(silent, r.cluster.ClusterName())
+			silent = append(silent, r.cluster.ShortClusterName())
 		}
 	}
 	if len(silent) > 0 {
-		notes = append(notes, "No agent reports the facts of "+strings.Join(slices.Compact(silent), " and ")+", so pods and certificates there were not checked.")
+		notes = append(notes, "No agent reports facts for "+strings.Join(slices.Compact(silent), " and ")+", so pods and certificates there were not checked.")
 	}
 	if c.destination.Alike > 0 && c.server.facts != nil {
-		notes = append(notes, fmt.Sprintf("The facts of the %d clusters like %s were not checked.", c.destination.Alike, c.To.ClusterName()))
+		equivalent := fmt.Sprintf("%d clusters", c.destination.Alike)
+		if c.destination.Alike == 1 {
+			equivalent = "cluster"
+		}
+		notes = append(notes, fmt.Sprintf("The facts of the %s equivalent to %s were not checked.", equivalent, c.To.ShortClusterName()))
 	}
 	return notes
 }

@@ -16,7 +16,7 @@ import (
 
 func readAllOn(intent.Path, ...intent.Path) bool { return true }
 
-// explainCall explains the call of the client in a store of newStore, whose clusters are all in sync.
+// explainCall explains the client's call in a state created by newStore, treating all clusters as in sync.
 func explainCall(t *testing.T, st *state.State, canSeeFacts func(intent.Path, ...intent.Path) bool) *response.Explanation {
 	t.Helper()
 	return explainRequest(t, st, "client", "GET", canSeeFacts)
@@ -57,7 +57,8 @@ func describeCall(e *response.Explanation) string {
 	return strings.Join(append(lines, e.Notes...), "\n    ") + "\n"
 }
 
-// TestHiddenFacts checks that a reader learns that a call fails, but nothing of pods whose intents they may not see.
+// TestHiddenFacts checks that a user learns that a call fails, but sees no details about pods whose intents the
+// user may not read.
 func TestHiddenFacts(t *testing.T) {
 	m, server := newStore(t, nil), fleettest.ClusterPath(0)
 	facts := healthyFacts(m.State(), server)
@@ -72,7 +73,8 @@ func TestHiddenFacts(t *testing.T) {
 	}
 }
 
-// TestFaultOnOneOfLikeClusters checks that one cluster without pods does not refuse a call that may go to others.
+// TestFaultOnOneOfLikeClusters checks that a call that can go to several clusters is not reported as refused
+// because one of them has no pods.
 func TestFaultOnOneOfLikeClusters(t *testing.T) {
 	m := newStore(t, func(i *intents) {
 		i.group.Placements[0].Clusters = fleettest.ClusterRefs(0, 2, 3, 4, 5, 6, 7, 8, 9)
@@ -89,7 +91,8 @@ func TestFaultOnOneOfLikeClusters(t *testing.T) {
 	}
 }
 
-// TestStrangerWithClientAccount checks that an app that is no client is judged by the account that its pods really have.
+// TestStrangerWithClientAccount checks that a call from an app that is not a declared client is evaluated with
+// the service account that its pods actually use.
 func TestStrangerWithClientAccount(t *testing.T) {
 	for account, want := range map[string]response.Verdict{"batch": response.VerdictRefused, "default": response.VerdictRefused, "client": response.VerdictAllowed} {
 		m, cluster := newStore(t, func(i *intents) {
@@ -106,7 +109,8 @@ func TestStrangerWithClientAccount(t *testing.T) {
 	}
 }
 
-// TestClientOfAnotherProject checks that its pods neither degrade the service nor are shown to the service's owner.
+// TestClientOfAnotherProject checks that the pods of a client in another project neither degrade the service's
+// health nor are shown to the service's owner.
 func TestClientOfAnotherProject(t *testing.T) {
 	service, cluster := fleettest.ServicePath(0, 0), fleettest.ClusterPath(1)
 	m := newStore(t, func(i *intents) {

@@ -11,11 +11,11 @@ import (
 // A check describes one kind of finding, and its effect on calls.
 type check struct {
 	name    string
-	summary string // for a condition; checks that only warn have none
+	summary string // the message for a health condition; empty for checks that only warn
 
-	cause    response.Cause   // in the explanation of a call; "" if it does not affect calls
-	hop      response.HopKind // at which calls fail; "" for the hop that the affected proxy decides
-	mayAllow bool             // calls may pass although the configuration refuses them
+	cause    response.Cause   // the cause shown in a call's explanation; "" if the check does not affect calls
+	hop      response.HopKind // the hop at which calls fail; "" for the hop that the affected proxy handles
+	mayAllow bool             // calls may get through even though the configuration refuses them
 }
 
 // docs/tasks/troubleshooting.md explains each check.
@@ -27,32 +27,32 @@ var (
 	checkLocality          = &check{name: "Locality"}
 	checkClock             = &check{name: "Clock"}
 	checkLocalService      = &check{name: "LocalService"}
-	checkConfigSource      = &check{name: "ConfigSource", summary: "Meshwright is not a configuration source of istiod"}
-	checkDualStack         = &check{name: "DualStack", summary: "dual-stack support is off"}
+	checkConfigSource      = &check{name: "ConfigSource", summary: "Meshwright is not in istiod's config sources"}
+	checkDualStack         = &check{name: "DualStack", summary: "dual-stack support is disabled"}
 	checkPathNormalization = &check{name: "PathNormalization", summary: "paths are not normalized as the policies require"}
 	checkRevision          = &check{name: "Revision"}
-	checkRootNamespace     = &check{name: "RootNamespace", summary: "istiod has a different root namespace", cause: response.CauseMisconfigured, mayAllow: true}
-	checkClusterDomain     = &check{name: "ClusterDomain", summary: "istiod has a different cluster domain", cause: response.CauseMisconfigured}
-	checkDNSCapture        = &check{name: "DNSCapture", summary: "DNS capture is off", hop: response.HopName, cause: response.CauseNoDNSCapture}
-	checkTrustDomain       = &check{name: "TrustDomain", summary: "istiod has a different trust domain", hop: response.HopTLS, cause: response.CauseTrustDomain}
-	checkOtherTrustDomains = &check{name: "OtherTrustDomains", summary: "sidecars refuse the trust domain of a calling cluster", hop: response.HopTLS, cause: response.CauseTrustDomain}
+	checkRootNamespace     = &check{name: "RootNamespace", summary: "istiod uses the wrong root namespace", cause: response.CauseMisconfigured, mayAllow: true}
+	checkClusterDomain     = &check{name: "ClusterDomain", summary: "istiod uses the wrong cluster domain", cause: response.CauseMisconfigured}
+	checkDNSCapture        = &check{name: "DNSCapture", summary: "DNS capture is disabled", hop: response.HopName, cause: response.CauseNoDNSCapture}
+	checkTrustDomain       = &check{name: "TrustDomain", summary: "istiod uses the wrong trust domain", hop: response.HopTLS, cause: response.CauseTrustDomain}
+	checkOtherTrustDomains = &check{name: "OtherTrustDomains", summary: "sidecars don't accept the trust domain of a calling cluster", hop: response.HopTLS, cause: response.CauseTrustDomain}
 	checkRootCA            = &check{name: "RootCA", summary: "clusters that call each other have different root CAs", hop: response.HopTLS, cause: response.CauseDifferentRoots}
 	checkCAExpiry          = &check{name: "CAExpiry", summary: "the mesh CA has expired", hop: response.HopTLS, cause: response.CauseCAExpired}
 	checkMeshCA            = &check{name: "MeshCA", summary: "the mesh CA is being replaced"}
 	checkGateway           = &check{name: "Gateway", summary: "a gateway is not available", hop: response.HopGateway, cause: response.CauseGatewayDown}
-	checkGatewayAddress    = &check{name: "GatewayAddress", summary: "a gateway does not have the address in the cluster's record", hop: response.HopGateway, cause: response.CauseGatewayDown}
+	checkGatewayAddress    = &check{name: "GatewayAddress", summary: "a gateway's address does not match the cluster record", hop: response.HopGateway, cause: response.CauseGatewayDown}
 	checkProxySync         = &check{name: "ProxySync", summary: "a proxy has not received the configuration from istiod", cause: response.CauseProxyOutOfSync, mayAllow: true}
 	checkProxyRejection    = &check{name: "ProxyRejection", summary: "a proxy rejects its configuration", cause: response.CauseProxyOutOfSync, mayAllow: true}
 	checkProxyRoot         = &check{name: "ProxyRoot", summary: "pods have certificates from different root CAs", hop: response.HopTLS, cause: response.CauseDifferentRoots}
-	checkForeignPolicy     = &check{name: "ForeignPolicy", summary: "a security policy from another source applies", cause: response.CauseForeignPolicy, mayAllow: true}
+	checkForeignPolicy     = &check{name: "ForeignPolicy", summary: "a security policy that Meshwright does not manage applies", cause: response.CauseForeignPolicy, mayAllow: true}
 	checkInjection         = &check{name: "Injection", summary: "traffic bypasses the proxy", cause: response.CauseNoSidecar, mayAllow: true}
 	checkHBONE             = &check{name: "HBONE", summary: "sidecars don't accept calls from ambient pods", hop: response.HopTLS, cause: response.CauseMisconfigured}
 	checkLabels            = &check{name: "Labels", summary: "an app's labels don't match the pods of its Service", cause: response.CauseWrongLabels, mayAllow: true}
 	checkPods              = &check{name: "Pods", summary: "a service has no ready pod", hop: response.HopRoute, cause: response.CauseNoReadyPod}
-	checkServiceAccount    = &check{name: "ServiceAccount", summary: "pods run under a different service account", hop: response.HopTLS, cause: response.CauseServiceAccount}
+	checkServiceAccount    = &check{name: "ServiceAccount", summary: "pods run under the wrong service account", hop: response.HopTLS, cause: response.CauseServiceAccount}
 	checkService           = &check{name: "Service", summary: "a Kubernetes Service is missing or differs from its intent", hop: response.HopRoute, cause: response.CauseNoKubernetesService}
-	checkTargetPort        = &check{name: "TargetPort", summary: "a Service has a different target port", hop: response.HopRoute, cause: response.CauseWrongPort, mayAllow: true}
-	checkPortName          = &check{name: "PortName", summary: "a port has a different protocol", hop: response.HopRoute, cause: response.CauseWrongPort}
+	checkTargetPort        = &check{name: "TargetPort", summary: "a Service's target port does not match its intent", hop: response.HopRoute, cause: response.CauseWrongPort, mayAllow: true}
+	checkPortName          = &check{name: "PortName", summary: "a port's protocol does not match its intent", hop: response.HopRoute, cause: response.CauseWrongPort}
 )
 
 // checks collects the findings about one cluster.
@@ -67,7 +67,7 @@ type checks struct {
 	workloads map[intent.Workload]*intent.WorkloadFacts
 }
 
-// examine runs the checks that need the facts of no other cluster.
+// examine runs the checks that don't depend on any other cluster's facts.
 func (c *revisionCache) examine(st *state.State, cluster intent.Path, facts *intent.ClusterFacts) *checks {
 	e := &checks{needs: c.apps.needsOf(c.state, cluster), state: st, cache: c, facts: facts}
 	defer func() { e.state, e.cache, e.workloads = nil, nil, nil }() // a Cache must not keep them alive
@@ -80,7 +80,7 @@ func (c *revisionCache) examine(st *state.State, cluster intent.Path, facts *int
 	}
 	k := e.facts.Kubernetes
 	if len(e.facts.Errors) == 0 && (len(e.facts.Meshes) == 0 || k == nil || len(k.Istiods) == 0 || len(k.Roots) == 0) {
-		e.add(response.LevelUnknown, checkFacts, nil, "Upgrade the agent.", "Some facts are unknown, and the agent does not say why.")
+		e.add(response.LevelUnknown, checkFacts, nil, "Upgrade the agent.", "Some facts are unknown, and the agent did not report a reason.")
 	}
 	for _, m := range e.facts.Meshes {
 		e.checkMesh(m)
@@ -110,12 +110,13 @@ func (e *checks) factsOf(w *workload) *intent.WorkloadFacts {
 	if f := e.workloads[w.Workload]; f != nil {
 		return f
 	}
-	// It is worth waiting for the pods that enforce policies, unless the agent can't report them.
+	// Report Progressing, so that callers wait for the pods that enforce policies, unless the agent is unable
+	// to report on those pods.
 	level := response.LevelUnknown
 	if w.Service != "" && len(e.facts.Errors) == 0 && len(e.workloads) < intent.MaxFactWorkloads {
 		level = response.LevelProgressing
 	}
-	e.add(level, checkFacts, w, fmt.Sprintf("Ask again in a minute. An agent reports at most %d workloads.", intent.MaxFactWorkloads),
+	e.add(level, checkFacts, w, fmt.Sprintf("Try again in a minute. An agent reports at most %d workloads.", intent.MaxFactWorkloads),
 		"The agent has not reported on some services, clients or gateways yet.")
 	return nil
 }
@@ -130,7 +131,7 @@ func (e *checks) add(level response.Level, c *check, w *workload, fix, format st
 	return f
 }
 
-// errorIf returns the level of a finding that breaks calls only under a condition.
+// errorIf returns LevelError if breaksCalls is true, and LevelWarning otherwise.
 func errorIf(breaksCalls bool) response.Level {
 	if breaksCalls {
 		return response.LevelError

@@ -22,7 +22,7 @@ const (
 	otherRoot = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 )
 
-// healthyFacts returns the facts of a cluster that is as its record and the intents say.
+// healthyFacts returns the facts of a cluster that matches its cluster record and the intents.
 func healthyFacts(st *state.State, cluster intent.Path) *intent.ClusterFacts {
 	record := st.Get(cluster).ClusterSpec()
 	k := &intent.KubernetesFacts{
@@ -47,7 +47,7 @@ func healthyFacts(st *state.State, cluster intent.Path) *intent.ClusterFacts {
 	}}}
 }
 
-// report returns the acknowledgments with which an agent confirms facts at a time.
+// report returns the status updates that are stored when an agent reports facts at the given time.
 func report(cluster intent.Path, facts *intent.ClusterFacts, at time.Time) []intent.ClusterStatus {
 	return []intent.ClusterStatus{
 		{Cluster: cluster, Agent: &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{At: at}, Report: &intent.AgentReport{}}},
@@ -68,7 +68,7 @@ func reportOf(st *state.State, cluster intent.Path) *health.Report {
 	return health.NewEvaluator(st, fleettest.Epoch, nil).Report(cluster, true)
 }
 
-// intents are those of a service on cluster 0, with a client on cluster 1.
+// intents holds the intents for a service on cluster 0 with a client on cluster 1.
 type intents struct {
 	server, client *intent.ClusterSpec
 	group          *intent.GroupSpec
@@ -76,7 +76,7 @@ type intents struct {
 	more           []intent.Op
 }
 
-// facts are those of both clusters, with shortcuts into the server's.
+// facts holds the facts of both clusters, with shortcuts to parts of the serving cluster's facts.
 type facts struct {
 	server, client           *intent.ClusterFacts
 	mesh                     *intent.MeshFacts
@@ -101,8 +101,8 @@ func newStore(t testing.TB, change func(*intents)) *fleettest.MemoryStore {
 	return m
 }
 
-// TestFindings changes one fact or intent at a time, and compares the findings of both clusters with
-// a golden file. Another file has the effect on an allowed and a forbidden call.
+// TestFindings changes one fact or intent at a time, and compares the findings of both clusters with a golden
+// file. A second golden file records the effect on an allowed call and a forbidden call.
 func TestFindings(t *testing.T) {
 	local := func(i *intents) { i.group.Placements[1].Clusters = fleettest.ClusterRefs(0) }
 	migrating := func(i *intents) { local(i); i.group.DataPlane = intent.Mixed }
@@ -326,7 +326,7 @@ func TestFindings(t *testing.T) {
 	golden.Check(t, "testdata/calls.txt", calls.String())
 }
 
-// FuzzFacts checks that all facts that the hub accepts can be examined, and fit into a log entry.
+// FuzzFacts checks that any facts that the hub accepts can be evaluated and fit into a log entry.
 func FuzzFacts(f *testing.F) {
 	cluster := fleettest.ClusterPath(0)
 	healthy, _ := json.Marshal(healthyFacts(newStore(f, nil).State(), cluster))

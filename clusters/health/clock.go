@@ -8,11 +8,11 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// maxClockSkew is the skew from which a cluster's clock is a finding.
+// maxClockSkew is the clock skew at which a cluster's clock is reported as a finding.
 const maxClockSkew = 5 * time.Minute
 
-// compareClocks warns if the agent's clock is off. The agent's link does not depend on it, but
-// the certificates of the mesh do.
+// compareClocks warns if the agent's clock is skewed. The agent's connection to the hub tolerates skew, but the
+// mesh's certificates do not.
 func (e *checks) compareClocks(report *intent.AgentReport) {
 	if report == nil {
 		return
@@ -28,6 +28,6 @@ func (e *checks) compareClocks(report *intent.AgentReport) {
 	if skew >= 48*time.Hour {
 		amount = fmt.Sprintf("%.0f days", skew.Hours()/24)
 	}
-	e.add(response.LevelWarning, checkClock, nil, "Set the time on the cluster's nodes.",
-		"The agent's clock is %s %s the hub's, so proxies here and in other clusters may refuse each other's certificates.", amount, direction)
+	e.add(response.LevelWarning, checkClock, nil, "Correct the time on the cluster's nodes.",
+		"The agent's clock is %s %s the hub's, so proxies in this cluster and in other clusters may reject each other's certificates.", amount, direction)
 }

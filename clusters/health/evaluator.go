@@ -17,11 +17,11 @@ type Evaluator struct {
 	state   *state.State
 	now     time.Time
 	cache   *Cache
-	results *revisionCache // of cache; nil until a cluster has facts
+	results *revisionCache // this revision's entry in cache; nil until a cluster has facts
 	trusts  map[listKey][]trustGroup
 }
 
-// NewEvaluator returns an Evaluator. The cache must be nil if the State is not a committed one.
+// NewEvaluator returns an Evaluator for st. cache must be nil if st has not been committed.
 func NewEvaluator(st *state.State, now time.Time, cache *Cache) *Evaluator {
 	return &Evaluator{state: st, now: now, cache: cmp.Or(cache, &Cache{}), trusts: map[listKey][]trustGroup{}}
 }
@@ -34,7 +34,7 @@ var noFacts = []*finding{{
 // Report runs all checks on a cluster.
 func (v *Evaluator) Report(cluster intent.Path, isAgentConnected bool) *Report {
 	r := &Report{cluster: cluster, facts: v.state.Facts(cluster).Facts, findings: noFacts}
-	agent := v.state.AgentStatus(cluster) // each report confirms the facts
+	agent := v.state.AgentStatus(cluster) // each report also shows that the facts are still current
 	if r.facts == nil {
 		e := checks{findings: slices.Clip(noFacts)}
 		e.compareClocks(agent.Report)
@@ -47,7 +47,7 @@ func (v *Evaluator) Report(cluster intent.Path, isAgentConnected bool) *Report {
 	e.findings = slices.Clone(e.findings)
 	r.isCurrent = isAgentConnected && v.isReporting(cluster)
 	if !r.isCurrent {
-		e.add(response.LevelUnknown, checkFacts, nil, "Check that the agent runs and reaches its hub.",
+		e.add(response.LevelUnknown, checkFacts, nil, "Check that the agent is running and can reach the hub.",
 			"The facts may be out of date: the agent last reported at %s.", agent.At.UTC().Format(time.RFC3339))
 	}
 	e.compareRoots(v)
@@ -78,8 +78,9 @@ func (v *Evaluator) isReporting(cluster intent.Path) bool {
 	return v.now.Sub(v.state.AgentStatus(cluster).At) <= clusters.MaxReportAge
 }
 
-// Errors describes the errors of a cluster that concern some intents or its record, as far as canSee accepts
-// them. The cluster must have facts. Errors compares nothing with other clusters, so it is cheap enough for each write.
+// Errors returns messages for the cluster's errors that affect any of paths, which may name intents or the
+// cluster record. It includes only errors that canSee allows. The cluster must have facts. Errors makes no
+// comparisons with other clusters, so it is cheap enough to call on every write.
 func (v *Evaluator) Errors(cluster intent.Path, paths []intent.Path, canSee func(intent.Path) bool) (messages []string) {
 	for _, f := range v.checksOf(cluster, v.state.Facts(cluster).Facts).findings {
 		if f.level != response.LevelError || f.visibleSubject(cluster, canSee) == "" {

@@ -10,10 +10,10 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// checkGateways checks the gateways that calls pass.
+// checkGateways checks the gateways that calls pass through.
 func (e *checks) checkGateways() {
 	if len(e.callers.clusters) > 0 && e.record.Gateway(intent.EastWest) == nil {
-		e.add(response.LevelError, checkGateway, nil, "Add it to the record, and install it.", "Other clusters call this one, and its record has no east-west gateway.").intents = e.callers.intents
+		e.add(response.LevelError, checkGateway, nil, "Add an east-west gateway to the cluster record, and install it.", "Other clusters call this cluster, but its cluster record has no east-west gateway.").intents = e.callers.intents
 	}
 	for _, g := range e.gateways {
 		if f := e.factsOf(g); f != nil {
@@ -27,7 +27,7 @@ func (e *checks) checkGateways() {
 func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
 	g := w.gateway
 	name := g.Namespace + "/" + g.Name
-	install := "Install the gateway with the output of `meshwright cluster values " + e.cluster.ClusterName() + " --gateway " + g.Name + "`, or correct the record."
+	install := "Install the gateway with the output of `meshwright cluster values " + e.cluster.ShortClusterName() + " --gateway " + g.Name + "`, or correct the cluster record."
 	switch {
 	case !f.HasReadyPod:
 		e.add(unreadyLevel(f), checkGateway, w, install, "Gateway %s has no ready pod with the label %s, so calls through it fail.", name, f.Workload.Selector)
@@ -63,17 +63,17 @@ func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
 	}
 }
 
-// checkAddresses compares the addresses of a gateway's Service with those of the record. NAT, or a DNS name
-// that resolves only outside the cluster, may lead to the gateway. An address is therefore known to be
-// wrong only if the Service had it before.
+// checkAddresses compares the addresses of a gateway's Service with the addresses in the cluster record. A
+// recorded address may still reach the gateway through NAT, or through a DNS name that resolves only outside
+// the cluster. An address is therefore known to be wrong only if the Service used to have it.
 func (e *checks) checkAddresses(w *workload, s *intent.ServiceFacts, usesNodePort bool) {
-	const correctRecord = "Write the gateway's address into the record, or update its DNS name."
+	const correctRecord = "Set the gateway's address in the cluster record, or update its DNS name."
 	g, name, actual := w.gateway, w.Namespace+"/"+w.Service, slices.Concat(s.Addresses, s.NodeAddresses)
 	var lost, unverified []string
 	for _, a := range g.Addresses {
 		switch {
 		case slices.Contains(actual, a), slices.Contains(s.UnresolvedHosts, a):
-		case len(s.NodeAddresses) == intent.MaxFactValues: // a full list may omit the node
+		case len(s.NodeAddresses) == intent.MaxFactValues: // the list may have been truncated, omitting the node
 		case slices.Contains(e.state.Facts(e.cluster).KnownAddresses, a):
 			lost = append(lost, a)
 		case isIPAddress(a):
@@ -83,24 +83,24 @@ func (e *checks) checkAddresses(w *workload, s *intent.ServiceFacts, usesNodePor
 
 	switch {
 	case len(g.Addresses) == 0 && g.Role == intent.EastWest:
-		e.add(response.LevelError, checkGatewayAddress, w, correctRecord, "The record has no address for gateway %s, so other clusters can't call it.", name)
+		e.add(response.LevelError, checkGatewayAddress, w, correctRecord, "The cluster record has no address for gateway %s, so other clusters can't call it.", name)
 	case len(actual) == 0 && usesNodePort:
 	case len(actual) == 0:
-		e.add(response.LevelError, checkGatewayAddress, w, "Give the Service a load balancer or an external IP, or use a node port.",
+		e.add(response.LevelError, checkGatewayAddress, w, "Assign the Service a load balancer or an external IP, or use a node port.",
 			"The Service of gateway %s has no external address, so calls from outside the cluster fail.", name)
 	case len(lost) > 0:
-		e.add(response.LevelError, checkGatewayAddress, w, correctRecord, "Gateway %s has moved to %s, and the record still says %s, so new connections to it fail.",
+		e.add(response.LevelError, checkGatewayAddress, w, correctRecord, "Gateway %s has moved to %s, but the cluster record still specifies %s, so new connections to it fail.",
 			name, strings.Join(actual, ", "), strings.Join(lost, ", "))
 	case len(unverified) > 0:
-		e.add(response.LevelWarning, checkGatewayAddress, w, correctRecord, "Gateway %s has the address %s, and the record says %s, so calls fail unless NAT leads there.",
+		e.add(response.LevelWarning, checkGatewayAddress, w, correctRecord, "Gateway %s has the address %s, but the cluster record specifies %s, so calls fail unless NAT forwards them to the gateway.",
 			name, strings.Join(actual, ", "), strings.Join(unverified, ", "))
 	}
 }
 
 func isIPAddress(address string) bool { return net.ParseIP(address) != nil }
 
-// KnownAddresses returns the gateway addresses in a cluster's record that a gateway's Service has in
-// the stored facts, or had in earlier ones. The hub stores the result with the next facts.
+// KnownAddresses returns the gateway addresses in the cluster record that a gateway's Service has, or once had,
+// according to the reported facts. The hub stores the result with the next facts.
 func KnownAddresses(st *state.State, cluster intent.Path) (out []string) {
 	stored, record := st.Facts(cluster), st.ForCluster(cluster).Get(cluster)
 	if record == nil {

@@ -14,12 +14,12 @@ import (
 
 const (
 	upgradeIstiod         = "Upgrade istiod with the output of `meshwright cluster values`."
-	upgradeIstiodOrRecord = "Correct the record, or upgrade istiod with the output of `meshwright cluster values`."
+	upgradeIstiodOrRecord = "Correct the cluster record, or upgrade istiod with the output of `meshwright cluster values`."
 
 	maxDNSRefreshRate = 10 * time.Second
 )
 
-// istio returns the record's description of Istio, which may be empty.
+// istio returns the cluster record's Istio settings, which may be empty.
 func (n *needs) istio() *intent.IstioInstall { return cmp.Or(n.record.Istio, &intent.IstioInstall{}) }
 
 // hasSidecars reports whether the cluster's pods, or those of one of its apps, may have sidecars.
@@ -35,35 +35,35 @@ func (n *needs) hasAmbientPods() bool {
 func (e *checks) checkMesh(m intent.MeshFacts) {
 	stated, isStated := e.istio().MinorRelease()
 	if running, isKnown := (&intent.IstioInstall{Version: m.Release}).MinorRelease(); isStated && isKnown && running < stated {
-		e.add(response.LevelWarning, checkRelease, nil, "Correct istio.version in the record, or upgrade Istio.",
-			"istiod is release %s, and the record says %s, so istiod may get fields that it ignores.", m.Release, e.istio().Version)
+		e.add(response.LevelWarning, checkRelease, nil, "Correct istio.version in the cluster record, or upgrade Istio.",
+			"istiod is version %s, but the cluster record specifies %s, so istiod may receive fields that it ignores.", m.Release, e.istio().Version)
 	}
 	if !m.HasXDSSource && e.record.Delivery != intent.DeliverBundle {
-		e.add(response.LevelError, checkConfigSource, nil, upgradeIstiod, "Meshwright is not among istiod's configSources, so istiod lacks the configuration when it starts.")
+		e.add(response.LevelError, checkConfigSource, nil, upgradeIstiod, "Meshwright is not listed in istiod's configSources, so istiod does not load the configuration when it starts.")
 	}
 	if !m.DNSCapture && e.hasSidecars() {
 		e.add(response.LevelError, checkDNSCapture, nil, upgradeIstiod+" Then restart the pods.",
-			"DNS capture is off, so global names and the names of services in other clusters don't resolve.")
+			"DNS capture is disabled, so global names and the names of services in other clusters don't resolve.")
 	}
 	if rate, err := time.ParseDuration(m.DNSRefreshRate); err == nil && rate > maxDNSRefreshRate {
-		e.add(response.LevelWarning, checkDNSRefreshRate, nil, upgradeIstiod, "dnsRefreshRate is %s, so other clusters reach a new Service only after that time.", m.DNSRefreshRate)
+		e.add(response.LevelWarning, checkDNSRefreshRate, nil, upgradeIstiod, "dnsRefreshRate is %s, so it can take that long before other clusters can reach a new Service.", m.DNSRefreshRate)
 	}
 	if want, got := normalization(cmp.Or(e.istio().PathNormalization, intent.DecodeAndMergeSlashes)), normalization(m.PathNormalization); got != want && e.hasAmbientPods() {
 		e.add(errorIf(want == intent.DecodeAndMergeSlashes), checkPathNormalization, nil, upgradeIstiodOrRecord,
-			"Path normalization is %s, and the policies of ambient pods are written for %s, so a call may get around the paths of an access point.", got, want)
+			"Path normalization is %s, but the policies for ambient pods assume %s, so a call may bypass the path restrictions in a client's rules.", got, want)
 	}
 	if want := plan.RootNamespace(e.record); m.RootNamespace != want {
 		e.add(response.LevelError, checkRootNamespace, nil, upgradeIstiodOrRecord,
-			"Istio's root namespace is %s, and the record says %s, so policies may apply to the wrong pods.", m.RootNamespace, want)
+			"Istio's root namespace is %s, but the cluster record specifies %s, so policies may apply to the wrong pods.", m.RootNamespace, want)
 	}
 	if m.TrustDomain != e.record.TrustDomain {
 		e.add(response.LevelError, checkTrustDomain, nil, upgradeIstiodOrRecord+" Then restart the pods.",
-			"The trust domain is %s, and the record says %s, so other clusters refuse the identities of this one.", m.TrustDomain, e.record.TrustDomain)
+			"The trust domain is %s, but the cluster record specifies %s, so other clusters refuse this cluster's identities.", m.TrustDomain, e.record.TrustDomain)
 	}
 	for _, alias := range m.TrustDomainAliases {
 		if alias != e.record.TrustDomain && e.hasCallerIn(func(domain string) bool { return domain == alias }) {
-			e.add(response.LevelWarning, checkTrustDomain, nil, "Remove it from meshConfig.trustDomainAliases.",
-				"The trust domain %s of a calling cluster is an alias, so policies can't tell the two clusters apart.", alias)
+			e.add(response.LevelWarning, checkTrustDomain, nil, "Remove the alias from meshConfig.trustDomainAliases.",
+				"The trust domain %s of a calling cluster is listed as an alias, so policies can't distinguish the two clusters.", alias)
 		}
 	}
 }
@@ -86,31 +86,32 @@ func (e *checks) checkIstiods(k *intent.KubernetesFacts) {
 		istiods = slices.DeleteFunc(slices.Clone(istiods), func(i intent.IstiodFacts) bool { return i.Revision != want })
 		if len(istiods) == 0 {
 			istiods = k.Istiods
-			e.add(response.LevelWarning, checkRevision, nil, upgradeIstiodOrRecord, "No istiod has the record's revision %s, so no istiod deploys waypoints or other Gateway API gateways.", want)
+			e.add(response.LevelWarning, checkRevision, nil, upgradeIstiodOrRecord, "No istiod runs the Istio revision %s that the cluster record specifies, so waypoints and other Gateway API gateways are not deployed.", want)
 		}
 	}
 	for _, i := range istiods {
 		if i.ClusterDomain != e.record.ClusterDomain {
 			e.add(response.LevelError, checkClusterDomain, nil, upgradeIstiodOrRecord,
-				"istiod's cluster domain is %s, and the record says %s, so routes lead to unknown hosts.", i.ClusterDomain, e.record.ClusterDomain)
+				"istiod's cluster domain is %s, but the cluster record specifies %s, so routes point to unknown hosts.", i.ClusterDomain, e.record.ClusterDomain)
 		}
 		if len(e.record.IPFamilies) > 1 && (!i.DualStack || slices.ContainsFunc(e.facts.Meshes, func(m intent.MeshFacts) bool { return !m.DualStack })) {
 			e.add(response.LevelError, checkDualStack, nil, upgradeIstiodOrRecord+" Then restart the pods.",
-				"The record has both ipFamilies, and ISTIO_DUAL_STACK is not set, so calls to the IPv6 address of a global name fail.")
+				"The cluster record lists both ipFamilies, but ISTIO_DUAL_STACK is not set, so calls to a global name's IPv6 address fail.")
 		}
 		if !i.AcceptsAnyTrustDomain && slices.ContainsFunc(e.facts.Meshes, e.refusesCallers) {
 			e.add(response.LevelError, checkOtherTrustDomains, nil, upgradeIstiod,
-				"Sidecars refuse TLS from the trust domain of a cluster that calls this one, because PILOT_SKIP_VALIDATE_TRUST_DOMAIN is not set.").intents = e.callers.intents
+				"Sidecars refuse TLS connections from a calling cluster's trust domain, because PILOT_SKIP_VALIDATE_TRUST_DOMAIN is not set.").intents = e.callers.intents
 		}
 	}
-	if len(k.Roots) > 0 && k.Network != e.record.Network { // the agent reads both at once
+	if len(k.Roots) > 0 && k.Network != e.record.Network { // the agent reads the roots and the network label together
 		namespace := k.Istiods[0].Namespace
-		e.add(response.LevelWarning, checkNetwork, nil, "Correct the record, or set the label topology.istio.io/network of namespace "+namespace+".",
-			"Namespace %s is labeled with the network %q, and the record says %q, so istiod may take local pods for remote ones.", namespace, k.Network, e.record.Network)
+		e.add(response.LevelWarning, checkNetwork, nil, "Correct the cluster record, or set the label topology.istio.io/network on namespace "+namespace+".",
+			"Namespace %s is labeled with the network %q, but the cluster record specifies %q, so istiod may treat local pods as remote.", namespace, k.Network, e.record.Network)
 	}
 }
 
-// refusesCallers reports whether a caller has a trust domain that a mesh configuration does not list.
+// refusesCallers reports whether any calling cluster has a trust domain that the mesh configuration m does not
+// list.
 func (e *checks) refusesCallers(m intent.MeshFacts) bool {
 	isUnlisted := func(domain string) bool {
 		return domain != e.record.TrustDomain && !slices.Contains(m.TrustDomainAliases, domain) && !slices.Contains(m.OtherTrustDomains, domain)
@@ -118,7 +119,7 @@ func (e *checks) refusesCallers(m intent.MeshFacts) bool {
 	return e.hasSidecars() && e.hasCallerIn(isUnlisted)
 }
 
-// hasCallerIn reports whether the trust domain of a calling cluster matches.
+// hasCallerIn reports whether matches returns true for the trust domain of any calling cluster.
 func (e *checks) hasCallerIn(matches func(domain string) bool) bool {
 	return slices.ContainsFunc(e.callers.clusters, func(list []intent.Path) bool { return slices.ContainsFunc(e.trustDomainsOf(list), matches) })
 }
@@ -128,7 +129,7 @@ func (e *checks) trustDomainsOf(clusters []intent.Path) []string {
 	if _, isKnown := e.cache.trustDomains[key]; !isKnown {
 		domains := map[string]bool{}
 		for _, o := range e.state.RecordsOf(clusters) {
-			if o != nil { // a rollout may add the cluster
+			if o != nil { // the cluster may exist only in a rollout
 				domains[o.ClusterSpec().TrustDomain] = true
 			}
 		}
@@ -137,17 +138,20 @@ func (e *checks) trustDomainsOf(clusters []intent.Path) []string {
 	return e.cache.trustDomains[key]
 }
 
-// checkLocalities compares the labels of the nodes with the region and the zone of the record.
+// checkLocalities compares the Kubernetes nodes' topology labels with the region and zone in the cluster
+// record.
 func (e *checks) checkLocalities(localities []intent.Locality) {
 	var wrong []string
 	for _, l := range localities {
-		if e.record.Region != "" && l.Region != e.record.Region || e.record.Zone != "" && l.Zone != e.record.Zone {
+		hasWrongRegion := e.record.Region != "" && l.Region != e.record.Region
+		hasWrongZone := e.record.Zone != "" && l.Zone != e.record.Zone
+		if hasWrongRegion || hasWrongZone {
 			wrong = append(wrong, describeLocality(l))
 		}
 	}
 	if len(wrong) > 0 {
-		e.add(response.LevelWarning, checkLocality, nil, "Correct the record, or set the nodes' labels topology.kubernetes.io/region and topology.kubernetes.io/zone.",
-			"Nodes have the locality %s, and the record says %s, so callers don't prefer the nearest instance.",
+		e.add(response.LevelWarning, checkLocality, nil, "Correct the cluster record, or set the labels topology.kubernetes.io/region and topology.kubernetes.io/zone on the nodes.",
+			"The cluster's nodes have the locality %s, but the cluster record specifies %s, so callers don't prefer the nearest instance.",
 			strings.Join(wrong, " or "), describeLocality(intent.Locality{Region: e.record.Region, Zone: e.record.Zone}))
 	}
 }

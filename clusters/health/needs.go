@@ -11,24 +11,25 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// needs has everything that the intents expect of one cluster.
+// needs describes everything that the intents require of one cluster.
 type needs struct {
 	cluster  intent.Path
 	record   *intent.ClusterSpec
 	apps     []placedApp
-	gateways []*workload // that calls pass
+	gateways []*workload // the gateways that calls pass through
 
 	callers, callees peers
 }
 
-// peers are the other clusters that call this one with mutual TLS, or that it calls. Equal clusters
-// share the lists, which may therefore include the cluster itself.
+// peers lists the other clusters that call this cluster with mutual TLS, or that this cluster calls. Equivalent
+// clusters share the lists, so a list may include the cluster itself.
 type peers struct {
 	clusters [][]intent.Path
 	intents  [][]intent.Path // the clients that make these calls
 }
 
-// add adds the other ends of a call, unless the call stays within the cluster own.
+// add adds list, the clusters at the other end of call c, unless the call stays within the cluster named by
+// own.
 func (p *peers) add(own intent.Path, c *call, list []intent.Path) {
 	if len(list) == 0 || len(list) == 1 && list[0] == own {
 		return
@@ -44,7 +45,7 @@ type placedApp struct {
 	dataPlane intent.DataPlane
 }
 
-// app has the needs of an app that are the same on all its clusters.
+// app describes an app's requirements that are the same on all of its clusters.
 type app struct {
 	workloads          []*workload
 	incoming, outgoing []*call
@@ -55,27 +56,28 @@ type app struct {
 // workload is a service, a client or a gateway.
 type workload struct {
 	intent.Workload
-	intents  [][]intent.Path // that depend on the pods
-	group    intent.Path     // that owns the pods; "" for a gateway
-	account  string          // "" if any will do
+	intents  [][]intent.Path // the intents that depend on the pods
+	group    intent.Path     // the group that owns the pods; "" for a gateway
+	account  string          // the required service account; "" if any is acceptable
 	isInMesh bool
 
-	// hasNoCalls is true for an app that no intent allows anything. Only its identity matters.
+	// hasNoCalls is true for an app that is not allowed to make or receive any calls by an intent. Only its
+	// identity is checked.
 	hasNoCalls bool
 
 	gateway *intent.Gateway
 
-	// These describe a service.
+	// These fields are set only for a service.
 	ports      []intent.ServicePort
 	isHeadless bool
 	isEnforced bool // its policies refuse callers that are not clients
 }
 
-// call stands for all calls of one app to the services of another that have the same scope.
+// call represents all calls from one app to those services of another app that have the same scope.
 type call struct {
 	key        callKey
 	visibility state.Visibility
-	client     *intent.Object // the first one
+	client     *intent.Object // the first of clients
 	clients    []intent.Path
 }
 
@@ -85,7 +87,8 @@ type callKey struct {
 	scope                    intent.Scope
 }
 
-// appCache lets clusters share the needs of their apps. Rollouts give some clusters another State.
+// appCache lets clusters share their apps' requirements. It is keyed by State because, during a rollout, some
+// clusters see a different State.
 type appCache map[groupKey]map[string]*app
 
 type groupKey struct {
@@ -120,7 +123,7 @@ func gatewayWorkload(g *intent.Gateway) intent.Workload {
 	return intent.Workload{Namespace: g.Namespace, Selector: labels.Set(g.Selector).String(), Service: g.Name, IsGateway: true, Hosts: strings.Join(hosts, ",")}
 }
 
-// needsOf returns the needs of a cluster. Its cost does not depend on the size of the fleet.
+// needsOf returns what the intents require of cluster. Its cost does not depend on the size of the fleet.
 func (c appCache) needsOf(st *state.State, cluster intent.Path) *needs {
 	st = st.ForCluster(cluster)
 	n, object := &needs{cluster: cluster, record: &intent.ClusterSpec{}}, st.Get(cluster)
@@ -180,7 +183,7 @@ type listKey struct {
 
 func keyOf(list []intent.Path) listKey { return listKey{&list[0], len(list)} }
 
-// appsOf returns the needs of the apps that a group places, by name.
+// appsOf returns the requirements of the apps that group places, by app name.
 func appsOf(st *state.State, group *intent.Object) map[string]*app {
 	apps := map[string]*app{}
 	for _, p := range group.GroupSpec().Placements {
@@ -243,9 +246,10 @@ func appsOf(st *state.State, group *intent.Object) map[string]*app {
 	return apps
 }
 
-// addCaller adds the pods that make the calls of an intent. Intents that expect the same of the pods share a workload.
+// addCaller adds w, the pods that make the calls of the intent p. Intents with the same requirements for the
+// pods share a workload.
 func (a *app) addCaller(p intent.Path, w workload) {
-	if w.Selector == "" { // the pods can't be found
+	if w.Selector == "" { // the pods can't be identified without a selector
 		return
 	}
 	for _, known := range a.workloads {
@@ -268,7 +272,7 @@ func serviceWorkload(st *state.State, group, service *intent.Object) *workload {
 	}
 }
 
-// addCall adds the call of a client, unless it can't use mutual TLS.
+// addCall adds the client's call to calls, unless the call can't use mutual TLS.
 func addCall(calls []*call, st *state.State, in, client *intent.Object) []*call {
 	spec, visibility := in.ServiceSpec(), st.Visibility(in)
 	if !spec.HasSidecar() {

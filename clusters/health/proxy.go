@@ -13,26 +13,27 @@ func (e *checks) checkProxies(w *workload, f *intent.WorkloadFacts) {
 		pod := w.Namespace + "/" + p.Pod
 		readLog := fmt.Sprintf("Check that the pod can reach port 15012 of istiod, and read `kubectl -n %s logs %s -c istio-proxy`.", w.Namespace, p.Pod)
 		if all(f.Pods, func(p intent.PodFacts) bool { return p.DataPlane == intent.Ambient }) { // all projects share the ztunnel
-			pod, p.Message, readLog = p.Pod, "see its log.", "Read the log of that ztunnel."
+			pod, p.Message, readLog = p.Pod, "see the ztunnel's log.", "Check that ztunnel's log."
 		}
 		switch p.State {
 		case intent.ProxyPending:
 			e.add(response.LevelProgressing, checkProxySync, w, "", "Proxies of the pods with the label %s have not acknowledged the latest change yet.", describePods(w.Workload))
 		case intent.ProxyAbsent:
-			e.add(response.LevelError, checkProxySync, w, readLog, "The proxy of pod %s is not connected to istiod, so it receives no changes.", pod)
+			e.add(response.LevelError, checkProxySync, w, readLog, "The proxy in pod %s is not connected to istiod, so it receives no updates.", pod)
 		case intent.ProxyRejecting:
-			e.add(response.LevelError, checkProxyRejection, w, "Correct or delete the object that causes the error.", "The proxy of pod %s rejects its configuration: %s", pod, p.Message)
+			e.add(response.LevelError, checkProxyRejection, w, "Correct or delete the object that causes the error.", "The proxy in pod %s rejects its configuration: %s", pod, p.Message)
 		case intent.ProxyOldRoot:
 			e.add(response.LevelError, checkProxyRoot, w, "Restart the pods that started before the root CA was replaced.",
-				"Pod %s has a certificate from an earlier root CA, so its connections with newer pods fail.", pod)
-		default: // stale, or a state that only a newer agent knows
-			e.add(response.LevelError, checkProxySync, w, readLog, "The proxy of pod %s does not acknowledge istiod's updates, so it may use an old configuration.", pod)
+				"Pod %s has a certificate from a previous root CA, so its connections with newer pods fail.", pod)
+		default: // stale, or a state introduced by a newer agent
+			e.add(response.LevelError, checkProxySync, w, readLog, "The proxy in pod %s is not acknowledging istiod's updates, so its configuration may be stale.", pod)
 		}
 	}
 }
 
-// checkForeignPolicies reports the security policies from other sources that apply to a workload. The hub does
-// not know their rules. See https://istio.io/latest/docs/reference/config/security/authorization-policy/.
+// checkForeignPolicies reports the security policies that apply to a workload but are not managed by
+// Meshwright. The hub cannot see their rules. See
+// https://istio.io/latest/docs/reference/config/security/authorization-policy/.
 func (e *checks) checkForeignPolicies(w *workload, f *intent.WorkloadFacts) {
 	for _, p := range f.ForeignPolicies {
 		level, effect := response.LevelUnknown, "may refuse declared calls"
@@ -45,10 +46,10 @@ func (e *checks) checkForeignPolicies(w *workload, f *intent.WorkloadFacts) {
 		case !p.HasRules && (w.isEnforced || !isAllow):
 			continue // a default-deny policy changes nothing for pods that already have an allowlist
 		case isAllow && w.isEnforced:
-			level, effect = response.LevelError, "may admit callers that no intent allows"
+			level, effect = response.LevelError, "may allow callers that no intent allows"
 		}
 		e.add(level, checkForeignPolicy, w, "Delete the policy, or manage it with Meshwright: see `meshwright import --help`.",
-			"%s %s/%s does not come from Meshwright. It applies to the pods with the label %s, and %s.", p.Kind, p.Namespace, p.Name, describePods(w.Workload), effect,
+			"%s %s/%s is not managed by Meshwright. It applies to the pods with the label %s, and %s.", p.Kind, p.Namespace, p.Name, describePods(w.Workload), effect,
 		).onlyAllows = level == response.LevelError
 	}
 }

@@ -14,7 +14,7 @@ import (
 type Report struct {
 	cluster   intent.Path
 	facts     *intent.ClusterFacts // nil if no agent has reported any
-	isCurrent bool                 // the agent would have reported a change
+	isCurrent bool                 // the agent is connected and reporting, so the facts are up to date
 	findings  []*finding
 }
 
@@ -25,12 +25,12 @@ type finding struct {
 	message, fix string
 
 	workload *workload       // nil if the finding is about the whole cluster
-	intents  [][]intent.Path // that are affected; nil means all
-	port     int             // of the service; 0 means all
+	intents  [][]intent.Path // the affected intents; nil means all
+	port     int             // the affected service port; 0 means all
 	peer     intent.Path     // another cluster that the message names
 
 	isTotal    bool // all pods of the workload are affected
-	onlyAllows bool // it can admit a forbidden call, but can't fail an allowed one
+	onlyAllows bool // the problem can let a forbidden call through, but can't fail an allowed call
 }
 
 // healthOfLevel maps the levels that affect health to the state that they cause.
@@ -42,10 +42,11 @@ var healthOfLevel = map[response.Level]response.State{
 
 func (f *finding) affectsHealth() bool { return healthOfLevel[f.level] != "" }
 
-// concerns reports whether the finding affects the intent at p or one below it. The path "" stands for all intents.
+// concerns reports whether the finding affects the intent at p or any intent below it. The path "" stands for
+// all intents.
 func (f *finding) concerns(p intent.Path) bool {
 	switch p.Kind() {
-	case intent.KindRoutingRule: // the proxies of the clients apply it
+	case intent.KindRoutingRule: // the clients' proxies apply the route
 		p = p.Service()
 	case intent.KindIstioResource: // it may select any pods
 		p = p.Group()
@@ -53,7 +54,8 @@ func (f *finding) concerns(p intent.Path) bool {
 	if p == "" || f.intents == nil {
 		return true
 	}
-	// The pods of a client in another project affect that client, but not the service that admits it.
+	// A problem with the pods of a client in another project affects that client, but not the service that it
+	// calls.
 	if f.isAboutApp() && f.workload.Service == "" && f.workload.group.Project() != p.Project() && p.Kind() != intent.KindClient {
 		return false
 	}
@@ -65,20 +67,22 @@ func (f *finding) concerns(p intent.Path) bool {
 // isAboutApp reports whether the finding is about the pods of a project, and not about Istio or a gateway.
 func (f *finding) isAboutApp() bool { return f.workload != nil && !f.workload.IsGateway }
 
-// identity stays the same while a problem lasts, even if the affected pods are replaced.
+// identity returns a key for the finding that is stable while the problem lasts, even if the affected pods are
+// replaced.
 func (f *finding) identity() string {
 	w := cmp.Or(f.workload, &workload{})
 	return fmt.Sprintln(f.check.name, w.Namespace, cmp.Or(w.Service, w.Selector), f.port)
 }
 
-// Condition returns the health of the intent at p on this cluster, or for "" the health of the whole cluster.
-// The condition names no intent or pod, so every reader may see it, and equal clusters have equal conditions.
+// Condition returns the health of the intent at p on this cluster, or the health of the whole cluster if p is
+// "". The condition names no intent or pod, so any reader may see it, and equivalent clusters have equal
+// conditions.
 func (r *Report) Condition(p intent.Path) response.Condition {
 	return r.condition(func(f *finding) bool { return f.concerns(p) })
 }
 
-// Enforcement is like [Report.Condition], but considers only whether the proxies have received
-// the configuration. It tells whether a revocation is in effect.
+// Enforcement is like [Report.Condition], but considers only whether the proxies have received the
+// configuration. It shows whether a revocation has taken effect.
 func (r *Report) Enforcement(p intent.Path) response.Condition {
 	return r.condition(func(f *finding) bool {
 		isBehind := f.check == checkProxySync || f.check == checkProxyRejection
@@ -90,7 +94,7 @@ func (r *Report) Enforcement(p intent.Path) response.Condition {
 func (r *Report) condition(includes func(*finding) bool) response.Condition {
 	switch {
 	case r.facts == nil:
-		return response.Condition{State: response.StateUnknown, Reason: checkFacts.name, Message: "no agent reports on the cluster"}
+		return response.Condition{State: response.StateUnknown, Reason: checkFacts.name, Message: "no agent is reporting for the cluster"}
 	case !r.isCurrent:
 		return response.Condition{State: response.StateUnknown, Reason: checkFacts.name, Message: "the agent's last report may be out of date"}
 	}
@@ -110,7 +114,7 @@ func (r *Report) condition(includes func(*finding) bool) response.Condition {
 	return out
 }
 
-// Key is equal for clusters on which the same intents have the same health.
+// Key returns a string that is equal for clusters on which the same intents have the same health.
 func (r *Report) Key() string {
 	if !r.isCurrent {
 		return r.Condition("").Message
@@ -128,13 +132,15 @@ func (r *Report) Key() string {
 	return key.String()
 }
 
-// SeesProxies reports whether the agent currently compares the cluster's pods with the proxies that istiod knows.
+// SeesProxies reports whether the agent is currently able to compare the cluster's pods with the proxies that
+// are connected to istiod.
 func (r *Report) SeesProxies() bool {
 	return r.isCurrent && r.facts.Kubernetes != nil && len(r.facts.Meshes) > 0 && len(r.facts.Errors) == 0
 }
 
-// Findings returns the findings that concern the intent at p, or all for "". It leaves out and counts the
-// findings about intents that canSee rejects, and names another cluster only if canRead accepts it.
+// Findings returns the findings that affect the intent at p, or all findings if p is "". Findings about intents
+// that canSee denies are omitted and counted in hidden. A message names another cluster only if canRead allows
+// it.
 func (r *Report) Findings(p intent.Path, canSee, canRead func(intent.Path) bool) (out []response.ClusterFinding, hidden int) {
 	out = []response.ClusterFinding{}
 	isListed := map[string]bool{} // the same pods may be both a service and a client
@@ -151,14 +157,15 @@ func (r *Report) Findings(p intent.Path, canSee, canRead func(intent.Path) bool)
 
 		message := f.message
 		if f.peer != "" && !canRead(f.peer) {
-			message = strings.ReplaceAll(message, f.peer.ClusterName(), "another cluster")
+			message = strings.Replace(message, " of cluster "+f.peer.ShortClusterName(), " of another cluster", 1)
 		}
 		out = append(out, response.ClusterFinding{Level: f.level, Check: f.check.name, Message: message, Fix: f.fix, Intent: subject})
 	}
 	return out, hidden
 }
 
-// visibleSubject returns the cluster or an intent that a finding is about, or "" if the reader may see none.
+// visibleSubject returns the cluster or intent that the finding is about, or "" if the reader is not allowed to
+// see any of its subjects.
 func (f *finding) visibleSubject(cluster intent.Path, canSee func(intent.Path) bool) intent.Path {
 	subjects := []intent.Path{""} // Envoy's error at a shared gateway may quote the routes of any project
 	if f.isAboutApp() {

@@ -10,7 +10,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Problems returns a hash of each error of a cluster. A rollout stores the hashes when it reaches the cluster.
+// Problems returns a hash of each of the cluster's current errors. A rollout stores the hashes when it reaches
+// the cluster, so that it can ignore preexisting problems.
 func (v *Evaluator) Problems(cluster intent.Path) (hashes []uint32) {
 	r := v.Report(cluster, true)
 	for _, f := range r.findings {
@@ -26,8 +27,8 @@ func (r *Report) hash(f *finding) uint32 {
 	return crc32.ChecksumIEEE([]byte(string(r.cluster) + " " + f.identity()))
 }
 
-// RolloutCondition returns the health of a rollout's change on this cluster. It ignores the problems that
-// existed before the change, and those of other projects' pods.
+// RolloutCondition returns the health of a rollout's change on this cluster. It ignores problems that existed
+// before the change, and problems with other projects' pods.
 func (r *Report) RolloutCondition(st *state.State, rollout *intent.RolloutSpec) response.Condition {
 	changesCluster := rollout.HasProject("")
 	return r.condition(func(f *finding) bool {
@@ -45,7 +46,7 @@ func (r *Report) RolloutCondition(st *state.State, rollout *intent.RolloutSpec) 
 	})
 }
 
-// HasRejection reports whether a proxy that rejects its configuration is among the reasons for a condition.
+// HasRejection reports whether the reasons for c include a proxy that rejects its configuration.
 func HasRejection(c response.Condition) bool {
 	return strings.Contains(c.Reason, checkProxyRejection.name)
 }

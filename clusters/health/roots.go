@@ -11,10 +11,10 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// trust has the fingerprints of a mesh's root certificates, and of the others that it accepts.
+// trust holds the fingerprints of a mesh's own root certificates, and of the other roots that it accepts.
 type trust struct{ roots, others []string }
 
-// trustOf returns the roots in a cluster's facts. It is false if they are unknown.
+// trustOf returns the roots in a cluster's facts. isKnown is false if the facts contain no roots.
 func trustOf(f *intent.ClusterFacts) (t trust, isKnown bool) {
 	if f == nil || f.Kubernetes == nil {
 		return t, false
@@ -26,22 +26,24 @@ func trustOf(f *intent.ClusterFacts) (t trust, isKnown bool) {
 	return t, len(t.roots) > 0
 }
 
-// allowsMutualTLS reports whether each of two meshes accepts a root of the other. While a mesh has
-// several roots, the facts don't say which one signs.
+// allowsMutualTLS reports whether t and peer each accept at least one of the other's roots. If a mesh has
+// several roots, the facts don't show which of them signs certificates.
 func (t trust) allowsMutualTLS(peer trust) bool { return t.accepts(peer) && peer.accepts(t) }
 
 func (t trust) accepts(peer trust) bool {
 	return slices.ContainsFunc(peer.roots, func(root string) bool { return slices.Contains(t.roots, root) || slices.Contains(t.others, root) })
 }
 
-// A trustGroup stands for the clusters with the same roots. The roots are empty if they are unknown or were reported long ago.
+// A trustGroup represents the clusters that have the same roots. The roots are empty if they are unknown or
+// stale.
 type trustGroup struct {
 	trust
 	first intent.Path
 	size  int
 }
 
-// groupByTrust groups a list of clusters once for all clusters that share the list.
+// groupByTrust groups the clusters in list by their roots. The result is cached for all clusters that share the
+// list.
 func (v *Evaluator) groupByTrust(list []intent.Path) []trustGroup {
 	if groups, isKnown := v.trusts[keyOf(list)]; isKnown {
 		return groups
@@ -63,14 +65,14 @@ func (v *Evaluator) groupByTrust(list []intent.Path) []trustGroup {
 	return groups
 }
 
-// compareRoots compares the cluster's roots with those of the clusters that it calls or is called by.
+// compareRoots compares the cluster's roots with the roots of the clusters that it calls or is called by.
 func (e *checks) compareRoots(v *Evaluator) {
 	own, isKnown := trustOf(e.facts)
 	if !isKnown {
 		return
 	}
 	var different, unknown intent.Path // the first peer of each kind
-	isOutlier := false                 // one shop with a wrong root must not degrade the data center of all shops
+	isOutlier := false                 // one shop with the wrong root must not degrade the data center that serves all shops
 	for _, list := range slices.Concat(e.callers.clusters, e.callees.clusters) {
 		agree, disagree := 0, 0
 		for _, g := range v.groupByTrust(list) {
@@ -94,15 +96,15 @@ func (e *checks) compareRoots(v *Evaluator) {
 	}
 	if unknown != "" && unknown != e.cluster { // one offline shop must not hide the health of a data center
 		e.add(response.LevelInfo, checkRootCA, nil, "Run `meshwright doctor` for that cluster.",
-			"The root CA of %s is unknown or was reported long ago, so it was not compared with this cluster's.", unknown.ClusterName()).peer = unknown
+			"The root CA of cluster %s is unknown or out of date, so it was not compared with this cluster's root CA.", unknown.ShortClusterName()).peer = unknown
 	}
 }
 
 func differentRoots(own trust, peer intent.Path) *finding {
 	return &finding{
 		level: response.LevelError, check: checkRootCA, peer: peer,
-		message: fmt.Sprintf("The root CA here, with the fingerprint %.16s, is not that of %s, so calls between them fail with 503.", own.roots[0], peer.ClusterName()),
-		fix:     "Give the cluster that differs a CA below the fleet's root in the Secret cacerts. Then restart its istiod and its pods.",
+		message: fmt.Sprintf("This cluster's root CA (fingerprint %.16s) differs from the root CA of cluster %s, so calls between them fail with 503.", own.roots[0], peer.ShortClusterName()),
+		fix:     "In the cluster that differs, put a CA signed by the fleet's root into the cacerts Secret. Then restart that cluster's istiod and pods.",
 	}
 }
 
@@ -110,9 +112,9 @@ func differentRoots(own trust, peer intent.Path) *finding {
 const caRenewalPeriod = 30 * 24 * time.Hour
 
 func (e *checks) checkCAExpiry(now time.Time) {
-	renew := "Renew the certificate in the Secret cacerts."
+	renew := "Renew the certificate in the cacerts Secret."
 	if e.record.MeshCA == intent.CAFromHub {
-		renew = "The agent renews it when it reaches the hub. Check the expiry of the issuing CA with `meshwright ca status`."
+		renew = "The agent renews the mesh CA when it can reach the hub. Check when the issuing CA expires with `meshwright ca status`."
 	}
 	for _, m := range e.facts.Meshes {
 		if m.CAExpiry.IsZero() || m.CAExpiry.Sub(now) > caRenewalPeriod {
@@ -130,7 +132,7 @@ func (e *checks) checkCAExpiry(now time.Time) {
 // caReloadTime is how long istiod may take to load a new CA. The kubelet updates a mounted Secret about once a minute.
 const caReloadTime = 5 * time.Minute
 
-// checkCARenewal checks that istiod uses a version of the CA from the hub.
+// checkCARenewal checks that istiod uses the given version of the hub-issued mesh CA.
 func (e *checks) checkCARenewal(version string, now time.Time) {
 	switch ca := e.facts.MeshCA; {
 	case e.record.MeshCA != intent.CAFromHub:
@@ -145,6 +147,6 @@ func (e *checks) checkCARenewal(version string, now time.Time) {
 		e.add(response.LevelProgressing, checkMeshCA, nil, "", "istiod has not loaded the latest mesh CA yet.")
 	default:
 		e.add(response.LevelWarning, checkMeshCA, nil, "Check the cluster's clock, and that istiod has ISTIO_MULTIROOT_MESH=true. Then restart istiod.",
-			"istiod does not use the mesh CA in the Secret cacerts.")
+			"istiod is not using the mesh CA in the cacerts Secret.")
 	}
 }

@@ -22,7 +22,7 @@ func TestCARenewal(t *testing.T) {
 		{"2", &intent.MeshCAFacts{Version: "1", ExpiresAt: loaded}, "Progressing The agent has not installed the latest mesh CA yet."},
 		{"2", &intent.MeshCAFacts{Message: "forbidden"}, "Warning The agent can't install or renew the mesh CA: forbidden."},
 		{"2", &intent.MeshCAFacts{Version: "2", IssuedAt: now, ExpiresAt: other}, "Progressing istiod has not loaded the latest mesh CA yet."},
-		{"2", &intent.MeshCAFacts{Version: "2", IssuedAt: now.Add(-time.Hour), ExpiresAt: other}, "Warning istiod does not use the mesh CA in the Secret cacerts."},
+		{"2", &intent.MeshCAFacts{Version: "2", IssuedAt: now.Add(-time.Hour), ExpiresAt: other}, "Warning istiod is not using the mesh CA in the cacerts Secret."},
 	} {
 		e := checks{
 			needs: &needs{record: &intent.ClusterSpec{MeshCA: intent.CAFromHub}},

@@ -12,7 +12,7 @@ import (
 // describePods names the pods of a workload in a message.
 func describePods(w intent.Workload) string { return w.Selector + " in namespace " + w.Namespace }
 
-// all reports whether a list has elements, and each of them matches.
+// all reports whether list is not empty and matches returns true for every element.
 func all[T any](list []T, matches func(T) bool) bool {
 	return len(list) > 0 && !slices.ContainsFunc(list, func(element T) bool { return !matches(element) })
 }
@@ -25,7 +25,7 @@ func unreadyLevel(f *intent.WorkloadFacts) response.Level {
 	return response.LevelError
 }
 
-// checkWorkload checks the pods of a service or a client, and the Service of the former.
+// checkWorkload checks the pods of a service or a client. For a service, it also checks the Kubernetes Service.
 func (e *checks) checkWorkload(w *workload, plane intent.DataPlane) {
 	if w.hasNoCalls {
 		e.checkAccounts(w, cmp.Or(e.workloads[w.Workload], &intent.WorkloadFacts{}).Pods)
@@ -37,11 +37,11 @@ func (e *checks) checkWorkload(w *workload, plane intent.DataPlane) {
 	}
 	isService, hasOtherPods := w.Service != "", f.Service != nil && f.Service.HasOtherPods
 	switch {
-	case hasOtherPods: // they may serve the calls
+	case hasOtherPods: // the other pods may serve the calls
 	case len(f.Pods) == 0: // a CronJob between runs, or a Deployment that is scaled to zero
 		e.add(response.LevelInfo, checkPods, w, "If the app should be running, check its labels and its placement.", "No pod has the label %s.", describePods(w.Workload)).isTotal = true
 	case isService && !f.HasReadyPod:
-		e.add(unreadyLevel(f), checkPods, w, "Read the pods' events and logs.", "No pod with the label %s is ready.", describePods(w.Workload)).isTotal = !f.IsStarting
+		e.add(unreadyLevel(f), checkPods, w, "Check the pods' events and logs.", "No pod with the label %s is ready.", describePods(w.Workload)).isTotal = !f.IsStarting
 	}
 
 	if w.isInMesh {
@@ -63,9 +63,9 @@ func (e *checks) checkInjection(w *workload, pods []intent.PodFacts, plane inten
 	namespaces := e.facts.Kubernetes.Namespaces
 	i := slices.IndexFunc(namespaces, func(n intent.NamespaceFacts) bool { return n.Name == w.Namespace })
 	if i < 0 {
-		return // it has no pods either
+		return // the namespace doesn't exist, so there are no pods
 	}
-	// A revision's label may be a tag, so any value counts.
+	// The revision label may name a revision tag, so accept any value.
 	injects := namespaces[i].Injection == "enabled" || namespaces[i].Injection == "" && namespaces[i].Revision != ""
 	hasWrongPlane := slices.ContainsFunc(pods, func(p intent.PodFacts) bool {
 		return p.DataPlane == "" || plane != intent.Mixed && p.DataPlane != plane
@@ -75,25 +75,26 @@ func (e *checks) checkInjection(w *workload, pods []intent.PodFacts, plane inten
 	switch {
 	case hasWrongPlane && plane == intent.Ambient:
 		e.add(response.LevelError, checkInjection, w, "Set the label istio.io/dataplane-mode=ambient and remove any sidecar, or correct dataPlane.",
-			"Pods with the label %s are not in ambient mode, so the generated policies don't fit them.", describePods(w.Workload)).isTotal = isOutside
+			"Pods with the label %s are not in ambient mode, so the generated policies don't work for them.", describePods(w.Workload)).isTotal = isOutside
 	case hasWrongPlane:
-		fix := "Restart the pods, and check that no label of theirs turns injection off."
+		fix := "Restart the pods, and check that none of their labels disables injection."
 		if !injects {
 			fix = e.injectionFix(w.Namespace) + " Then restart the pods."
 		}
-		e.add(response.LevelError, checkInjection, w, fix, "Pods with the label %s have no sidecar, so they enforce no policy and reach no other cluster.", describePods(w.Workload)).isTotal = isOutside
+		e.add(response.LevelError, checkInjection, w, fix, "Pods with the label %s have no sidecar, so they don't enforce policies and can't reach other clusters.", describePods(w.Workload)).isTotal = isOutside
 	case plane == intent.Sidecar && !injects && needsLabel:
-		e.add(response.LevelWarning, checkInjection, w, e.injectionFix(w.Namespace), "Namespace %s has no label for sidecar injection, so its next pods get no sidecar.", w.Namespace)
+		e.add(response.LevelWarning, checkInjection, w, e.injectionFix(w.Namespace), "Namespace %s is not labeled for sidecar injection, so new pods will not have a sidecar.", w.Namespace)
 	}
 	lacksCapture := func(p intent.PodFacts) bool { return p.DataPlane == intent.Sidecar && !p.DNSCapture }
-	isOff := slices.ContainsFunc(e.facts.Meshes, func(m intent.MeshFacts) bool { return !m.DNSCapture }) // that has its own finding
+	isOff := slices.ContainsFunc(e.facts.Meshes, func(m intent.MeshFacts) bool { return !m.DNSCapture }) // reported by a separate finding
 	if w.Service == "" && !isOff && slices.ContainsFunc(pods, lacksCapture) {
 		e.add(response.LevelError, checkDNSCapture, w, "Restart the pods: a sidecar reads the setting only when its pod is created.",
-			"Pods with the label %s run without DNS capture, so global names don't resolve there.", describePods(w.Workload))
+			"Pods with the label %s run without DNS capture, so they can't resolve global names.", describePods(w.Workload))
 	}
 }
 
-// checkHBONE looks for sidecars of a service that started before Istio had ambient mode. ztunnel sends them plain text.
+// checkHBONE looks for a service's sidecars that started before ambient mode was installed. ztunnel sends
+// plaintext to such sidecars.
 func (e *checks) checkHBONE(w *workload, pods []intent.PodFacts, plane intent.DataPlane) {
 	lacksHBONE := func(p intent.PodFacts) bool { return p.DataPlane == intent.Sidecar && !p.AcceptsHBONE }
 	if plane == intent.Ambient || !slices.ContainsFunc(pods, lacksHBONE) || !e.hasAmbientPods() {
@@ -115,29 +116,29 @@ func (e *checks) injectionFix(namespace string) string {
 	return fmt.Sprintf("Run `kubectl label --overwrite namespace %s %s`.", namespace, label)
 }
 
-// checkAccounts compares the service accounts of the pods with that of the intents.
+// checkAccounts compares the pods' service accounts with the service account in the intents.
 func (e *checks) checkAccounts(w *workload, pods []intent.PodFacts) {
 	i := slices.IndexFunc(pods, func(p intent.PodFacts) bool { return p.ServiceAccount != w.account })
 	if w.account == "" || i < 0 {
 		return
 	}
-	level, source, effect := response.LevelError, "the client's serviceAccount", "their calls get 403"
+	level, source, effect := response.LevelError, "the client's serviceAccount", "their calls fail with 403"
 	if w.Service != "" {
-		level, source, effect = errorIf(len(e.callers.clusters) > 0), "the app's serviceAccount in its group", "callers on other clusters refuse them"
+		level, source, effect = errorIf(len(e.callers.clusters) > 0), "the app's serviceAccount in its group", "callers in other clusters refuse to connect to them"
 	}
 	if w.hasNoCalls {
-		level, source, effect = response.LevelWarning, "the app's serviceAccount in its group", "they have the access of that other account"
+		level, source, effect = response.LevelWarning, "the app's serviceAccount in its group", "they have the permissions of the wrong service account"
 	}
 	f := e.add(level, checkServiceAccount, w, "Set serviceAccountName in the pods, or correct "+source+".",
-		"Pods with the label %s run as %s, and the intent says %s, so %s.", describePods(w.Workload), pods[i].ServiceAccount, w.account, effect)
+		"Pods with the label %s run as service account %s, but the intent specifies %s, so %s.", describePods(w.Workload), pods[i].ServiceAccount, w.account, effect)
 	f.isTotal = all(pods, func(p intent.PodFacts) bool { return p.ServiceAccount != w.account })
 }
 
 // checkService compares a Kubernetes Service with its intent.
 func (e *checks) checkService(w *workload, f *intent.WorkloadFacts) {
 	s, name := f.Service, w.Namespace+"/"+w.Service
-	if s == nil { // without pods, the intent may just be ahead of the app's deployment
-		e.add(errorIf(len(f.Pods) > 0), checkService, w, "Create it, or correct serviceName.", "Service %s does not exist.", name).isTotal = true
+	if s == nil { // if there are no pods, the app may simply not be deployed yet
+		e.add(errorIf(len(f.Pods) > 0), checkService, w, "Create the Service, or correct serviceName.", "Service %s does not exist.", name).isTotal = true
 		return
 	}
 	e.checkLabels(w, name, f)
@@ -150,7 +151,7 @@ func (e *checks) checkService(w *workload, f *intent.WorkloadFacts) {
 		first := len(e.findings)
 		i := slices.IndexFunc(s.Ports, func(p intent.PortFacts) bool { return p.Port == want.Port })
 		switch {
-		case want.Protocol == "UDP": // no proxy carries it
+		case want.Protocol == "UDP": // Istio doesn't proxy UDP
 		case i < 0:
 			e.add(response.LevelError, checkService, w, "Add the port to the Service, or correct the intent.", "Service %s has no port %d.", name, want.Port).isTotal = true
 		default:
@@ -170,16 +171,16 @@ func (e *checks) checkLabels(w *workload, service string, f *intent.WorkloadFact
 		e.add(response.LevelError, checkLabels, w, correctSelector, "Service %s selects pods without the label %s, which the policies don't protect.", service, w.Selector)
 	case s.MissesPods && s.HasUnselectedPods:
 		e.add(response.LevelError, checkService, w, correctSelector, "Service %s selects none of the pods with the label %s.", service, w.Selector).isTotal = true
-	case s.MissesPods: // such as the read replicas of a database, while there is only the primary
-		e.add(response.LevelInfo, checkPods, w, "", "Service %s selects no pod.", service).isTotal = true
+	case s.MissesPods: // such as a Service for a database's read replicas while only the primary exists
+		e.add(response.LevelInfo, checkPods, w, "", "Service %s selects no pods.", service).isTotal = true
 	case s.HasUnselectedPods: // this is normal for a blue-green deployment
-		e.add(response.LevelWarning, checkLabels, w, "If they belong to another app, add a label that tells the apps apart.",
-			"Some pods with the label %s are not behind Service %s, but its policies apply to them.", w.Selector, service)
+		e.add(response.LevelWarning, checkLabels, w, "If those pods belong to another app, add a label that distinguishes the two apps.",
+			"Some pods with the label %s are not selected by Service %s, but its policies still apply to them.", w.Selector, service)
 	}
 
 	for _, selector := range f.Service.Overlaps {
-		found := e.add(response.LevelError, checkLabels, w, "Add a label to that app that tells the apps apart.",
-			"The pods of Service %s also match the label %s of another app, so the clients of that app can call them.", service, selector)
+		found := e.add(response.LevelError, checkLabels, w, "Add a label to the other app that distinguishes the two apps.",
+			"The pods of Service %s also match another app's label %s, so that app's clients can call them.", service, selector)
 		for _, a := range e.apps {
 			for _, other := range a.workloads {
 				if other.Namespace == w.Namespace && other.Selector == selector && other.Service != "" {
@@ -190,14 +191,15 @@ func (e *checks) checkLabels(w *workload, service string, f *intent.WorkloadFact
 	}
 }
 
-// checkLocalServices looks for Services that have the name of a service in other clusters.
+// checkLocalServices looks for local Kubernetes Services that have the same name as a service that runs only in
+// other clusters.
 func (e *checks) checkLocalServices() {
 	for _, n := range e.facts.Kubernetes.Namespaces {
 		for _, name := range n.OtherServices {
 			for _, a := range e.apps {
 				if client := a.called[[2]string{n.Name, name}]; client != "" {
 					e.add(response.LevelWarning, checkLocalService, &workload{intents: [][]intent.Path{{client}}, group: client.Group()}, "Place the app on this cluster, or delete the Service.",
-						"Service %s/%s exists here although its app is not placed here, so no policy protects it, and calls by its Kubernetes name may stay in this cluster.", n.Name, name)
+						"Service %s/%s exists in this cluster, but its app is not placed here, so no policy protects it, and calls to its Kubernetes name may stay in this cluster.", n.Name, name)
 				}
 			}
 		}
@@ -209,13 +211,13 @@ func (e *checks) checkPort(w *workload, service string, want intent.ServicePort,
 	switch i := slices.IndexFunc(got.TargetPorts, func(port int) bool { return port != want.PodPort() }); {
 	case i < 0:
 	case got.TargetPorts[i] == 0:
-		e.add(response.LevelError, checkTargetPort, w, "Name the port in the pods' containers.", "Port %d of Service %s leads to a port name that its pods don't have.", want.Port, service)
+		e.add(response.LevelError, checkTargetPort, w, "Name the port in the pods' containers.", "Port %d of Service %s targets a named port that its pods don't have.", want.Port, service)
 	case want.TargetPort == 0:
 		e.add(response.LevelWarning, checkTargetPort, w, correctTarget,
-			"Port %d of Service %s leads to port %d of the pods, and the intent has no targetPort, so a policy for that port refuses its callers.", want.Port, service, got.TargetPorts[i])
+			"Port %d of Service %s targets pod port %d, but the intent has no targetPort, so a policy for that port refuses its callers.", want.Port, service, got.TargetPorts[i])
 	default:
 		e.add(response.LevelError, checkTargetPort, w, correctTarget,
-			"Port %d of Service %s leads to port %d of the pods, and the intent says %d, so policies have the wrong port.", want.Port, service, got.TargetPorts[i], want.TargetPort)
+			"Port %d of Service %s targets pod port %d, but the intent specifies %d, so policies use the wrong port.", want.Port, service, got.TargetPorts[i], want.TargetPort)
 	}
 	if !w.isInMesh {
 		return
@@ -233,9 +235,9 @@ func (e *checks) checkPort(w *workload, service string, want intent.ServicePort,
 	fix := "Name the port " + intent.PortName(want.Protocol, want.Port) + ", or set its appProtocol."
 	if got.Protocol == "" {
 		e.add(response.LevelWarning, checkPortName, w, fix,
-			"Port %d of Service %s names no protocol, so Istio guesses it, which stalls protocols in which the server speaks first.", want.Port, service)
+			"Port %d of Service %s declares no protocol, so Istio detects it automatically, which stalls server-first protocols.", want.Port, service)
 	} else {
 		// A proxy that forwards TCP also forwards HTTP.
-		e.add(errorIf(want.Protocol != "TCP"), checkPortName, w, fix+" If it does speak "+string(got.Protocol)+", set that protocol in the intent.", "Istio takes port %d of Service %s for %s, and the intent says %s.", want.Port, service, got.Protocol, want.Protocol)
+		e.add(errorIf(want.Protocol != "TCP"), checkPortName, w, fix+" If the port really uses "+string(got.Protocol)+", set that protocol in the intent.", "Istio treats port %d of Service %s as %s, but the intent specifies %s.", want.Port, service, got.Protocol, want.Protocol)
 	}
 }

@@ -14,23 +14,24 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// reasonsToLeave has the kinds that only the API server can give istiod.
+// reasonsToLeave lists the kinds that istiod must read from the API server, with the reason for each.
 var reasonsToLeave = map[resource.TypeID]string{
-	resource.EnvoyFilter:   "istiod would apply it twice while there are two copies: to move it, delete it here and write it as an Istio resource",
-	resource.WasmPlugin:    "istiod takes it only from the API server: to move it, write it as a TrafficExtension",
-	resource.WorkloadGroup: "workloads register only with those of the API server",
+	resource.EnvoyFilter:   "istiod would apply it twice while there are two copies: to move it, delete it from the cluster and write it as an IstioResource",
+	resource.WasmPlugin:    "istiod reads this kind only from the API server: to move it, rewrite it as a TrafficExtension",
+	resource.WorkloadGroup: "workloads can register only with WorkloadGroups in the API server",
 }
 
 // rolloutControllers are the field managers that shift traffic by editing Istio's objects.
 var rolloutControllers = []string{"rollouts-controller", "flagger"}
 
-// findWriter says who writes to an object in the API server, or returns "". Such an object is not
-// imported: istiod would use Meshwright's copy, which has no status and misses each later edit.
+// findWriter describes the controller that writes to o in the API server, or returns "" if there is none. Such
+// an object is not imported, because istiod would use Meshwright's copy, which has no status and would miss all
+// later edits.
 func (c *Cluster) findWriter(t *resource.Type, o *unstructured.Unstructured) string {
 	isRolloutController := func(f metav1.ManagedFieldsEntry) bool { return slices.Contains(rolloutControllers, f.Manager) }
 	switch annotations := o.GetAnnotations(); {
 	case t.ID == resource.ServiceEntry && c.needsAllocatedAddress(t, o):
-		return "its calls need the address that istiod allocates only in the API server: to move it, give it addresses or write an external service"
+		return "calls to it need an address that istiod allocates only in the API server: to move it, specify its addresses or replace it with an external service"
 	case t.ID == resource.WorkloadEntry && (annotations["proxy.istio.io/health-checks-enabled"] != "" || annotations["istio.io/autoRegistrationGroup"] != ""):
 		return "istiod records its workload's health and connection only in the API server"
 	case slices.ContainsFunc(o.GetManagedFields(), isRolloutController):
@@ -47,7 +48,8 @@ func (c *Cluster) needsAllocatedAddress(t *resource.Type, o *unstructured.Unstru
 		strings.EqualFold(o.GetLabels()["networking.istio.io/enable-autoallocate-ip"], "false") {
 		return false
 	}
-	// An object without a UID is handwritten, and says nothing about its status. istiod allocates by default.
+	// An object without a UID was written by hand, so its missing status means nothing. istiod allocates
+	// addresses by default.
 	if allocated, _, _ := unstructured.NestedSlice(o.Object, "status", "addresses"); len(allocated) == 0 && o.GetUID() != "" {
 		return false
 	}
@@ -57,26 +59,26 @@ func (c *Cluster) needsAllocatedAddress(t *resource.Type, o *unstructured.Unstru
 	})
 }
 
-// findReader says who reads an object from the API server, or returns "". Such an object is imported, but
-// not handed over. parents are the results of [routeParents].
+// findReader describes the component that reads o from the API server, or returns "" if there is none. Such an
+// object is imported, but is not deleted from the API server. parents is the result of [routeParents].
 func (c *Cluster) findReader(o *unstructured.Unstructured, parents map[objectKey]bool) string {
 	isForDNS := func(key string) bool { return strings.HasPrefix(key, "external-dns.alpha.kubernetes.io/") }
 	switch isDeclared := c.Spec.DataPlane.HasZtunnel(); {
 	case plan.IsForZtunnel(o.GetKind()) && isDeclared:
-		return "from which alone ztunnel gets it"
+		return "because ztunnel is configured only from there"
 	case plan.IsForZtunnel(o.GetKind()) && c.HasZtunnel:
-		return "from which alone ztunnel gets it: set the cluster's dataPlane, so that `meshwright install` keeps it up to date"
+		return "because ztunnel is configured only from there: set the cluster's dataPlane, so that `meshwright install` keeps the object up to date"
 	case parents[keyOf(o)]:
-		return "where the routes of the Gateway API look for their parent"
+		return "where Gateway API routes look up their parent"
 	case slices.ContainsFunc(slices.Collect(maps.Keys(o.GetAnnotations())), isForDNS):
 		return "where ExternalDNS reads it"
 	case len(o.GetFinalizers()) > 0:
-		return "where the controller of its finalizer " + o.GetFinalizers()[0] + " reads it"
+		return "where the controller for its finalizer " + o.GetFinalizers()[0] + " reads it"
 	}
 	return ""
 }
 
-// routeParents returns the objects to which routes of the Gateway API are attached.
+// routeParents returns the objects that Gateway API routes are attached to.
 func routeParents(objects []unstructured.Unstructured) map[objectKey]bool {
 	parents := map[objectKey]bool{}
 	for _, o := range objects {

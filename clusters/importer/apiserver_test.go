@@ -23,23 +23,23 @@ func TestObjectsNeededInAPIServer(t *testing.T) {
 		change  func(*Cluster)
 		want    string // the decision, "stays" or "goes", and the start of the reason
 	}{
-		"an allocated address":     {entry + ", uid: u" + tcp + allocated, nil, "leave stays its calls need the address"},
+		"an allocated address":     {entry + ", uid: u" + tcp + allocated, nil, "leave stays calls to it need an address"},
 		"no allocation":            {entry + ", uid: u" + tcp + "}}", nil, "take goes"},
-		"an unknown status":        {entry + tcp + "}}", nil, "leave stays its calls need the address"},
+		"an unknown status":        {entry + tcp + "}}", nil, "leave stays calls to it need an address"},
 		"allocation turned off":    {entry + ", labels: {networking.istio.io/enable-autoallocate-ip: 'false'}" + tcp + "}}", nil, "take goes"},
 		"an address of its own":    {entry + tcp + ", addresses: [192.0.2.1]}}", nil, "take goes"},
 		"HTTP by DNS":              {entry + ", uid: u" + http + allocated, nil, "take goes"},
-		"HTTP to endpoints":        {entry + ", uid: u" + http + ", endpoints: [{address: 192.0.2.1}]" + allocated, nil, "leave stays its calls need the address"},
-		"a hidden address":         {entry + ", uid: u" + tcp + allocated, func(c *Cluster) { c.Bundle = parseObjects(t, entry+tcp+"}}") }, "refuse stays its calls need the address"},
+		"HTTP to endpoints":        {entry + ", uid: u" + http + ", endpoints: [{address: 192.0.2.1}]" + allocated, nil, "leave stays calls to it need an address"},
+		"a hidden address":         {entry + ", uid: u" + tcp + allocated, func(c *Cluster) { c.Bundle = parseObjects(t, entry+tcp+"}}") }, "refuse stays calls to it need an address"},
 		"health checks":            {"{apiVersion: networking.istio.io/v1, kind: WorkloadEntry, metadata: {name: a, namespace: shop, annotations: {proxy.istio.io/health-checks-enabled: 'true'}}}", nil, "leave stays istiod records"},
 		"Argo Rollouts":            {route + ", managedFields: [{manager: rollouts-controller}]}}", nil, "leave stays a rollout controller"},
 		"a policy for sidecars":    {strict, nil, "take goes"},
-		"a policy for ztunnel":     {strict, withZtunnel, "take stays it stays in the API server too, from which alone ztunnel gets it: set the cluster's dataPlane"},
-		"a record with ambient":    {strict, func(c *Cluster) { c.Spec.DataPlane = intent.Mixed }, "take stays it stays in the API server too, from which alone ztunnel gets it"},
+		"a policy for ztunnel":     {strict, withZtunnel, "take stays it also stays in the API server, because ztunnel is configured only from there: set the cluster's dataPlane"},
+		"a record with ambient":    {strict, func(c *Cluster) { c.Spec.DataPlane = intent.Mixed }, "take stays it also stays in the API server, because ztunnel is configured only from there"},
 		"a route in ambient mode":  {route + "}}", withZtunnel, "take goes"},
-		"ExternalDNS":              {route + ", annotations: {external-dns.alpha.kubernetes.io/target: a.example}}}", nil, "take stays it stays in the API server too, where ExternalDNS"},
-		"a finalizer":              {route + ", finalizers: [example.com/a]}}", nil, "take stays it stays in the API server too, where the controller"},
-		"the parent of some route": {entry + http + "}}\n---\n{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: a, namespace: shop}, spec: {parentRefs: [{group: networking.istio.io, kind: ServiceEntry, name: a}]}}", nil, "take stays it stays in the API server too, where the routes"},
+		"ExternalDNS":              {route + ", annotations: {external-dns.alpha.kubernetes.io/target: a.example}}}", nil, "take stays it also stays in the API server, where ExternalDNS"},
+		"a finalizer":              {route + ", finalizers: [example.com/a]}}", nil, "take stays it also stays in the API server, where the controller"},
+		"the parent of some route": {entry + http + "}}\n---\n{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: a, namespace: shop}, spec: {parentRefs: [{group: networking.istio.io, kind: ServiceEntry, name: a}]}}", nil, "take stays it also stays in the API server, where Gateway API routes"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cluster := testCluster()

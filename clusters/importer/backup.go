@@ -15,8 +15,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// SaveBackup appends objects to a file, as YAML that kubectl can apply. It returns when they are on
-// the disk.
+// SaveBackup appends objects to file, as YAML that kubectl can apply. It syncs the file to disk before it
+// returns.
 func SaveBackup(file string, objects []*unstructured.Unstructured) error {
 	f, err := os.OpenFile(file, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -37,9 +37,9 @@ func SaveBackup(file string, objects []*unstructured.Unstructured) error {
 	return f.Sync()
 }
 
-// TakeBack creates objects again in a cluster's API server, and returns those that were missing.
-// Of several versions of an object it takes the last. The oldest object is created first, because
-// istiod prefers the older of two that conflict.
+// TakeBack recreates objects in a cluster's API server, and returns the objects that were missing. If objects
+// contains several versions of an object, the last version is used. Objects are created oldest first, because
+// istiod prefers the older of two conflicting objects.
 func TakeBack(ctx context.Context, kubernetes *installer.APIServer, objects []*unstructured.Unstructured) (created []*unstructured.Unstructured, err error) {
 	last := map[objectKey]*unstructured.Unstructured{}
 	for _, o := range objects {
@@ -69,7 +69,7 @@ func TakeBack(ctx context.Context, kubernetes *installer.APIServer, objects []*u
 			err = kubernetes.Reclaim(ctx, o) // after a hand-over, the agent owns a copy of each security policy
 		}
 		if err != nil {
-			return created, fmt.Errorf("create %s again: %w", Name(o), err)
+			return created, fmt.Errorf("recreate %s: %w", Name(o), err)
 		}
 		if isNew {
 			created = append(created, o)
@@ -78,8 +78,9 @@ func TakeBack(ctx context.Context, kubernetes *installer.APIServer, objects []*u
 	return created, nil
 }
 
-// rivals are the objects that may have been created in the current second, by each subject on which they may
-// conflict. Creation times have whole seconds, and within one istiod prefers the lower name.
+// rivals holds the objects that may have been created in the current second, indexed by each subject on which
+// they could conflict. Creation timestamps have one-second resolution, and istiod breaks ties by preferring the
+// lower name.
 type rivals map[string][]*unstructured.Unstructured
 
 func (r rivals) add(o *unstructured.Unstructured) {
@@ -88,7 +89,8 @@ func (r rivals) add(o *unstructured.Unstructured) {
 	}
 }
 
-// wouldOvertake reports whether istiod might prefer an object to one that was older.
+// wouldOvertake reports whether, if o were created now, istiod might prefer it to an object that was originally
+// older.
 func (r rivals) wouldOvertake(o *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(subjectsOf(o), func(subject string) bool {
 		return slices.ContainsFunc(r[subject], func(other *unstructured.Unstructured) bool {
@@ -97,8 +99,10 @@ func (r rivals) wouldOvertake(o *unstructured.Unstructured) bool {
 	})
 }
 
-// subjectsOf returns the kind of an object with the first label of each of its hosts, which short and full
-// names have in common, or else with its namespace. The order of AuthorizationPolicies has no effect.
+// subjectsOf returns the subjects on which o could conflict with other objects. A subject is o's kind plus the
+// first DNS label of one of its hosts, which is the same for short and fully qualified names. If o has no
+// hosts, the subject is its kind plus its namespace. AuthorizationPolicies have no subjects, because their
+// order has no effect.
 func subjectsOf(o *unstructured.Unstructured) (subjects []string) {
 	hosts, _, _ := unstructured.NestedStringSlice(o.Object, "spec", "hosts")
 	if host, ok, _ := unstructured.NestedString(o.Object, "spec", "host"); ok {

@@ -17,7 +17,7 @@ type Workload struct {
 	Labels    map[string]string
 }
 
-// selectorFields say where a kind has the labels of the workloads that it is for.
+// selectorFields returns the path of the workload selector in objects of type t.
 func selectorFields(t *resource.Type) []string {
 	switch t.ID {
 	case resource.Gateway:
@@ -51,7 +51,7 @@ func (c *Cluster) findNoWorkload(o *unstructured.Unstructured) string {
 		elsewhere = append(elsewhere, w.Namespace)
 	}
 	if len(elsewhere) == 0 {
-		return "it has no effect now: no pod has the labels that it selects"
+		return "it currently has no effect: no pod matches its selector"
 	}
 	slices.Sort(elsewhere)
 	return fmt.Sprintf("it has no effect: the pods that it selects are in namespace %s", strings.Join(slices.Compact(elsewhere), ", "))
@@ -60,8 +60,8 @@ func (c *Cluster) findNoWorkload(o *unstructured.Unstructured) string {
 // objectID identifies an object in the findings of Istio's analyzers.
 type objectID struct{ kind, namespace, name string }
 
-// findMissingHosts returns the findings of Istio's analyzers for objects that refer to a Service which
-// the cluster does not have. The server can't say that, because it does not know the Services.
+// findMissingHosts returns the findings of Istio's analyzers for objects that refer to a Service that does not
+// exist in the cluster. The hub can't detect this, because it has no list of the cluster's Services.
 func (c *Cluster) findMissingHosts(objects []unstructured.Unstructured) map[objectID]string {
 	if c.Services == nil {
 		return nil
@@ -69,7 +69,7 @@ func (c *Cluster) findMissingHosts(objects []unstructured.Unstructured) map[obje
 	var known []resource.Config
 	add := func(manifests []unstructured.Unstructured) {
 		for i := range manifests {
-			if o, err := resource.ParseManifest(manifests[i].Object); err == nil && o != nil { // the server reports the errors of others
+			if o, err := resource.ParseManifest(manifests[i].Object); err == nil && o != nil { // the hub reports the errors in objects that don't parse
 				known = append(known, *o)
 			}
 		}
@@ -90,5 +90,5 @@ func (c *Cluster) findMissingHosts(objects []unstructured.Unstructured) map[obje
 	return out
 }
 
-// missingReference is Istio's code for an object that refers to something which is not there.
+// missingReference is Istio's message code for a reference to a resource that does not exist.
 const missingReference = "IST0101"

@@ -12,7 +12,7 @@ func TestEffect(t *testing.T) {
 	cluster := testCluster()
 	cluster.Workloads = []Workload{{"shop", map[string]string{"app": "web", "tier": "front"}}, {"bank", map[string]string{"app": "pay"}}}
 	cluster.Services = parseObjects(t, `{apiVersion: v1, kind: Service, metadata: {name: web, namespace: shop}, spec: {ports: [{port: 80, name: http}]}}`)
-	const noPod, inBank = "it has no effect now: no pod has the labels that it selects", "it has no effect: the pods that it selects are in namespace bank"
+	const noPod, inBank = "it currently has no effect: no pod matches its selector", "it has no effect: the pods that it selects are in namespace bank"
 	for name, c := range map[string]struct{ object, reason string }{
 		"pods":                       {`{apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: a, namespace: shop}, spec: {selector: {matchLabels: {app: web}}}}`, ""},
 		"no pod":                     {`{apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: a, namespace: shop}, spec: {selector: {matchLabels: {app: web, tier: back}}}}`, noPod},
@@ -23,7 +23,7 @@ func TestEffect(t *testing.T) {
 		"gateway without":            {`{apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: a, namespace: shop}, spec: {selector: {app: gate}, servers: []}}`, noPod},
 		"service":                    {`{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: a, namespace: shop}, spec: {hosts: [web], http: [{route: [{destination: {host: web}}]}]}}`, ""},
 		"no service":                 {`{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: a, namespace: shop}, spec: {hosts: [web], http: [{route: [{destination: {host: wbe}}]}]}}`, `IST0101: Referenced host not found: "wbe"`},
-		"objects that stay are left": {`{apiVersion: networking.istio.io/v1, kind: WorkloadGroup, metadata: {name: a, namespace: shop}, spec: {selector: {matchLabels: {app: x}}}}`, "workloads register only with those of the API server"},
+		"objects that stay are left": {`{apiVersion: networking.istio.io/v1, kind: WorkloadGroup, metadata: {name: a, namespace: shop}, spec: {selector: {matchLabels: {app: x}}}}`, "workloads can register only with WorkloadGroups in the API server"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			objects := parseObjects(t, c.object)

@@ -17,25 +17,27 @@ import (
 	"github.com/meshwright/meshwright/internal/backoff"
 )
 
-// HandOver deletes objects from a cluster's API server that all of its istiods get from Meshwright.
+// HandOver deletes objects from a cluster's API server once all of the cluster's istiods receive them from
+// Meshwright.
 type HandOver struct {
 	Cluster    Cluster
 	Kubernetes *installer.APIServer
 	Istiods    *istiod.Reader
-	// Patience is how long istiods may take to get the objects from Meshwright.
+	// Patience is how long to wait for the istiods to receive the objects from Meshwright.
 	Patience time.Duration
-	// SettleTime is the time for istiods to hear of deletions, before they are asked whether they
-	// still have the objects.
+	// SettleTime is how long to wait for the istiods to observe deletions before checking that they still have
+	// the objects.
 	SettleTime time.Duration
-	// OnDeleted is called with the objects that were deleted, once the istiods have been asked.
+	// OnDeleted is called with the objects that each step deleted, after the istiods have been checked.
 	OnDeleted func([]Item)
 }
 
-// steps is the number of steps in which objects are deleted, if there are enough.
+// steps is the maximum number of batches in which objects are deleted.
 const steps = 20
 
-// Run deletes the objects of items that are [Taken] in steps. If an istiod loses one of them, or the configuration
-// of a proxy changes, Run creates the objects of that step again and stops. It can be stopped at any time and run again with the objects that are left.
+// Run deletes the objects of items, which must be [Taken], in several steps. If an istiod loses one of the
+// objects, or a proxy's configuration changes, Run recreates the objects of that step and stops. Run can be
+// interrupted at any time and called again with the remaining objects.
 func (h *HandOver) Run(ctx context.Context, items []Item) error {
 	if len(items) == 0 {
 		return nil
@@ -63,18 +65,18 @@ func (h *HandOver) Run(ctx context.Context, items []Item) error {
 	return nil
 }
 
-// checkStep returns an error if the deletion of some objects has had an effect.
+// checkStep returns an error if deleting the objects in step affected an istiod or a sampled proxy.
 func (h *HandOver) checkStep(ctx context.Context, step []Item, sample proxySample) error {
 	if err := h.checkIstiods(ctx, step); err != nil {
 		return err
 	}
 	if err := sample.compare(ctx, h.Istiods); err != nil {
-		return fmt.Errorf("after the deletion of %s and %d other objects, %w: if another change in the cluster caused that, run the command again", Name(step[0].Object), len(step)-1, err)
+		return fmt.Errorf("after deleting %s and %d other objects, %w: if an unrelated change in the cluster caused this, run the command again", Name(step[0].Object), len(step)-1, err)
 	}
 	return nil
 }
 
-// Objects returns the objects of some items.
+// Objects returns the object of each of items.
 func Objects(items []Item) (out []*unstructured.Unstructured) {
 	for _, item := range items {
 		out = append(out, item.Object)
@@ -86,7 +88,7 @@ func (h *HandOver) deleteObjects(ctx context.Context, items []Item) error {
 	for _, o := range Objects(items) {
 		err := h.Kubernetes.Delete(ctx, o)
 		if apierrors.IsConflict(err) {
-			return fmt.Errorf("%s has changed in the cluster meanwhile: import it again", Name(o))
+			return fmt.Errorf("%s has changed in the cluster since it was read: import it again", Name(o))
 		}
 		if err != nil {
 			return fmt.Errorf("delete %s: %w", Name(o), err)
@@ -133,29 +135,30 @@ func (h *HandOver) checkIstiods(ctx context.Context, items []Item) error {
 	return nil
 }
 
-// checkCopy returns an error unless an istiod's copy of an object is Meshwright's, and means the
-// same. The error continues a sentence about the istiod.
+// checkCopy returns an error unless has, an istiod's copy of o, comes from Meshwright and is equivalent to o.
+// The error text is written to follow the istiod's name.
 func (h *HandOver) checkCopy(o *unstructured.Unstructured, has *istiod.Object) error {
 	t, _ := typeOf(o)
 	switch {
 	case has == nil:
-		return fmt.Errorf("does not have %s: see `meshwright status %s`", Name(o), h.Cluster.Path.ClusterName())
+		return fmt.Errorf("does not have %s: see `meshwright status %s`", Name(o), h.Cluster.Path.ShortClusterName())
 	case !has.IsFromMeshwright():
 		return fmt.Errorf("uses the API server's copy of %s: in its meshConfig.configSources, Meshwright must come before k8s://", Name(o))
 	case !equalSpecs(t, o.GetNamespace(), h.Cluster.Spec.ClusterDomain, specOf(o), has.Spec):
-		return fmt.Errorf("has another version of %s than the API server: import it again", Name(o))
+		return fmt.Errorf("has a version of %s that differs from the API server's: import it again", Name(o))
 	}
 	return nil
 }
 
-// releaseError says that an istiod is too old.
+// releaseError indicates that an istiod is too old.
 type releaseError struct{ istiod.Inventory }
 
 func (e *releaseError) Error() string {
 	return fmt.Sprintf("istiod at %s is %s: releases before 1.%d can lose a service when one of two copies of its ServiceEntry is deleted, so upgrade it first", e.Address, e.Release, minMinor)
 }
 
-// minMinor is the first release 1.x that keeps a service when one of two copies goes.
+// minMinor is the minor version of the first Istio 1.x release that keeps a service when one of two copies of
+// its ServiceEntry is deleted.
 const minMinor = 30
 
 func checkRelease(i istiod.Inventory) error {

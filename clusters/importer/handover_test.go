@@ -16,18 +16,18 @@ import (
 )
 
 const (
-	ofMeshwright = "0123456789abcdef01234567" // a version as Meshwright gives them
+	ofMeshwright = "0123456789abcdef01234567" // a resource version in Meshwright's format
 	ofKubernetes = "7"
 	sameSpec     = `{"host":"reviews.shop.svc.cluster.local"}`
 )
 
-// TestHandOver checks when an object is deleted from the API server, and that it is created again if
-// the istiod loses it or a proxy notices. The tests with a real istiod are in test/kubernetes.
+// TestHandOver checks when an object is deleted from the API server, and that the object is recreated if istiod
+// loses it or a proxy's configuration changes. The tests with a real istiod are in test/kubernetes.
 func TestHandOver(t *testing.T) {
 	for name, c := range map[string]struct {
 		release, version, spec string
-		effect                 string   // of the deletion
-		want                   []string // requests that change something
+		effect                 string   // the effect of the deletion
+		want                   []string // the expected mutating requests
 		err                    string
 	}{
 		"Meshwright's copy":     {"1.31.0", ofMeshwright, sameSpec, "", []string{"DELETE"}, ""},
@@ -36,7 +36,7 @@ func TestHandOver(t *testing.T) {
 		"a proxy's change":      {"1.31.0", ofMeshwright, sameSpec, "proxy", []string{"DELETE", "POST"}, "the Cluster reviews of proxy web-1.shop has changed"},
 		"a proxy that is gone":  {"1.31.0", ofMeshwright, sameSpec, "pod", []string{"DELETE"}, ""},
 		"the API server's copy": {"1.31.0", ofKubernetes, sameSpec, "", nil, "uses the API server's copy of DestinationRule shop/reviews"},
-		"another version":       {"1.31.0", ofMeshwright, `{"host":"ratings"}`, "", nil, "has another version of DestinationRule shop/reviews than the API server"},
+		"another version":       {"1.31.0", ofMeshwright, `{"host":"ratings"}`, "", nil, "has a version of DestinationRule shop/reviews that differs from the API server's"},
 		"an old release":        {"1.29.6", ofMeshwright, sameSpec, "", nil, "is 1.29.6: releases before 1.30 can lose a service"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -10,14 +10,15 @@ import (
 	"github.com/meshwright/meshwright/clusters/istiod"
 )
 
-// A proxySample has the configuration of some proxies before objects are deleted.
+// A proxySample holds the configuration of a few proxies from before objects are deleted.
 type proxySample map[istiod.Proxy]istiod.ProxyConfig
 
-// maxSample limits the proxies of a sample, because istiod generates each one's whole configuration.
+// maxSample limits the number of proxies in a sample, because istiod must generate the full configuration for
+// each.
 const maxSample = 10
 
-// sampleProxies reads the configuration of one proxy for each of several workloads. It prefers those in the
-// namespaces of some items.
+// sampleProxies reads the configuration of one proxy from each of several workloads. It prefers proxies in the
+// namespaces of items.
 func sampleProxies(ctx context.Context, istiods *istiod.Reader, items []Item) (proxySample, error) {
 	proxies, err := istiods.ListProxies(ctx)
 	if err != nil {
@@ -42,7 +43,7 @@ func sampleProxies(ctx context.Context, istiods *istiod.Reader, items []Item) (p
 	return sample, nil
 }
 
-// workloadOf returns a proxy's name without the suffix that tells replicas apart.
+// workloadOf returns a proxy's name without the suffix that distinguishes replicas.
 func workloadOf(p istiod.Proxy) string {
 	pod := strings.TrimSuffix(p.ID, "."+p.Namespace())
 	if i := strings.LastIndexByte(pod, '-'); i > 0 {
@@ -51,7 +52,8 @@ func workloadOf(p istiod.Proxy) string {
 	return pod + "." + p.Namespace()
 }
 
-// isAmbiguous reports whether istiod may show another proxy in place of p. It shows any whose ID contains the given one.
+// isAmbiguous reports whether istiod may return another proxy when asked for p. istiod matches any proxy whose
+// ID contains the requested ID.
 func isAmbiguous(p istiod.Proxy, all []istiod.Proxy) bool {
 	matches := 0
 	for _, other := range all {
@@ -62,8 +64,8 @@ func isAmbiguous(p istiod.Proxy, all []istiod.Proxy) bool {
 	return matches > 1
 }
 
-// compare returns an error if a proxy has lost a resource since the sample was read, or if one has changed.
-// New resources don't count, because services come and go meanwhile.
+// compare returns an error if any of a proxy's resources has been removed or changed since the sample was read.
+// New resources are ignored, because services may be added at any time.
 func (s proxySample) compare(ctx context.Context, istiods *istiod.Reader) error {
 	for proxy, before := range s {
 		after, err := istiods.ReadProxyConfig(ctx, proxy)

@@ -22,15 +22,14 @@ func specOf(o *unstructured.Unstructured) json.RawMessage {
 	return text
 }
 
-// equalSpecs reports whether two specs of one kind mean the same in a namespace, however they are
-// written.
+// equalSpecs reports whether the specs a and b, both of type t, are semantically equal in namespace.
 func equalSpecs(t *resource.Type, namespace, clusterDomain string, a, b json.RawMessage) bool {
 	x, y := decodeSpec(t, namespace, clusterDomain, a), decodeSpec(t, namespace, clusterDomain, b)
 	return x != nil && y != nil && proto.Equal(x, y)
 }
 
-// decodeSpec reads a spec, and normalizes values that have several spellings. It returns nil if the
-// spec is not one of the type.
+// decodeSpec parses a spec and normalizes values that can be written in several ways. It returns nil if text is
+// not a valid spec for t.
 func decodeSpec(t *resource.Type, namespace, clusterDomain string, text json.RawMessage) proto.Message {
 	spec := t.NewSpec()
 	if len(text) > 0 && protojson.Unmarshal(text, spec) != nil {

@@ -6,21 +6,23 @@ import (
 	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Agent is the agent in which an installer runs. The agent has decided that the cluster gets a
-// bundle, so the installer holds none back. It also has a second channel, xDS, whose Gateways and
-// DestinationRules refer to the bundle's Secrets.
+// Agent is the agent that an installer runs in. The agent has already decided to accept each bundle, so the
+// installer never pauses updates itself. The agent also delivers objects over xDS, including Gateways and
+// DestinationRules that refer to the bundle's Secrets.
 type Agent interface {
-	// SecretsApplied is called when a round is past the Secrets of a bundle.
+	// SecretsApplied is called after a round has processed the bundle's Secrets.
 	SecretsApplied(*Bundle)
 	// AwaitIstiods is called before a round deletes Secrets, and returns when istiod no longer needs them.
 	AwaitIstiods(context.Context)
-	// RoundFailed is called when a round has stopped before its end.
+	// RoundFailed is called when a round is aborted by an error.
 	RoundFailed(error)
 }
 
-// agentAnnotation is on every object that an agent applies, and names its cluster.
+// agentAnnotation is set on every object that an agent applies. Its value is the agent's cluster.
 const agentAnnotation = "meshwright.io/agent"
 
 // isOfAgent reports whether the agent of the installer's cluster has applied an object.
@@ -28,33 +30,33 @@ func (i *Installer) isOfAgent(o metav1.Object) bool {
 	return o.GetAnnotations()[agentAnnotation] == i.Cluster
 }
 
-// canTakeOver reports whether the installer has precedence over others of its cluster.
+// canTakeOver reports whether this installer takes precedence over other installers in its cluster.
 func (i *Installer) canTakeOver() bool { return i.Agent != nil || i.TakeOver }
 
-// checkAgent returns an error if an object shows that an agent has precedence. Two writers would
-// undo each other's changes whenever one of them is behind, or holds an update.
+// checkAgent returns an error if o was applied by an agent that takes precedence over this installer. Two
+// writers would undo each other's changes whenever one of them is behind or has paused updates.
 func (i *Installer) checkAgent(o metav1.Object) error {
 	if i.canTakeOver() || !i.isOfAgent(o) {
 		return nil
 	}
-	return fmt.Errorf("the agent of %s applies the objects of this cluster, so the installer changes nothing: "+
-		"if the agent is gone or only relays, install once with --once --take-over", i.Cluster)
+	return fmt.Errorf("the agent for %s manages this cluster's objects, so the installer makes no changes: "+
+		"if the agent was removed or only relays xDS, run the installer with --once --take-over", intent.FormatClusters(i.Cluster))
 }
 
-// checkOwner returns an error if a live object belongs to another tool. It reports whether this
-// installer has created the object, or one that it takes over from.
+// checkOwner returns an error if the live object belongs to another tool. isOurs reports whether the object was
+// created by this installer or by an installer that it takes over from.
 func (a *application) checkOwner(live metav1.Object) (isOurs bool, err error) {
 	appliedBy, partOf := live.GetLabels()[appliedByLabel], live.GetLabels()[partOfLabel]
 	if appliedBy != "" && appliedBy != a.record.id() {
 		if !a.canTakeOver() || live.GetAnnotations()[agentAnnotation] != "" && !a.isOfAgent(live) {
-			return false, errors.New("is applied by another installer or agent: stop that one, and use its namespace")
+			return false, errors.New("the object is managed by another installer or agent: stop it, and use its namespace")
 		}
 		if partOf == appliedBy {
 			return true, nil
 		}
 	}
 	if partOf != "" && partOf != a.record.id() {
-		return false, errors.New("belongs to another ApplySet: remove it there first")
+		return false, errors.New("the object belongs to another ApplySet: remove it from that ApplySet first")
 	}
 	return partOf != "", nil
 }

@@ -29,8 +29,8 @@ const fieldManager = "meshwright-installer"
 // requestTimeout bounds each request to the API server.
 const requestTimeout = 30 * time.Second
 
-// APIServer reads and writes objects of any kind in a Kubernetes API server. The errors of its
-// methods are an [UnavailableError], or say why the server refuses the request.
+// APIServer reads and writes objects of any kind in a Kubernetes API server. Its methods return either an
+// [UnavailableError] or the API server's reason for rejecting the request.
 type APIServer struct {
 	host     string
 	rest     rest.Interface // for discovery: client-go's discovery client links the types of every API
@@ -42,7 +42,7 @@ type APIServer struct {
 	resources map[schema.GroupVersionKind]apiResource
 }
 
-// NewAPIServer returns a client of an API server. It sends nothing yet.
+// NewAPIServer returns a client for the API server in config. It makes no requests.
 func NewAPIServer(config *rest.Config) (*APIServer, error) {
 	c := dynamic.ConfigFor(config)
 	c.Timeout, c.WarningHandlerWithContext = requestTimeout, rest.NoWarnings{}
@@ -67,8 +67,8 @@ func NewAPIServer(config *rest.Config) (*APIServer, error) {
 	}, nil
 }
 
-// creationRecorder tells whether server-side apply has created an object, which the dynamic
-// client does not. It sets the *bool that the request's context has under the key isNewKey{}.
+// creationRecorder detects whether server-side apply created an object, which the dynamic client does not
+// report. It stores the result in the *bool that the request's context holds under the key isNewKey{}.
 type creationRecorder struct{ next http.RoundTripper }
 
 type isNewKey struct{}
@@ -81,37 +81,37 @@ func (c creationRecorder) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// UnavailableError says that the API server can't serve any request now.
+// UnavailableError indicates that the API server currently can't serve any requests.
 type UnavailableError struct{ err error }
 
 func (e *UnavailableError) Error() string { return e.err.Error() }
 
 func (e *UnavailableError) Unwrap() error { return e.err }
 
-// classify turns an error of client-go that concerns all requests into an [UnavailableError].
+// classify wraps a client-go error in an [UnavailableError] if the error would affect all requests.
 func (a *APIServer) classify(ctx context.Context, err error) error {
 	var refused *apierrors.StatusError
 	switch {
 	case err == nil:
 		return nil
 	case errors.As(err, &refused) && strings.HasPrefix(refused.ErrStatus.Message, "admission webhook "):
-		return err // a webhook may refuse one object with any code
+		return err // a webhook may reject a single object with any status code
 	case refused != nil:
 		switch code := refused.ErrStatus.Code; code {
 		case http.StatusUnauthorized, http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
-			return &UnavailableError{fmt.Errorf("the Kubernetes API server %s answers %d: %w", a.host, code, err)}
+			return &UnavailableError{fmt.Errorf("the Kubernetes API server %s returned status %d: %w", a.host, code, err)}
 		}
 		return err
 	case ctx.Err() != nil:
 		return ctx.Err()
 	}
-	if wrapped, ok := errors.AsType[*url.Error](err); ok { // it repeats method and URL
+	if wrapped, ok := errors.AsType[*url.Error](err); ok { // url.Error repeats the method and URL
 		err = wrapped.Err
 	}
-	return &UnavailableError{fmt.Errorf("no answer from the Kubernetes API server %s: %w", a.host, err)}
+	return &UnavailableError{fmt.Errorf("no response from the Kubernetes API server %s: %w", a.host, err)}
 }
 
-// call passes the client for the kind and namespace of an object to a request.
+// call invokes request with the client for o's kind and namespace.
 func (a *APIServer) call(ctx context.Context, o *unstructured.Unstructured, request func(dynamic.ResourceInterface) (*unstructured.Unstructured, error)) (*unstructured.Unstructured, error) {
 	r, err := a.resource(ctx, o.GroupVersionKind())
 	if err != nil {
@@ -136,11 +136,11 @@ func (a *APIServer) get(ctx context.Context, o *unstructured.Unstructured) (*uns
 	return live, err
 }
 
-// pageSize bounds the objects of one response, and so the memory for a list.
+// pageSize limits the number of objects per response, and therefore the memory that a list uses.
 const pageSize = 100
 
-// list visits the metadata of the objects of a kind that have a label. A kind without a version
-// gets the one that the API server prefers.
+// list calls visit with the metadata of each object of kind that matches selector. If kind has no version, the
+// API server's preferred version is used.
 func (a *APIServer) list(ctx context.Context, kind schema.GroupVersionKind, namespace, selector string, visit func(schema.GroupVersionKind, metav1.Object)) (listing, error) {
 	r, err := a.resource(ctx, kind)
 	if err != nil {
@@ -162,7 +162,7 @@ func (a *APIServer) list(ctx context.Context, kind schema.GroupVersionKind, name
 	}
 }
 
-// watch continues a list.
+// watch starts a watch at resourceVersion, where a list ended.
 func (a *APIServer) watch(ctx context.Context, kind schema.GroupVersionKind, namespace, selector, resourceVersion string) (watch.Interface, error) {
 	r, err := a.resource(ctx, kind)
 	if err != nil {
@@ -171,8 +171,8 @@ func (a *APIServer) watch(ctx context.Context, kind schema.GroupVersionKind, nam
 	return a.watches.Resource(r.GroupVersionResource).Namespace(namespace).Watch(ctx, metav1.ListOptions{LabelSelector: selector, ResourceVersion: resourceVersion})
 }
 
-// ListAll returns all objects of a kind, or none if the cluster does not have the kind. An
-// older cluster may serve the kind only in another version than the given one.
+// ListAll returns all objects of kind, or nil if the cluster does not serve the kind. It falls back to another
+// API version, because an older cluster may not serve the requested version.
 func (a *APIServer) ListAll(ctx context.Context, kind schema.GroupVersionKind) ([]unstructured.Unstructured, error) {
 	return a.listSelected(ctx, kind, metav1.NamespaceAll, "")
 }
@@ -195,7 +195,7 @@ func (a *APIServer) listSelected(ctx context.Context, kind schema.GroupVersionKi
 	return list.Items, nil
 }
 
-// Create creates an object, unless there is one of its name. It reports whether it did.
+// Create creates o unless an object with the same name exists. It reports whether o was created.
 func (a *APIServer) Create(ctx context.Context, o *unstructured.Unstructured) (isNew bool, err error) {
 	_, err = a.call(ctx, o, func(c dynamic.ResourceInterface) (*unstructured.Unstructured, error) {
 		return c.Create(ctx, o, metav1.CreateOptions{})
@@ -215,14 +215,13 @@ func newObject(kind schema.GroupVersionKind, namespace, name string) *unstructur
 	return o
 }
 
-// applyOptions say how to apply an object.
+// applyOptions controls how an object is applied.
 type applyOptions struct {
 	force  bool // take fields from other managers
 	dryRun bool
 }
 
-// apply applies an object with server-side apply. It returns the object that the cluster
-// has afterwards, and whether it is new.
+// apply applies o with server-side apply. It returns the resulting object, and whether the object was created.
 func (a *APIServer) apply(ctx context.Context, o *unstructured.Unstructured, options applyOptions) (after *unstructured.Unstructured, isNew bool, err error) {
 	patch := metav1.PatchOptions{Force: &options.force, FieldValidation: metav1.FieldValidationStrict}
 	if options.dryRun {
@@ -232,7 +231,7 @@ func (a *APIServer) apply(ctx context.Context, o *unstructured.Unstructured, opt
 	return after, isNew, err
 }
 
-// removeLabel removes a label from an object, whoever owns it.
+// removeLabel removes label from o, regardless of which field manager owns the label.
 func (a *APIServer) removeLabel(ctx context.Context, o *unstructured.Unstructured, label string) error {
 	patch := map[string]any{"metadata": map[string]any{"uid": o.GetUID(), "labels": map[string]any{label: nil}}}
 	_, err := a.patch(ctx, o, types.MergePatchType, patch, metav1.PatchOptions{})

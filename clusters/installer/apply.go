@@ -19,17 +19,18 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/timeline"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// maxRequests bounds the requests to the API server at one time.
+// maxRequests limits the number of concurrent requests to the API server.
 const maxRequests = 8
 
-// staleBundleError says that a bundle must not be applied.
+// staleBundleError indicates that a bundle must not be applied.
 type staleBundleError struct {
 	reason    string
-	installed string // the ETag of the bundle that stays, if somebody has to accept the new one
+	installed string // the ETag of the bundle that stays installed, if the new bundle needs manual approval
 }
 
 func (e *staleBundleError) Error() string { return e.reason }
@@ -48,28 +49,27 @@ func keyOf(o *unstructured.Unstructured) objectKey {
 // copy its metadata, as istiod does from a Gateway to its Service. Unlike managedFields, it survives a backup.
 func (k objectKey) String() string { return path.Join(k.GroupKind.String(), k.namespace, k.name) }
 
-// application is one attempt to make the cluster like a bundle.
+// application is a single attempt to reconcile the cluster with a bundle.
 type application struct {
 	*Installer
 	bundle *Bundle
 	record *record
 	dryRun bool
 
-	listed     map[objectKey]fingerprint // the live objects of earlier rounds that the bundle still has
+	listed     map[objectKey]fingerprint // the live objects from earlier rounds that are still in the bundle
 	unreadable map[scope]error           // why the objects of a kind can't be listed
 
 	waypointLabels map[objectKey]string         // the values of useWaypointLabel in the listed objects
-	detaching      []*unstructured.Unstructured // the live objects that lose their waypoint
-	stillAttached  map[string]bool              // the namespaces in which one of them could not be detached
+	detaching      []*unstructured.Unstructured // the live objects to detach from their waypoint
+	stillAttached  map[string]bool              // the namespaces in which an object could not be detached
 
 	mu      sync.Mutex // guards results and Installer.applied
 	total   int
 	results []Result
 }
 
-// apply makes the cluster like a bundle, or previews the changes. The error
-// says why it stopped before the end. Its writes depend on the changes, and not on the size of
-// the bundle.
+// apply reconciles the cluster with b, or only previews the changes if dryRun is true. It returns an error if
+// the round was aborted. The number of writes depends on the number of changes, not on the size of the bundle.
 func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result, error) {
 	i.listings = nil
 	last, err := loadRecord(ctx, i.api, i.Namespace)
@@ -81,7 +81,7 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 		last.kinds[o.GroupVersionKind().GroupKind()] = true
 		last.namespaces[o.GetNamespace()] = true
 	}
-	extraneous, err := a.listApplied(ctx) // first: beside an agent, the installer must not even report a hold
+	extraneous, err := a.listApplied(ctx) // first, because if an agent manages the cluster, the installer must not even report paused updates
 	if err != nil {
 		return nil, err
 	}
@@ -125,14 +125,15 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 	return a.results, last.save(ctx, i.api)
 }
 
-// checkSource returns an error if the bundle is for another cluster than the last one, or if an agent
-// would not apply it either.
+// checkSource returns an error if b is for a different cluster than the last bundle, or if an agent would not
+// apply b either.
 func (i *Installer) checkSource(last *record, b *Bundle, digest string) error {
 	if i.Agent != nil || i.AcceptNewSource {
 		return nil
 	}
 	if last.cluster != "" && last.cluster != i.Cluster {
-		return &staleBundleError{reason: fmt.Sprintf("the bundle of %s is installed here, and this one is of %s: to replace it, run the installer once with --accept-new-source", last.cluster, i.Cluster)}
+		return &staleBundleError{reason: fmt.Sprintf("the installed bundle is for %s, but the new bundle is for %s: to replace it, run the installer once with --accept-new-source",
+			intent.FormatClusters(last.cluster), intent.FormatClusters(i.Cluster))}
 	}
 	effect := timeline.Changes
 	if b.ETag == last.etag || digest == last.digest {
@@ -141,15 +142,16 @@ func (i *Installer) checkSource(last *record, b *Bundle, digest string) error {
 		effect = timeline.Empties
 	}
 	switch err := timeline.Decide(last.position, b.Position, effect); {
-	case errors.As(err, new(timeline.HoldError)):
-		return &staleBundleError{fmt.Sprintf("the bundle is held back, because %v: if it is right, run the installer once with --accept-new-source. With --dry-run too, it lists the changes", err), last.etag}
+	case errors.As(err, new(timeline.PauseError)):
+		return &staleBundleError{fmt.Sprintf("updates are paused because %v: if the new bundle is correct, run the installer once with --accept-new-source (add --dry-run to preview the changes)", err), last.etag}
 	case err != nil:
 		return &staleBundleError{reason: "the bundle is ignored, because " + err.Error()}
 	}
 	return nil
 }
 
-// forgetObjects drops the memory of the objects that a bundle lacks, so that their deletion starts no round.
+// forgetObjects drops the cached state of objects that are not in b, so that deleting them does not trigger
+// another round.
 func (i *Installer) forgetObjects(b *Bundle) {
 	kept := make(map[objectKey]appliedObject, len(b.Objects))
 	for _, o := range b.Objects {
@@ -160,7 +162,7 @@ func (i *Installer) forgetObjects(b *Bundle) {
 	i.applied = kept
 }
 
-// listApplied lists the objects of earlier rounds, and returns those that the bundle lacks.
+// listApplied lists the objects from earlier rounds, and returns the objects that are no longer in the bundle.
 func (a *application) listApplied(ctx context.Context) (extraneous []*unstructured.Unstructured, err error) {
 	a.listed, a.unreadable, a.waypointLabels = map[objectKey]fingerprint{}, map[scope]error{}, map[objectKey]string{}
 	versions, wanted := map[schema.GroupKind]string{}, map[objectKey]*unstructured.Unstructured{}
@@ -214,26 +216,26 @@ func referenceTo(kind schema.GroupVersionKind, live metav1.Object) *unstructured
 	return o
 }
 
-// reportUnreadable adds a result for each kind that the bundle lacks and of which objects may
-// be left over.
+// reportUnreadable adds a failed result for each kind that is incomplete in the bundle, and for each kind that
+// is not in the bundle but could not be listed and so may have leftover objects.
 func (a *application) reportUnreadable() {
 	for kind, err := range a.bundle.Incomplete {
 		a.results = append(a.results, Result{Kind: kind.Kind, Name: "*", Effect: Failed, Message: err.Error()})
 	}
 	for s, err := range a.unreadable {
 		isNeeded := slices.ContainsFunc(a.bundle.Objects, s.contains)
-		if !isNeeded && !errors.Is(err, errNoKind) { // without the kind, there are no objects
-			a.results = append(a.results, Result{Kind: s.Kind, Namespace: s.namespace, Name: "*", Effect: Failed, Message: "objects of earlier bundles may be left: " + err.Error()})
+		if !isNeeded && !errors.Is(err, errNoKind) { // if the cluster doesn't serve the kind, there are no objects
+			a.results = append(a.results, Result{Kind: s.Kind, Namespace: s.namespace, Name: "*", Effect: Failed, Message: "objects from earlier bundles may remain: " + err.Error()})
 		}
 	}
 }
 
-// isFatal reports whether an error concerns all objects.
+// isFatal reports whether err affects all objects, and not just one.
 func isFatal(err error) bool {
 	return errors.As(err, new(*UnavailableError)) || errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
 }
 
-// add adds the result for an object. It returns err if that concerns all objects.
+// add records the result for o. It returns err instead if the error affects all objects.
 func (a *application) add(o *unstructured.Unstructured, r Result, err error) error {
 	if isFatal(err) {
 		return err
@@ -249,8 +251,7 @@ func (a *application) add(o *unstructured.Unstructured, r Result, err error) err
 	return nil
 }
 
-// byOrder groups objects of one kind, in the order in which a bundle lists the kinds. A group
-// may be empty.
+// byOrder groups objects by kind, in the order in which a bundle lists the kinds. A group may be empty.
 func byOrder(objects []*unstructured.Unstructured) [][]*unstructured.Unstructured {
 	groups := make([][]*unstructured.Unstructured, stepOf(resource.TypeCount)+1)
 	for _, o := range objects {
@@ -260,7 +261,7 @@ func byOrder(objects []*unstructured.Unstructured) [][]*unstructured.Unstructure
 		case isPolicyFilter(o):
 			step = stepOf(resource.Secret) - 1
 		case t.ID == resource.AuthorizationPolicy || t.ID == resource.RequestAuthentication:
-			step = stepOf(resource.Secret) // a waypoint must have them as long as a service uses it
+			step = stepOf(resource.Secret) // a waypoint must have its policies for as long as a service uses it
 		default:
 			step = stepOf(t.ID)
 		}
@@ -276,7 +277,7 @@ func isPolicyFilter(o *unstructured.Unstructured) bool {
 	return o.GetKind() == "EnvoyFilter" && o.GetLabels()[resource.PolicyFilterLabel] != ""
 }
 
-// forEach calls f for all objects of a group at the same time, within limits. It sorts their
+// forEach calls f concurrently for each of objects, with at most maxRequests calls at a time. It sorts the
 // results by name.
 func (a *application) forEach(ctx context.Context, objects []*unstructured.Unstructured, f func(context.Context, *unstructured.Unstructured) error) error {
 	first := len(a.results)
@@ -348,19 +349,19 @@ func (a *application) reconcileObject(ctx context.Context, o *unstructured.Unstr
 	wasApplied := last.manifest == manifest
 	switch {
 	case live == nil && wasApplied:
-		return Result{Effect: Repaired, Message: "it was deleted"}, nil
+		return Result{Effect: Repaired, Message: "the object was deleted"}, nil
 	case live == nil:
 		return Result{Effect: effect}, nil
 	case isUnchanged(live, after):
 		return Result{Effect: Unchanged}, nil
 	}
 	if managers := overruledManagers(live, after); wasApplied || isOurs && len(managers) > 0 {
-		return Result{Effect: Repaired, Message: "it was changed by " + joinManagers(managers)}, nil
+		return Result{Effect: Repaired, Message: "the object was changed by " + joinManagers(managers)}, nil
 	}
 	return Result{Effect: effect}, nil
 }
 
-// isUnchanged compares two states of an object, without their status.
+// isUnchanged reports whether before and after are the same, ignoring their status.
 func isUnchanged(before, after *unstructured.Unstructured) bool {
 	return before.GetUID() == after.GetUID() && isSameJSON(contentOf(before), contentOf(after)) &&
 		maps.Equal(before.GetLabels(), after.GetLabels()) && maps.Equal(before.GetAnnotations(), after.GetAnnotations())
@@ -378,19 +379,18 @@ func previewResult(live, after *unstructured.Unstructured, effect Effect) (Resul
 	return Result{Effect: effect, Patch: patch}, err
 }
 
-// applyObject applies a manifest over the live object, which may be nil. It returns the object that the
-// cluster has afterward, and Created, Updated or Replaced. In an object that the installer has created,
-// it overrules all other tools.
+// applyObject applies the manifest o over the live object, which may be nil. It returns the resulting object,
+// and Created, Updated or Replaced. If the installer created the object, it overrides all other field managers.
 func (a *application) applyObject(ctx context.Context, o, live *unstructured.Unstructured, isOurs bool) (*unstructured.Unstructured, Effect, error) {
 	options := applyOptions{force: a.ForceConflicts || isOurs && live != nil, dryRun: a.dryRun}
 	after, isNew, err := a.api.apply(ctx, a.withLabels(o, live, isOurs), options)
 	switch {
 	case live != nil:
-	case a.dryRun && (err == nil || apierrors.IsNotFound(err) && a.createsNamespace(o.GetNamespace())): // the API server can't check it without its namespace
+	case a.dryRun && (err == nil || apierrors.IsNotFound(err) && a.createsNamespace(o.GetNamespace())): // the API server can't validate the object until its namespace exists
 		return nil, Created, nil
 	case err != nil || isNew:
 		return after, Created, err
-	default: // somebody else has created it since
+	default: // someone else created the object in the meantime
 		return a.applyObject(ctx, o, after, false)
 	}
 	if err == nil {
@@ -403,9 +403,9 @@ func (a *application) applyObject(ctx context.Context, o, live *unstructured.Uns
 	return after, Updated, err
 }
 
-// replaceObject deletes an object that the installer has created, and creates it again. That
-// is for fields that can't change, such as the clusterIP of a Service. It does so only if the
-// API server would take the new object.
+// replaceObject deletes and recreates an object that the installer created, in order to change an immutable
+// field such as a Service's clusterIP. It does so only if a dry run shows that the API server would accept the
+// new object.
 func (a *application) replaceObject(ctx context.Context, o, live *unstructured.Unstructured, rejection error) (*unstructured.Unstructured, error) {
 	sample := o.DeepCopy()
 	sample.SetName(sampleName)
@@ -420,17 +420,17 @@ func (a *application) replaceObject(ctx context.Context, o, live *unstructured.U
 	}
 	after, isNew, err := a.api.apply(ctx, a.withLabels(o, nil, true), applyOptions{force: a.ForceConflicts})
 	if err == nil && !isNew {
-		err = errors.New("has to be created again, and is still being deleted")
+		err = errors.New("the object must be recreated, but is still being deleted")
 	}
 	return after, err
 }
 
-// sampleName is the name of an object that is never created, but only checked.
+// sampleName is the name of an object that is used only in dry runs and never created.
 const sampleName = "meshwright-installer-check"
 
-// withLabels returns an object of the bundle with the labels that mark it. Only objects that the
-// installer has created may be deleted later. That never holds for a Namespace, because
-// apps of others live in it.
+// withLabels returns a copy of the bundle object o with the installer's ownership labels. Only objects that the
+// installer created are labeled for later deletion. A Namespace never is, because it contains other owners'
+// apps.
 func (a *application) withLabels(o, live *unstructured.Unstructured, isOurs bool) *unstructured.Unstructured {
 	o = o.DeepCopy()
 	labels := o.GetLabels()
@@ -438,7 +438,7 @@ func (a *application) withLabels(o, live *unstructured.Unstructured, isOurs bool
 		labels = map[string]string{}
 	}
 	labels[appliedByLabel] = a.record.id()
-	delete(labels, partOfLabel) // bundles have it to keep kubectl from owning an object
+	delete(labels, partOfLabel) // bundles set this label to keep kubectl from owning an object
 	if isOurs && !isNamespace(o) {
 		labels[partOfLabel] = a.record.id()
 	}
@@ -455,7 +455,7 @@ func (a *application) withLabels(o, live *unstructured.Unstructured, isOurs bool
 	annotations[objectAnnotation] = keyOf(o).String()
 	o.SetAnnotations(annotations)
 	if live != nil {
-		o.SetUID(live.GetUID()) // so that it is not created again with the wrong labels if it is deleted meanwhile
+		o.SetUID(live.GetUID()) // prevents recreating the object with the wrong labels if it was deleted in the meantime
 	}
 	return o
 }
@@ -468,7 +468,7 @@ func isSecret(o *unstructured.Unstructured) bool {
 	return o.GroupVersionKind().GroupKind() == schema.GroupKind{Kind: "Secret"}
 }
 
-// createsNamespace reports whether the bundle has a namespace.
+// createsNamespace reports whether the bundle contains the named Namespace.
 func (a *application) createsNamespace(name string) bool {
 	return slices.ContainsFunc(a.bundle.Objects, func(o *unstructured.Unstructured) bool { return isNamespace(o) && o.GetName() == name })
 }

@@ -36,7 +36,7 @@ func diff(before, after *unstructured.Unstructured) ([]byte, error) {
 	for _, field := range []string{"data", "stringData"} {
 		values, _ := changes[field].(map[string]any)
 		for name, value := range values {
-			if value != nil { // nil means that it is removed
+			if value != nil { // nil means that the key is removed
 				values[name] = "(changed)"
 			}
 		}

@@ -20,8 +20,8 @@ type apiResource struct {
 	isNamespaced bool
 }
 
-// errNoKind says that the API server does not know a kind.
-var errNoKind = errors.New("the cluster does not have this kind: install its custom resource definition")
+// errNoKind indicates that the API server does not serve a kind.
+var errNoKind = errors.New("the cluster does not support this kind: install its CustomResourceDefinition")
 
 // discover decodes a discovery document.
 func (a *APIServer) discover(ctx context.Context, path string, into any) error {
@@ -35,8 +35,8 @@ func (a *APIServer) discover(ctx context.Context, path string, into any) error {
 	return a.classify(ctx, err)
 }
 
-// resource finds the resource of a kind. Without a version it takes the one that the API server
-// prefers.
+// resource returns the API resource for kind. If kind has no version, the API server's preferred version is
+// used.
 func (a *APIServer) resource(ctx context.Context, kind schema.GroupVersionKind) (apiResource, error) {
 	a.mu.Lock()
 	found, ok := a.resources[kind]
@@ -63,7 +63,8 @@ func (a *APIServer) resource(ctx context.Context, kind schema.GroupVersionKind) 
 	return found, nil
 }
 
-// resourceInAnyVersion tries the versions of a group, the preferred one first: EnvoyFilter, for one, is not in that.
+// resourceInAnyVersion looks for kind in each version of its API group, starting with the preferred version.
+// Some kinds, such as EnvoyFilter, are not in the preferred version.
 func (a *APIServer) resourceInAnyVersion(ctx context.Context, kind schema.GroupKind) (apiResource, error) {
 	var group metav1.APIGroup
 	if err := a.discover(ctx, "/apis/"+kind.Group, &group); err != nil {

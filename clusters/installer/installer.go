@@ -23,18 +23,19 @@ import (
 // Bundle is the desired state of a cluster.
 type Bundle struct {
 	ETag     string
-	Position timeline.Position // in the store that it comes from
+	Position timeline.Position // the bundle's position in the timeline of the store that it comes from
 	Objects  []*unstructured.Unstructured
 
-	// Incomplete says why Objects lacks those of some kinds. No object of these kinds is deleted.
+	// Incomplete maps each kind whose objects are missing from Objects to the reason. No object of these kinds
+	// is deleted.
 	Incomplete map[schema.GroupKind]error
 }
 
-// Source provides the bundles of the cluster, and takes reports. Its two methods are called concurrently.
+// Source provides the cluster's bundles and receives the installer's reports. Its two methods are called
+// concurrently.
 type Source interface {
-	// Fetch returns the current bundle, once it has verified where that is from. With the
-	// ETag of a known one, it waits until there is another one, and returns nil if there is
-	// none for a while.
+	// Fetch returns the current bundle after verifying its origin. If etag is not empty, Fetch waits for a
+	// bundle with a different ETag, and returns nil if none arrives for a while.
 	Fetch(ctx context.Context, etag string) (*Bundle, error)
 	// Report sends the results of applying a bundle, and the recent repairs, the newest first.
 	Report(ctx context.Context, b *Bundle, results []Result, repairs []intent.Repair) error
@@ -45,20 +46,20 @@ type Config struct {
 	Cluster    string // provider/cluster
 	Source     Source
 	Kubernetes *rest.Config
-	Namespace  string        // of the installer's ConfigMap
-	Interval   time.Duration // after which all objects are compared again, even if no watch has shown a change
+	Namespace  string        // the namespace of the installer's ConfigMap
+	Interval   time.Duration // how often all objects are compared again, even if no watch has reported a change
 
-	// The rest is optional.
-	ForceConflicts  bool // overrule other tools also in objects that the installer has not created
-	AcceptNewSource bool // install the bundle even if it is of another cluster or store than the last one, or lacks writes
-	TakeOver        bool // take the objects of the cluster's agent, or of an installer with another Namespace
+	// The remaining fields are optional.
+	ForceConflicts  bool // override other field managers even in objects that the installer did not create
+	AcceptNewSource bool // install the bundle even if it is from a different cluster or store than the last bundle, or is missing writes
+	TakeOver        bool // take over the objects of the cluster's agent, or of an installer with a different Namespace
 
 	SecretNamespaces []string // the only namespaces in which Secrets are read and applied; empty means all
 
 	Agent      Agent
 	Logger     *slog.Logger
 	Metrics    *Metrics
-	OnProgress func(done, total int) // is called after each object, one call at a time
+	OnProgress func(done, total int) // called after each object, never concurrently
 }
 
 // DefaultInterval is the usual Config.Interval.
@@ -68,7 +69,7 @@ const DefaultInterval = 10 * time.Minute
 type Installer struct {
 	Config
 	api        *APIServer
-	hasApplied atomic.Bool // Run has applied a bundle to its end
+	hasApplied atomic.Bool // Run has completed a round
 	isHolding  atomic.Bool // Run has refused the last bundle
 
 	// Each round updates these.
@@ -78,7 +79,7 @@ type Installer struct {
 	repairs  []intent.Repair // the newest first
 }
 
-// New returns an Installer. It sends nothing yet.
+// New returns an Installer. It makes no requests.
 func New(c Config) (*Installer, error) {
 	if c.OnProgress == nil {
 		c.OnProgress = func(int, int) {}
@@ -91,13 +92,13 @@ func New(c Config) (*Installer, error) {
 	}
 	api, err := NewAPIServer(c.Kubernetes)
 	if err != nil {
-		return nil, fmt.Errorf("read how to reach the Kubernetes API server: %w", err)
+		return nil, fmt.Errorf("create the Kubernetes API server client: %w", err)
 	}
 	return &Installer{Config: c, api: api, applied: map[objectKey]appliedObject{}}, nil
 }
 
-// Install installs the current bundle once, and reports the results. The error says why it
-// stopped before the end; failures of single objects are in the results.
+// Install installs the current bundle once, and reports the results to the Source. It returns an error only if
+// the installation or the report was aborted; failures of individual objects are in the results.
 func (i *Installer) Install(ctx context.Context) ([]Result, error) {
 	b, err := i.Source.Fetch(ctx, "")
 	if err != nil {
@@ -122,8 +123,8 @@ func (i *Installer) Preview(ctx context.Context) ([]Result, error) {
 // maxRetry is the longest time between two attempts to reach a server.
 const maxRetry = 30 * time.Second
 
-// Run installs each new bundle until ctx ends, and repairs the changes of others. It waits out
-// failures of Meshwright and of the API server: while one of them is away, it goes on with the other.
+// Run installs each new bundle until ctx is done, and repairs changes made by others. It retries when the hub
+// or the API server fails, and keeps working with one while the other is unavailable.
 func (i *Installer) Run(ctx context.Context) {
 	var loops sync.WaitGroup
 	defer loops.Wait()
@@ -154,7 +155,7 @@ func (i *Installer) Run(ctx context.Context) {
 		if !i.isHolding.Load() {
 			accepted = bundle
 		} else if accepted != nil {
-			_, _ = i.apply(ctx, accepted, false) // only for its repairs: the next round is due soon, and tries again
+			_, _ = i.apply(ctx, accepted, false) // only to repair the accepted bundle's objects; on error, the next round retries soon
 		}
 		if ctx.Err() != nil {
 			return
@@ -171,7 +172,7 @@ func (i *Installer) Run(ctx context.Context) {
 		case hasEffect(r.results, Pending):
 			pause = min(pause, failed.Next(), maxWaypointPause)
 			unavailable.Reset()
-		case hasEffect(r.results, Failed): // something has to be done about it, so there is no hurry
+		case hasEffect(r.results, Failed): // failures need manual intervention, so back off
 			pause = min(pause, failed.Next())
 			unavailable.Reset()
 		default:
@@ -181,7 +182,7 @@ func (i *Installer) Run(ctx context.Context) {
 		due, r.repairs = time.After(pause), slices.Clone(i.repairs)
 		i.recordRound(r, pause)
 		select {
-		case <-reports: // it is out of date
+		case <-reports: // discard the stale report
 		default:
 		}
 		reports <- r
@@ -193,7 +194,7 @@ type round struct {
 	bundle  *Bundle
 	results []Result
 	repairs []intent.Repair
-	err     error // why the bundle was not applied to its end
+	err     error // why the round was aborted
 }
 
 // fetchBundles sends each new bundle, and waits until a round has tried it.
@@ -216,7 +217,7 @@ func (i *Installer) fetchBundles(ctx context.Context, bundles chan<- *Bundle, tr
 			case <-ctx.Done():
 			}
 		}
-		if i.isHolding.Load() { // the same objects may come again with a revision that is acceptable
+		if i.isHolding.Load() { // the same objects may be offered again with an acceptable revision
 			etag = ""
 			retry.Wait(ctx)
 		} else {
@@ -225,7 +226,7 @@ func (i *Installer) fetchBundles(ctx context.Context, bundles chan<- *Bundle, tr
 	}
 }
 
-// sendReports reports each round, until that succeeds or there is a later one.
+// sendReports reports each round to the Source, retrying until it succeeds or a later round supersedes it.
 func (i *Installer) sendReports(ctx context.Context, rounds <-chan *round) {
 	retry := backoff.New(time.Second, maxRetry)
 	var r *round
@@ -238,7 +239,7 @@ func (i *Installer) sendReports(ctx context.Context, rounds <-chan *round) {
 			return
 		}
 		if held, isHeld := errors.AsType[*staleBundleError](r.err); isHeld && held.installed != "" {
-			r = &round{ // the status then shows the reason
+			r = &round{ // report a failure, so that the cluster's status shows the reason
 				bundle:  &Bundle{ETag: held.installed, Position: r.bundle.Position},
 				results: []Result{{Kind: intent.BundleKind, Name: "*", Effect: Failed, Message: held.reason}}, repairs: r.repairs,
 			}
@@ -259,7 +260,7 @@ func (i *Installer) sendReports(ctx context.Context, rounds <-chan *round) {
 func (i *Installer) nextRetry(ctx context.Context, retry *backoff.Backoff, err error) time.Duration {
 	pause := retry.Next()
 	if ctx.Err() == nil {
-		i.Logger.Warn("Meshwright can't be reached or refuses the request, the installer will try again", "error", err.Error(), "retry_in", pause.Round(time.Millisecond).String())
+		i.Logger.Warn("the hub is unreachable or refused the request, will retry", "error", err.Error(), "retry_in", pause.Round(time.Millisecond).String())
 	}
 	return pause
 }
@@ -267,7 +268,7 @@ func (i *Installer) nextRetry(ctx context.Context, retry *backoff.Backoff, err e
 // recordRound logs the changes and failures of a round, and updates the probes and the metrics.
 func (i *Installer) recordRound(r *round, pause time.Duration) {
 	if r.err != nil {
-		i.Logger.Warn("the bundle could not be applied, the installer will try again", "error", r.err.Error(), "retry_in", pause.Round(time.Millisecond).String())
+		i.Logger.Warn("failed to apply the bundle, will retry", "error", r.err.Error(), "retry_in", pause.Round(time.Millisecond).String())
 		return
 	}
 	counts := map[Effect]int{}
@@ -285,9 +286,9 @@ func (i *Installer) recordRound(r *round, pause time.Duration) {
 		"repaired", counts[Repaired], "unchanged", counts[Unchanged], "deleted", counts[Deleted], "released", counts[Released], "pending", counts[Pending], "failed", counts[Failed])
 }
 
-// Probes returns the handler of /healthz and /readyz. The installer is ready once Run has
-// applied a bundle, and stays so while Meshwright can't be reached. The answers name no
-// reason, because anybody may ask: the log has it.
+// Probes returns the handler for /healthz and /readyz. The installer is ready once Run has applied a bundle,
+// and stays ready while the hub is unreachable. The endpoints are unauthenticated, so the responses omit the
+// reason, which is in the log.
 func (i *Installer) Probes() *http.ServeMux {
 	answer := func(w http.ResponseWriter, status int, body string) {
 		w.Header().Set("Content-Type", "application/json")
@@ -300,7 +301,7 @@ func (i *Installer) Probes() *http.ServeMux {
 	})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
 		if !i.hasApplied.Load() {
-			answer(w, http.StatusServiceUnavailable, `{"status":"not ready","detail":"no bundle has been applied yet: the log says why"}`)
+			answer(w, http.StatusServiceUnavailable, `{"status":"not ready","detail":"no bundle has been applied yet: see the log for the reason"}`)
 			return
 		}
 		answer(w, http.StatusOK, `{"status":"ready"}`)

@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/internal/timeline"
 )
 
-// TestSource checks which bundles may follow the last one. The tests with a real API server are in
-// test/kubernetes.
+// TestSource checks which bundles are accepted after the last applied bundle. The tests with a real API server
+// are in test/kubernetes.
 func TestSource(t *testing.T) {
 	const cluster = "edge/shop"
 	a, b := timeline.Timeline{ID: "a"}, timeline.Timeline{ID: "b"}
@@ -38,19 +38,19 @@ func TestSource(t *testing.T) {
 	for name, test := range map[string]struct {
 		last   record
 		bundle Bundle
-		want   string // in the error, or "" for none
+		want   string // a substring of the error, or "" for no error
 	}{
 		"first":                    {record{}, bundle(a, 1, "new", 1), ""},
 		"emptied by a write":       {last, bundle(a, 101, "new", 0), ""},
-		"emptied without one":      {last, bundle(a, 100, "new", 0), "without a write"},
+		"emptied without one":      {last, bundle(a, 100, "new", 0), "without a corresponding write"},
 		"from a node that is late": {last, bundle(a, 99, "new", 1), "the hub is behind"},
-		"lost store":               {last, bundle(b, 1_000_000, "new", 1), "from another store"},
+		"lost store":               {last, bundle(b, 1_000_000, "new", 1), "from a different store"},
 		"lost store, filled again": {last, bundle(b, 1, "last", 1), ""},
 		"other creation times":     {last, bundle(b, 1, "new", 2), ""},
-		"other content":            {last, changed, "from another store"},
+		"other content":            {last, changed, "from a different store"},
 		"recent backup":            {last, bundle(a.Fork(90, "c", 200, b), 200, "new", 1), ""},
 		"older backup":             {last, bundle(a.Fork(89, "c", 200, b), 200, "new", 1), "has lost writes"},
-		"another cluster":          {record{cluster: "edge/other"}, bundle(a, 2, "new", 1), "the bundle of edge/other is installed"},
+		"another cluster":          {record{cluster: "edge/other"}, bundle(a, 2, "new", 1), "the installed bundle is for other,"},
 	} {
 		i := &Installer{Config: Config{Cluster: cluster}}
 		if err := i.checkSource(&test.last, &test.bundle, digest(test.bundle)); (err == nil) != (test.want == "") || err != nil && !strings.Contains(err.Error(), test.want) {

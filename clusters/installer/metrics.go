@@ -16,11 +16,11 @@ func NewMetrics(reg prometheus.Registerer, subsystem string) *Metrics {
 	return &Metrics{
 		repairs: promauto.With(reg).NewCounter(prometheus.CounterOpts{
 			Namespace: "meshwright", Subsystem: subsystem, Name: "repairs_total",
-			Help: "Objects in the API server that were repaired, because somebody had changed or deleted them.",
+			Help: "Objects in the API server that were repaired after someone else changed or deleted them.",
 		}),
 		failed: promauto.With(reg).NewGauge(prometheus.GaugeOpts{
 			Namespace: "meshwright", Subsystem: subsystem, Name: "failed_objects",
-			Help: "Objects that could not be applied to the API server, or deleted there.",
+			Help: "Objects that could not be applied to, or deleted from, the API server.",
 		}),
 	}
 }

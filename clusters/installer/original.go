@@ -10,8 +10,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Original returns an object that another tool created without the labels and annotations that
-// an installer has added since. It returns any other object unchanged.
+// Original returns o without the labels and annotations that an installer added, if o was created by another
+// tool. It returns any other object unchanged.
 func Original(o *unstructured.Unstructured) *unstructured.Unstructured {
 	labels, annotations := o.GetLabels(), o.GetAnnotations()
 	if labels[appliedByLabel] == "" || labels[appliedByLabel] == labels[partOfLabel] {
@@ -31,8 +31,8 @@ func Original(o *unstructured.Unstructured) *unstructured.Unstructured {
 	return o
 }
 
-// Reclaim turns an installer's copy of an object into the original again, so that the installer no longer
-// deletes it. It does nothing if no installer has applied the live object.
+// Reclaim converts an installer's copy of an object back to original, so that the installer no longer deletes
+// it. It does nothing if no installer has applied the live object.
 func (a *APIServer) Reclaim(ctx context.Context, original *unstructured.Unstructured) error {
 	live, err := a.get(ctx, original)
 	if err != nil || live == nil || live.GetLabels()[appliedByLabel] == "" {

@@ -17,8 +17,8 @@ const pauseAnnotation = "meshwright.io/pause-repairs"
 // pauseCheckInterval is how often a paused installer checks whether the annotation is still there.
 const pauseCheckInterval = 10 * time.Second
 
-// checkPause returns a failure for the whole bundle if repairs are paused, or else nil. A bundle with
-// another digest than the last bundle ends the pause, because it may contain a revocation.
+// checkPause returns a failure for the whole bundle if repairs are paused, and nil otherwise. A bundle whose
+// digest differs from the last bundle's ends the pause, because it may contain a revocation.
 func (a *application) checkPause(ctx context.Context, digest string) (*Result, error) {
 	reason, isPaused := a.record.saved[pauseAnnotation]
 	switch {
@@ -33,11 +33,11 @@ func (a *application) checkPause(ctx context.Context, digest string) (*Result, e
 
 	patch := map[string]any{"metadata": map[string]any{"annotations": map[string]any{pauseAnnotation: nil}}}
 	if _, err := a.api.patch(ctx, a.record.object(), types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
-		return nil, fmt.Errorf("end the pause of repairs: %w", err)
+		return nil, fmt.Errorf("resume repairs: %w", err)
 	}
 	a.recordRepairs([]Result{{
 		Kind: "ConfigMap", Namespace: a.Namespace, Name: RecordName, Effect: Repaired,
-		Message: fmt.Sprintf("a new configuration ended the pause of repairs (%.80q)", reason),
+		Message: fmt.Sprintf("repairs were paused (%.80q), and resumed because of a new configuration", reason),
 	}})
 	return nil, nil
 }

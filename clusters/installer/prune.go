@@ -29,7 +29,7 @@ func (a *application) deleteObjects(ctx context.Context, extraneous []*unstructu
 			var err error
 			mayProtectPolicies := isPolicyFilter(o) && incomplete[place{"AuthorizationPolicy", o.GetNamespace()}]
 			if mayProtectPolicies || incomplete[place{o.GetKind(), o.GetNamespace()}] {
-				err = errors.New("stays, although the bundle lacks it, until its possible replacements have been applied")
+				err = errors.New("the object is no longer in the bundle, but is kept until any replacements have been applied")
 			} else if err = a.checkDetached(ctx, o); err == nil {
 				effect, err = a.deleteObject(ctx, o)
 			}
@@ -42,8 +42,7 @@ func (a *application) deleteObjects(ctx context.Context, extraneous []*unstructu
 	return nil
 }
 
-// deleteObject deletes an object that the installer has created. Another one gets rid of
-// the installer's fields.
+// deleteObject deletes o if the installer created it. Otherwise it only removes the installer's fields from o.
 func (a *application) deleteObject(ctx context.Context, o *unstructured.Unstructured) (Effect, error) {
 	isOurs := o.GetLabels()[partOfLabel] == o.GetLabels()[appliedByLabel]
 	switch {
@@ -57,14 +56,14 @@ func (a *application) deleteObject(ctx context.Context, o *unstructured.Unstruct
 	empty := newObject(o.GroupVersionKind(), o.GetNamespace(), o.GetName())
 	empty.SetUID(o.GetUID())
 	_, _, err := a.api.apply(ctx, empty, applyOptions{})
-	if apierrors.IsInvalid(err) { // it needs a field that was taken with ForceConflicts
+	if apierrors.IsInvalid(err) { // the object requires a field that was taken over with ForceConflicts
 		err = a.api.removeLabel(ctx, o, appliedByLabel)
 	}
 	return Released, err
 }
 
-// deleteOwn deletes an object unless somebody has taken it over since it was read. Other changes don't
-// count: istiod writes the status of an object when a related one is deleted.
+// deleteOwn deletes o unless someone has taken it over since it was read. Other changes are ignored, because
+// istiod updates an object's status when a related object is deleted.
 func (a *application) deleteOwn(ctx context.Context, o *unstructured.Unstructured) error {
 	const maxAttempts = 5
 	for attempt := 1; ; attempt++ {

@@ -16,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/internal/timeline"
 )
 
-// The labels and annotations of the ApplySet specification, by which kubectl and others
-// know which objects belong together:
+// These labels and annotations are defined by the ApplySet specification, and tell kubectl and other tools
+// which objects belong together:
 // https://github.com/kubernetes/enhancements/tree/master/keps/sig-cli/3659-kubectl-apply-prune
 const (
 	idLabel              = "applyset.kubernetes.io/id"
@@ -27,7 +27,7 @@ const (
 	namespacesAnnotation = "applyset.kubernetes.io/additional-namespaces"
 )
 
-// Our own.
+// Meshwright's own labels and annotations.
 const (
 	appliedByLabel     = "meshwright.io/applied-by" // on every object that the installer applies
 	objectAnnotation   = "meshwright.io/applied-to" // likewise; see [objectKey.String]
@@ -40,21 +40,20 @@ const (
 // RecordName is the name of the ConfigMap that records the installation.
 const RecordName = "meshwright-installer"
 
-// record is the state that the installer keeps from one round to the next. It is in the
-// annotations of a ConfigMap, which is the parent of the ApplySet. The ConfigMap has no
-// data.
+// record is the state that the installer persists between rounds. It is stored in the annotations of a
+// ConfigMap, which is the parent of the ApplySet. The ConfigMap has no data.
 type record struct {
-	namespace string // of the ConfigMap
+	namespace string // the ConfigMap's namespace
 
-	cluster  string            // that the bundle is for: provider/cluster
+	cluster  string            // the cluster that the bundle is for, as provider/cluster
 	position timeline.Position // of the last bundle
 	etag     string            // of the last bundle
 	digest   string            // of the last bundle's objects
 
-	kinds      map[schema.GroupKind]bool // of which there are, or may be, objects that the installer has applied
-	namespaces map[string]bool           // in which these are
+	kinds      map[schema.GroupKind]bool // the kinds of the objects that the installer has, or may have, applied
+	namespaces map[string]bool           // the namespaces of those objects
 
-	saved map[string]string // the annotations that the ConfigMap has
+	saved map[string]string // the ConfigMap's current annotations
 }
 
 // id returns the value of the labels that mark the installer's objects.
@@ -81,7 +80,7 @@ func loadRecord(ctx context.Context, api *APIServer, namespace string) (*record,
 	annotations := live.GetAnnotations()
 	r.saved = annotations
 	if tool, _, _ := strings.Cut(annotations[toolingAnnotation], "/"); tool != "meshwright" {
-		return nil, fmt.Errorf("the ConfigMap %s/%s was not made by meshwright: rename it, or use another --namespace", namespace, RecordName)
+		return nil, fmt.Errorf("ConfigMap %s/%s was not created by Meshwright: rename it, or specify a different --namespace", namespace, RecordName)
 	}
 	r.cluster, r.etag, r.digest = annotations[clusterAnnotation], annotations[etagAnnotation], annotations[digestAnnotation]
 	if r.position, err = timeline.ParsePosition(annotations[positionAnnotation]); err != nil {
@@ -109,7 +108,7 @@ func (r *record) save(ctx context.Context, api *APIServer) error {
 	}
 	slices.Sort(kinds)
 	others := maps.Clone(r.namespaces)
-	delete(others, r.namespace) // the specification takes it for granted
+	delete(others, r.namespace) // the ApplySet specification implies the parent's namespace
 	delete(others, "")
 	o.SetLabels(map[string]string{idLabel: r.id()})
 	annotations := map[string]string{

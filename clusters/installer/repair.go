@@ -30,7 +30,7 @@ func contentOf(o *unstructured.Unstructured) map[string]any {
 	return content
 }
 
-// isSameJSON compares two values, whatever Go types their numbers have.
+// isSameJSON reports whether a and b encode to the same JSON, regardless of the Go types of their numbers.
 func isSameJSON(a, b any) bool {
 	first, err := json.Marshal(a)
 	second, otherErr := json.Marshal(b)
@@ -49,8 +49,9 @@ func isAppService(o *unstructured.Unstructured) bool {
 	return o.GroupVersionKind().GroupKind() == schema.GroupKind{Kind: "Service"} && (spec == nil || spec["selector"] != nil)
 }
 
-// addedIstioKeys returns Istio's labels and annotations that a live Istio object has and its manifest
-// lacks, as paths. They change its effect: istio.io/dry-run turns a policy off.
+// addedIstioKeys returns the field paths of the Istio labels and annotations that are on a live Istio object
+// but not in its manifest. Such keys change the object's effect: for example, istio.io/dry-run disables a
+// policy.
 func addedIstioKeys(manifest, live *unstructured.Unstructured) (paths [][]string) {
 	if !isIstioKind(manifest) {
 		return nil
@@ -90,18 +91,17 @@ func (a *application) handleAddedFields(ctx context.Context, manifest, live *uns
 	case !hasAddedEffect(manifest, live):
 		return live, nil
 	case !a.ForceConflicts:
-		return nil, fmt.Errorf("has fields that change its effect, from %s: remove them there, or use --force-conflicts", joinManagers(otherManagers(live)))
+		return nil, fmt.Errorf("the object has fields from %s that change its effect: remove them with that tool, or use --force-conflicts", joinManagers(otherManagers(live)))
 	}
 	after, err := a.removeAddedFields(ctx, manifest, live)
 	if apierrors.IsInvalid(err) && len(otherManagers(live)) == 0 {
-		return live, nil // an admission controller has set a field that can't change
+		return live, nil // an admission controller has set an immutable field
 	}
 	return after, err
 }
 
-// removeAddedFields replaces the content of an object with that of its manifest. The API server
-// then sets its defaults again and keeps the addresses that it has allocated, so an object that has
-// nothing else does not change.
+// removeAddedFields replaces the live object's content with the manifest's. The API server then reapplies its
+// defaults and keeps the addresses that it has allocated, so an object with no other additions is unchanged.
 func (a *application) removeAddedFields(ctx context.Context, manifest, live *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	type operation = map[string]any
 	patch := []operation{{"op": "test", "path": "/metadata/uid", "value": live.GetUID()}}
@@ -123,7 +123,7 @@ func (a *application) removeAddedFields(ctx context.Context, manifest, live *uns
 		options.DryRun = []string{metav1.DryRunAll}
 	}
 	after, err := a.api.patch(ctx, manifest, types.JSONPatchType, patch, options)
-	if err == nil && a.dryRun { // the API server has not stored the metadata that was applied before
+	if err == nil && a.dryRun { // in a dry run, the API server did not store the metadata from the preceding apply
 		after.Object["metadata"] = live.Object["metadata"]
 		for _, path := range keys {
 			unstructured.RemoveNestedField(after.Object, path...)
@@ -162,7 +162,8 @@ func overruledManagers(before, after *unstructured.Unstructured) (managers []str
 	return managers
 }
 
-// joinManagers names some tools. The API server records none for the removal of a field.
+// joinManagers formats managers for a message. The list may be empty, because the API server records no manager
+// for the removal of a field.
 func joinManagers(managers []string) string {
 	if len(managers) == 0 {
 		return "an unknown tool"
@@ -182,7 +183,7 @@ func (i *Installer) recordRepairs(results []Result) {
 			continue
 		}
 		i.Metrics.repairs.Inc()
-		i.Logger.Warn("an object was changed in the cluster, and is repaired", "object", r.String(), "change", r.Message)
+		i.Logger.Warn("repaired an object that was changed in the cluster", "object", r.String(), "change", r.Message)
 		i.repairs = slices.DeleteFunc(i.repairs, func(old intent.Repair) bool {
 			return old.Kind == r.Kind && old.Namespace == r.Namespace && old.Name == r.Name
 		})

@@ -22,7 +22,7 @@ const (
 	Created   Effect = "created"
 	Updated   Effect = "updated"
 	Unchanged Effect = "unchanged"
-	Replaced  Effect = "replaced" // deleted and created again, because a field that can't change has changed
+	Replaced  Effect = "replaced" // deleted and recreated, because an immutable field changed
 	Repaired  Effect = "repaired" // somebody else had changed or deleted it
 	Deleted   Effect = "deleted"
 	Released  Effect = "released" // the object stays, without the installer's fields
@@ -37,10 +37,10 @@ type Result struct {
 	Name      string
 	Effect    Effect
 	Message   string // why it failed or is pending, or why it needed a repair
-	Patch     []byte // of a dry run: the JSON merge patch from the live object
+	Patch     []byte // for a dry run, the JSON merge patch against the live object
 }
 
-// String names the object.
+// String returns the object's kind, namespace and name.
 func (r Result) String() string {
 	if r.Namespace == "" {
 		return r.Kind + " " + r.Name
@@ -48,7 +48,7 @@ func (r Result) String() string {
 	return r.Kind + " " + r.Namespace + "/" + r.Name
 }
 
-// Object returns the result as a report lists it.
+// Object converts the result to the form used in a report.
 func (r Result) Object() intent.FailedObject {
 	o := intent.FailedObject{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name, Message: r.Message, IsPending: r.Effect == Pending}
 	o.Sanitize()
@@ -82,7 +82,8 @@ func orderForReport(b *Bundle, results []Result) []Result {
 	return append(resource.TakeTurns(append(failures, pending...), func(r Result) intent.Path { return projects[r.String()] }), rest...)
 }
 
-// describeFailure returns a message that tells the reason. It has no values of a Secret.
+// describeFailure returns a message that explains why applying o failed. The message never contains a Secret's
+// values.
 func describeFailure(o *unstructured.Unstructured, err error) string {
 	var refused *apierrors.StatusError
 	if !errors.As(err, &refused) || refused.ErrStatus.Details == nil {
@@ -99,7 +100,7 @@ func describeFailure(o *unstructured.Unstructured, err error) string {
 	}
 	switch {
 	case len(managers) > 0:
-		return fmt.Sprintf("%s has other values in %s: remove them there, or use --force-conflicts", joinManagers(managers), strings.Join(fields, ", "))
+		return fmt.Sprintf("conflict with %s on %s: remove the fields with that tool, or use --force-conflicts", joinManagers(managers), strings.Join(fields, ", "))
 	case isSecret(o) && (apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)):
 		return strings.TrimSpace(fmt.Sprintf("%s %s", refused.ErrStatus.Reason, strings.Join(fields, ", ")))
 	}

@@ -12,7 +12,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestOneProjectDoesNotHideAnother checks that a report names a project's failure after many of another.
+// TestOneProjectDoesNotHideAnother checks that a report includes a project's failure even if it follows many
+// failures in another project.
 func TestOneProjectDoesNotHideAnother(t *testing.T) {
 	var b Bundle
 	var results []Result
@@ -30,7 +31,8 @@ func TestOneProjectDoesNotHideAnother(t *testing.T) {
 	}
 }
 
-// TestWebhookRefusesOneObject checks that the code of a webhook's rejection does not end the round for all objects.
+// TestWebhookRefusesOneObject checks that a webhook's rejection of one object does not abort the round for all
+// objects because of its status code.
 func TestWebhookRefusesOneObject(t *testing.T) {
 	for message, want := range map[string]bool{`admission webhook "quota.example" denied the request: too many`: false, "the server is busy": true} {
 		if got := isFatal(new(APIServer).classify(t.Context(), apierrors.NewTooManyRequests(message, 0))); got != want {

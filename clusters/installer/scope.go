@@ -20,7 +20,7 @@ func (s scope) contains(o *unstructured.Unstructured) bool {
 	return s.GroupKind == o.GroupVersionKind().GroupKind() && (s.namespace == "" || s.namespace == o.GetNamespace())
 }
 
-// scopesOf returns the scopes in which the installer lists and watches some kinds.
+// scopesOf returns the scopes in which the installer lists and watches kinds.
 func (i *Installer) scopesOf(kinds map[schema.GroupKind]bool) map[scope]bool {
 	scopes := map[scope]bool{}
 	for kind := range kinds {
@@ -39,16 +39,17 @@ func (i *Installer) scopesOf(kinds map[schema.GroupKind]bool) map[scope]bool {
 func (i *Installer) checkScope(o *unstructured.Unstructured) error {
 	allowsSecrets := len(i.SecretNamespaces) == 0 || slices.Contains(i.SecretNamespaces, o.GetNamespace())
 	if isSecret(o) && !allowsSecrets {
-		return fmt.Errorf("the agent may not access Secrets in this namespace: add %s to secretNamespaces in the agent's chart, or to --secret-namespaces", o.GetNamespace())
+		return fmt.Errorf("the agent is not allowed to access Secrets in this namespace: add %s to secretNamespaces in the agent's chart, or to --secret-namespaces", o.GetNamespace())
 	}
 	if i.Agent != nil && canCutLink(o, i.Namespace) {
-		return errors.New("could disconnect the agent from its hub, DNS, the API server or istiod: remove it from the intents, and apply it with kubectl if the cluster needs it")
+		return errors.New("the object could disconnect the agent from the hub, DNS, the API server or istiod: remove it from the intents, and apply it with kubectl if the cluster needs it")
 	}
 	return nil
 }
 
-// canCutLink reports whether an object could block or redirect the connections of an agent, after which no
-// hub could undo it. The object's spec is not evaluated. Istio's kinds can't affect the agent, which has no proxy.
+// canCutLink reports whether o could block or redirect the agent's connections, which the hub would then be
+// unable to undo. The object's spec is not evaluated. Istio's kinds can't affect the agent, because the agent
+// has no proxy.
 func canCutLink(o *unstructured.Unstructured, agentNamespace string) bool {
 	isSystem := o.GetNamespace() == agentNamespace || o.GetNamespace() == metav1.NamespaceSystem
 	isAPIServer := func(service string) bool {

@@ -18,9 +18,8 @@ import (
 // fingerprint is the hash of a manifest, or of the state of a live object.
 type fingerprint [sha256.Size]byte
 
-// fingerprintOf returns a hash that changes when the content, the labels or the annotations of a
-// live object do. It needs only the metadata. A new status changes it only in kinds without a
-// generation.
+// fingerprintOf returns a hash that changes when a live object's content, labels or annotations change. It
+// needs only the metadata. A status update changes the hash only for kinds that have no generation.
 func fingerprintOf(o metav1.Object) fingerprint {
 	version := o.GetResourceVersion()
 	if o.GetGeneration() > 0 {
@@ -29,11 +28,11 @@ func fingerprintOf(o metav1.Object) fingerprint {
 	return sha256.Sum256(fmt.Appendf(nil, "%s %s %q %q", o.GetUID(), version, o.GetLabels(), o.GetAnnotations()))
 }
 
-// appliedObject says which manifest the installer applied last, and the state that the object
-// had afterward. While both stay the same, the object needs no request.
+// appliedObject records the manifest that the installer last applied, and the object's resulting state. While
+// both are unchanged, the installer makes no requests for the object.
 type appliedObject struct{ manifest, live fingerprint }
 
-// listing says where the list of a kind ended, so that a watch can continue it.
+// listing records where the list of a kind ended, so that a watch can continue from there.
 type listing struct {
 	kind            schema.GroupVersionKind
 	namespace       string // empty for all
@@ -44,9 +43,9 @@ type listing struct {
 // another controller does not load the API server.
 const repairPause = time.Second
 
-// watchObjects returns a channel that is closed when an object of the last round may have changed.
-// That includes the end of a watch, after which nothing is known. The caller must call stop before
-// the next round.
+// watchObjects returns a channel that is closed when an object from the last round may have changed. The
+// channel is also closed when a watch ends, because later changes would be missed. The caller must call stop
+// before the next round.
 func (i *Installer) watchObjects(ctx context.Context) (changed <-chan struct{}, stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var watches sync.WaitGroup
@@ -56,7 +55,7 @@ func (i *Installer) watchObjects(ctx context.Context) (changed <-chan struct{}, 
 			pause := repairPause
 			switch err := i.awaitChange(ctx, l); {
 			case apierrors.IsForbidden(err):
-				i.Logger.Warn("the installer may not watch a kind, and repairs its objects only once in each interval", "kind", l.kind.Kind, "error", err.Error())
+				i.Logger.Warn("the installer is not allowed to watch this kind, so its objects are repaired only once per interval", "kind", l.kind.Kind, "error", err.Error())
 				return
 			case err != nil:
 				pause = maxRetry

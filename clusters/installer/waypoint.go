@@ -16,7 +16,7 @@ import (
 	"github.com/meshwright/meshwright/internal/backoff"
 )
 
-// useWaypointLabel attaches a Service or a ServiceEntry to a waypoint, which then gets all of its calls.
+// useWaypointLabel attaches a Service or a ServiceEntry to a waypoint, which then handles all calls to it.
 const useWaypointLabel = "istio.io/use-waypoint"
 
 // ingressUseWaypointLabel makes ingress gateways call the waypoint of an attached Service, too.
@@ -32,7 +32,7 @@ var (
 	gatewayKind       = schema.GroupVersionKind{Group: "gateway.networking.k8s.io", Version: "v1", Kind: "Gateway"}
 	endpointSliceKind = schema.GroupVersionKind{Group: "discovery.k8s.io", Version: "v1", Kind: "EndpointSlice"}
 
-	errWaypointNotReady = errors.New("waits for its waypoint")
+	errWaypointNotReady = errors.New("waiting for waypoint")
 )
 
 // waypointOf returns the name of the generated waypoint that an object is attached to, or "".
@@ -57,9 +57,9 @@ func (a *application) reconcileAttachment(ctx context.Context, o *unstructured.U
 
 	o, labels := o.DeepCopy(), o.GetLabels()
 	switch {
-	case obstacle == nil: // gateways would switch before the waypoint knows the service, so they follow in the next round
+	case obstacle == nil: // ingress gateways would switch before the waypoint has loaded the service, so they switch in the next round
 		delete(labels, ingressUseWaypointLabel)
-		obstacle = fmt.Errorf("%w %s to load the service, before ingress gateways call it", errWaypointNotReady, waypoint)
+		obstacle = fmt.Errorf("%w %s to load the service before ingress gateways call it", errWaypointNotReady, waypoint)
 	case current == "":
 		delete(labels, useWaypointLabel)
 	default:
@@ -77,8 +77,8 @@ func (a *application) reconcileAttachment(ctx context.Context, o *unstructured.U
 
 // checkWaypoint returns an error that wraps errWaypointNotReady if a waypoint can't handle calls yet.
 func (a *application) checkWaypoint(ctx context.Context, namespace, name string) error {
-	if a.hasFailedPolicies(namespace) { // the waypoint might admit everybody
-		return fmt.Errorf("%w %s, which may lack policies: see the failed objects of the namespace", errWaypointNotReady, name)
+	if a.hasFailedPolicies(namespace) { // the waypoint might allow all callers
+		return fmt.Errorf("%w %s, which may be missing policies: see the failed objects in the namespace", errWaypointNotReady, name)
 	}
 	gateway, err := a.api.get(ctx, newObject(gatewayKind, namespace, name))
 	if err != nil {
@@ -94,7 +94,7 @@ func (a *application) checkWaypoint(ctx context.Context, namespace, name string)
 		return fmt.Errorf("read the endpoints of the waypoint %s: %w", name, err)
 	}
 	if len(addresses) == 0 || !slices.ContainsFunc(endpointSlices, hasReadyEndpoint) {
-		return fmt.Errorf("%w %s, which is not ready: if this lasts, check the Gateway and the Deployment of that name", errWaypointNotReady, name)
+		return fmt.Errorf("%w %s, which is not ready: if this persists, check the Gateway and the Deployment with that name", errWaypointNotReady, name)
 	}
 	return nil
 }
@@ -116,8 +116,8 @@ func hasReadyEndpoint(slice unstructured.Unstructured) bool {
 	})
 }
 
-// detachObjects detaches the objects that lose their waypoint. That comes first in a round, while
-// the waypoint still has its policies, and the pods still admit it.
+// detachObjects detaches the objects that no longer use a waypoint. It runs first in a round, while the
+// waypoint still has its policies and the pods still accept calls from it.
 func (a *application) detachObjects(ctx context.Context) error {
 	if a.dryRun {
 		return nil
@@ -143,13 +143,13 @@ func (a *application) checkDetached(ctx context.Context, o *unstructured.Unstruc
 		return err
 	}
 	if targets, _, _ := unstructured.NestedSlice(live.Object, "spec", "targetRefs"); len(targets) > 0 {
-		return errors.New("stays, although the bundle lacks it, until the namespace's services have been detached from their waypoint")
+		return errors.New("the object is no longer in the bundle, but is kept until the namespace's services have been detached from their waypoint")
 	}
 	return nil
 }
 
-// drainBackends waits before the deletion of Services that the previous HTTPRoutes may have led to.
-// A route to a missing Service answers 500, and istiod does not report when it has read the new routes.
+// drainBackends waits briefly before deleting Services that the previous HTTPRoutes may have pointed to. A
+// route to a missing Service returns 500, and istiod does not report when it has read the new routes.
 func (a *application) drainBackends(ctx context.Context, extraneous []*unstructured.Unstructured) {
 	isService := func(o *unstructured.Unstructured) bool { return o.GetKind() == "Service" }
 	isChangedRoute := func(r Result) bool { return r.Kind == "HTTPRoute" && (r.Effect == Updated || r.Effect == Deleted) }

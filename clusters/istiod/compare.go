@@ -20,17 +20,18 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// maxReads is how often an istiod's objects are read before missing ones are reported.
+// maxReads is the maximum number of times that an istiod's objects are read before missing objects are
+// reported.
 const maxReads = 3
 
-// idleFactor keeps istiods idle: reading the objects takes at most one part in this many of
-// an istiod's time while nothing changes.
+// idleFactor limits the load on an istiod: while nothing changes, at most 1/idleFactor of the time is spent
+// reading its objects.
 const idleFactor = 50
 
-// maxIdleTime limits that pause, so that a policy from another source is noticed within a minute.
+// maxIdleTime caps the pause between reads, so that a policy from another source is noticed within a minute.
 const maxIdleTime = 40 * time.Second
 
-// maxPause is how long an istiod is left alone at most after it has failed to list its objects.
+// maxPause is the maximum backoff after an istiod has failed to list its objects.
 const maxPause = 5 * time.Minute
 
 // compare updates the findings for an istiod.
@@ -40,7 +41,7 @@ func (i *istiod) compare(ctx context.Context, target Target, c Config) error {
 		return err
 	}
 	interval := min(idleFactor*i.readTime, maxIdleTime)
-	if len(i.extraneous) == 0 { // most surplus objects go within seconds, without a new snapshot
+	if len(i.extraneous) == 0 { // most extraneous objects disappear within seconds, without a new snapshot
 		interval = max(interval, c.ReadInterval)
 	}
 	if release == i.release && target == i.target && time.Since(i.readAt) < interval {
@@ -56,14 +57,14 @@ func (i *istiod) compare(ctx context.Context, target Target, c Config) error {
 		last, start := i.unused, time.Now()
 		hasNew, err := i.readObjects(ctx, target)
 		if i.failure = err; err != nil {
-			i.retryAt = time.Now().Add(min(idleFactor*time.Since(start), maxPause)) // it may be too busy to answer
+			i.retryAt = time.Now().Add(min(idleFactor*time.Since(start), maxPause)) // istiod may be overloaded
 			return err
 		}
 		i.readTime = time.Since(start)
 		if !hasNew || reads == maxReads {
 			break
 		}
-		i.unused = last // istiod may not have come to it yet
+		i.unused = last // istiod may not have processed the new objects yet
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -74,8 +75,8 @@ func (i *istiod) compare(ctx context.Context, target Target, c Config) error {
 	return nil
 }
 
-// readObjects finds the resources that istiod does not use, and its surplus objects. It reports
-// whether istiod used any of those resources before.
+// readObjects finds the resources that istiod is not using, and istiod's extraneous objects. hasNew reports
+// whether any of the unused resources was not already known to be unused.
 func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, err error) {
 	found, unused, fields := map[*resource.Resource]bool{}, map[*resource.Resource]finding{}, map[*resource.Resource]string{}
 	extraneous := map[response.ObjectRef]string{}
@@ -137,9 +138,9 @@ func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, e
 	return hasNew, nil
 }
 
-// compareObject compares a resource with istiod's object of the same name. The finding is
-// empty if istiod uses the resource. The function caches in fields its findings about
-// the resource's fields, so that this is done once.
+// compareObject compares a resource with istiod's object of the same name. The finding is empty if istiod uses
+// the resource. The result of comparing the resource's fields is cached in fields, so that it is computed only
+// once.
 func (i *istiod) compareObject(target Target, sent *resource.Resource, o *Object, fields map[*resource.Resource]string) finding {
 	switch {
 	case o.Metadata.ResourceVersion == sent.Version:
@@ -151,36 +152,36 @@ func (i *istiod) compareObject(target Target, sent *resource.Resource, o *Object
 		if field == "" {
 			return finding{}
 		}
-		return finding{agentpb.UnusedResource_DROPPED, fmt.Sprintf("istiod %s does not know %s, and uses the object without it", i.release, field)}
+		return finding{agentpb.UnusedResource_DROPPED, fmt.Sprintf("istiod %s does not support %s, and uses the object without it", i.release, field)}
 	case isContentHash(o.Metadata.ResourceVersion):
-		return finding{agentpb.UnusedResource_DROPPED, fmt.Sprintf("istiod %s keeps an older version of it: %s", i.release, explainRefusal(sent, "Error updating an existing resource"))}
+		return finding{agentpb.UnusedResource_DROPPED, fmt.Sprintf("istiod %s still uses an older version of the object: %s", i.release, explainRefusal(sent, "Error updating an existing resource"))}
 	case hasSpec(sent, o.Spec): // an installer may have applied the same object to the cluster
 		return finding{}
 	case target.IsFromAPIServer():
-		return finding{agentpb.UnusedResource_DROPPED, "istiod has a different version of it than the agent has applied to the API server"}
+		return finding{agentpb.UnusedResource_DROPPED, "istiod's version of the object differs from the version that the agent applied to the API server"}
 	}
-	return finding{agentpb.UnusedResource_SHADOWED, "istiod uses an object of this name from another source, such as the cluster's own API server: delete or rename that one"}
+	return finding{agentpb.UnusedResource_SHADOWED, "istiod uses an object with the same name from another source, such as the cluster's API server: delete or rename that object"}
 }
 
-// explainMissing says why istiod does not have a resource. hasNone says that it has no
-// resource at all.
+// explainMissing explains why istiod does not have the resource o. hasNone indicates that istiod has none of
+// the resources that it was sent.
 func (i *istiod) explainMissing(target Target, o *resource.Resource, kinds map[string]bool, hasNone bool) string {
 	revision := o.Labels[resource.RevisionLabel]
 	switch {
 	case !kinds[o.Type.Group+"/"+o.Type.Kind]:
-		return fmt.Sprintf("istiod %s does not know the kind %s", i.release, o.Type.Kind)
+		return fmt.Sprintf("istiod %s does not support the kind %s", i.release, o.Type.Kind)
 	case target.IsFromAPIServer() && revision == "":
-		return "it is in the API server, but istiod has not read it: check istiod's meshConfig.configSources and discoverySelectors"
+		return "the object is in the API server, but istiod has not read it: check istiod's meshConfig.configSources and discoverySelectors"
 	case hasNone && !target.IsFromAPIServer():
-		return fmt.Sprintf("the istiod at %s has none of the objects: the agent must be one of its meshConfig.configSources", i.address)
+		return fmt.Sprintf("the istiod at %s has none of the objects: the agent must be listed in its meshConfig.configSources", i.address)
 	case revision != "":
-		return fmt.Sprintf("it is labeled %s: %s, and no istiod of that revision has it", resource.RevisionLabel, revision)
+		return fmt.Sprintf("the object is labeled %s: %s, but no istiod of that revision has it", resource.RevisionLabel, revision)
 	}
-	return fmt.Sprintf("istiod %s drops it: %s", i.release, explainRefusal(o, "Error adding a new resource"))
+	return fmt.Sprintf("istiod %s dropped the object: %s", i.release, explainRefusal(o, "Error adding a new resource"))
 }
 
-// explainRefusal says why istiod refuses an object, or where to find it: istiod itself tells
-// only its log.
+// explainRefusal explains why istiod rejects o, or where to find the reason. istiod reports the reason only in
+// its log, after the text in logged.
 func explainRefusal(o *resource.Resource, logged string) string {
 	spec, err := o.Spec()
 	if err == nil {
@@ -189,16 +190,16 @@ func explainRefusal(o *resource.Resource, logged string) string {
 	if err != nil {
 		return err.Error()
 	}
-	return fmt.Sprintf("its log has the reason, after %q", logged)
+	return fmt.Sprintf("search istiod's log for %q to find the reason", logged)
 }
 
-// isContentHash reports whether a version is one that Meshwright gives resources. Those of
-// Kubernetes are decimal numbers.
+// isContentHash reports whether version is a resource version assigned by Meshwright. Kubernetes resource
+// versions are decimal numbers.
 func isContentHash(version string) bool {
 	return len(version) == 24 && strings.Trim(version, "0123456789abcdef") == ""
 }
 
-// hasSpec reports whether istiod's object has the spec of a resource.
+// hasSpec reports whether shown, the spec of istiod's object, equals the spec of sent.
 func hasSpec(sent *resource.Resource, shown json.RawMessage) bool {
 	want, err := sent.Spec()
 	if err != nil {
@@ -208,8 +209,8 @@ func hasSpec(sent *resource.Resource, shown json.RawMessage) bool {
 	return protojson.Unmarshal(shown, got) == nil && proto.Equal(want, got)
 }
 
-// findIgnoredField returns the first field or enum value of a resource that istiod has left
-// out of its own object, because its release does not know it. It returns "" if there is none.
+// findIgnoredField returns the first field or enum value in sent that is missing from shown, istiod's copy of
+// the spec, because istiod's release does not support it. It returns "" if there is none.
 func findIgnoredField(sent *resource.Resource, shown json.RawMessage) string {
 	var object map[string]any
 	spec, err := sent.Spec()
@@ -268,7 +269,7 @@ func ignoredValue(f protoreflect.FieldDescriptor, value protoreflect.Value, show
 // ignoredElement is ignoredValue for a value that is neither a list nor a map.
 func ignoredElement(f protoreflect.FieldDescriptor, value protoreflect.Value, shown any) (path string, isIgnored bool) {
 	if f.Enum() != nil {
-		_, isIgnored = shown.(float64) // istiod shows the name of a value that it knows
+		_, isIgnored = shown.(float64) // istiod prints known enum values by name, and unknown values as numbers
 		if v := f.Enum().Values().ByNumber(value.Enum()); isIgnored && v != nil {
 			path = "=" + string(v.Name())
 		}

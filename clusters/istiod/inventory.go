@@ -13,7 +13,7 @@ type Inventory struct {
 	Objects []Object
 }
 
-// List returns the objects of all istiods. It returns an error if one of them does not answer.
+// List returns the objects of all istiods. It returns an error if any istiod does not respond.
 func (r *Reader) List(ctx context.Context) ([]Inventory, error) {
 	all, err := r.allPages(ctx)
 	if err != nil {
@@ -33,14 +33,14 @@ func (r *Reader) List(ctx context.Context) ([]Inventory, error) {
 	return out, nil
 }
 
-// allPages returns the pages of each istiod. There is at least one.
+// allPages returns a client for each istiod's pages. It returns an error if there are no istiods.
 func (r *Reader) allPages(ctx context.Context) (all []*pages, err error) {
 	addresses, err := r.findAddresses(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if len(addresses) == 0 {
-		return nil, errors.New("no istiod is named")
+		return nil, errors.New("no istiod is specified")
 	}
 	token, err := r.readToken()
 	for _, address := range addresses {

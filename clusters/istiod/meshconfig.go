@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// MeshConfig has the release of an istiod, and some fields of the mesh configuration that it uses.
+// MeshConfig contains an istiod's release and selected fields of the mesh configuration that it uses.
 type MeshConfig struct {
 	Release string `json:"-"`
 	CA      CA     `json:"-"`
@@ -31,13 +31,13 @@ type MeshConfig struct {
 // maxMeshConfigBytes is twice the limit of the ConfigMap that holds a mesh configuration.
 const maxMeshConfigBytes = 2 << 20
 
-// CA says when the certificates of istiod's CA expire. The times are zero if istiod is not the CA.
+// CA holds the expiration times of istiod's CA certificates. The times are zero if istiod is not the CA.
 type CA struct {
 	RootExpiry  time.Time
 	ChainExpiry time.Time // zero if istiod signs with the root
 }
 
-// metricsInterval is the time between two readings of istiod's metrics.
+// metricsInterval is how often istiod's metrics are read.
 const metricsInterval = 30 * time.Second
 
 func (i *istiod) readMeshConfig(ctx context.Context) (MeshConfig, error) {

@@ -6,9 +6,11 @@ import (
 	"fmt"
 )
 
-// An Observation is what the istiods show about their settings, their proxies, and the policies of other owners.
+// An Observation describes the istiods' settings, their proxies, and the policies that Meshwright does not
+// manage.
 type Observation struct {
-	// Version changes when the istiods' objects from Meshwright change. Proxies was read after istiod had time to push them.
+	// Version changes whenever the objects that the istiods received from Meshwright change. Proxies is read
+	// after istiod has had time to push those objects.
 	Version         string
 	Proxies         map[string]ProxyStatus // by POD.NAMESPACE
 	Meshes          []MeshConfig
@@ -19,8 +21,8 @@ type Observation struct {
 
 // ProxyStatus describes a proxy that is connected to an istiod.
 type ProxyStatus struct {
-	IsSynced  bool   // it has acknowledged everything that istiod has sent
-	Rejection string // its error, if it has rejected the last update of a type
+	IsSynced  bool   // the proxy has acknowledged everything that istiod has sent
+	Rejection string // the proxy's error, if it rejected the last update of any type
 }
 
 // merge combines the statuses of two connections of one proxy. istiod takes a while to notice that the older one is dead.
@@ -29,11 +31,11 @@ func (s ProxyStatus) merge(other ProxyStatus) ProxyStatus {
 	return ProxyStatus{IsSynced: (s.IsSynced || other.IsSynced) && rejection == "", Rejection: rejection}
 }
 
-// observe adds the mesh configurations to the findings of the istiods that have answered.
+// observe builds the Observation for the istiods that responded, and reads their mesh configurations.
 func (r *Reader) observe(ctx context.Context, asked []*istiod, proxies map[string]ProxyStatus, err error) Observation {
 	out := Observation{Version: r.version, Proxies: proxies, Err: err}
 	if len(r.config.URLs) == 0 {
-		out.Err = errors.New("it was started without --istiod")
+		out.Err = errors.New("the agent was started without --istiod")
 	}
 	for _, i := range asked {
 		out.ForeignPolicies = append(out.ForeignPolicies, i.policies...)

@@ -35,12 +35,12 @@ func TestObservation(t *testing.T) {
 		return `{"kind":"` + kind + `","apiVersion":"security.istio.io/v1","metadata":{"namespace":"shop","name":"x","annotations":{` + annotations + `}},"spec":{` + spec + `}},`
 	}
 	const authorization = "AuthorizationPolicy"
-	recorded = recorded.with("/debug/configz", "[", "["+object(authorization, `"meshwright.io/intents":"surplus"`, ""))
+	recorded = recorded.with("/debug/configz", "[", "["+object(authorization, `"meshwright.io/intents":"extraneous"`, ""))
 	livedIn := recorded.with("/debug/configz", "[", "["+object(authorization, "", `"rules":[{}]`)+object(authorization, "", `"action":"AUDIT"`)+
 		object(authorization, `"istio.io/dry-run":"true"`, "")+object("PeerAuthentication", "", ""))
 
 	want := istiod.Observation{
-		Version:         compareTarget(t, target, recorded).Observation.Version, // other people's objects don't change it
+		Version:         compareTarget(t, target, recorded).Observation.Version, // objects that Meshwright does not manage don't affect the version
 		Proxies:         map[string]istiod.ProxyStatus{"web-1.shop": {IsSynced: true}, "web-2.shop": {}},
 		Meshes:          []istiod.MeshConfig{{Release: "unknown", CA: istiod.CA{RootExpiry: time.Unix(1.8e9, 0)}}},
 		ForeignPolicies: []istiod.Policy{{PolicyFacts: intent.PolicyFacts{Kind: authorization, Namespace: "shop", Name: "x", Action: "ALLOW", HasRules: true}}},

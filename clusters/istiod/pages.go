@@ -54,7 +54,7 @@ func (r *Reader) readToken() (string, error) {
 	return strings.TrimSpace(string(token)), nil
 }
 
-// pages are the HTTP pages of one istiod.
+// pages is a client for one istiod's HTTP debug and monitoring pages.
 type pages struct {
 	client  *http.Client
 	address string
@@ -62,12 +62,12 @@ type pages struct {
 	timeout time.Duration
 }
 
-var errNoPage = errors.New("it has no page")
+var errNoPage = errors.New("istiod does not serve")
 
-// maxPageBytes limits the size of a page. 10,000 objects are some 10 MB.
+// maxPageBytes limits the size of a page. 10,000 objects take about 10 MB.
 const maxPageBytes = 1 << 30
 
-// read passes a page to a function.
+// read gets the page at path and passes its body to decode.
 func (p *pages) read(ctx context.Context, path string, decode func(io.Reader) error) error {
 	ctx, cancel := context.WithTimeout(ctx, p.timeout)
 	defer cancel()
@@ -86,9 +86,9 @@ func (p *pages) read(ctx context.Context, path string, decode func(io.Reader) er
 	switch resp.StatusCode {
 	case http.StatusOK:
 	case http.StatusUnauthorized, http.StatusForbidden:
-		return fmt.Errorf("it refuses to show %s (%s): the agent needs the token of a service account in istiod's namespace, or in one of DEBUG_ENDPOINT_AUTH_ALLOWED_NAMESPACES", path, resp.Status)
+		return fmt.Errorf("access to %s is denied (%s): the agent needs the token of a service account in istiod's namespace, or in a namespace listed in DEBUG_ENDPOINT_AUTH_ALLOWED_NAMESPACES", path, resp.Status)
 	case http.StatusNotFound:
-		return fmt.Errorf("%w %s: its variable ENABLE_DEBUG_ON_HTTP must not be false", errNoPage, path)
+		return fmt.Errorf("%w %s: its environment variable ENABLE_DEBUG_ON_HTTP must not be false", errNoPage, path)
 	default:
 		return fmt.Errorf("GET %s: %s", path, resp.Status)
 	}
@@ -139,7 +139,7 @@ func (p *pages) readProxies(ctx context.Context, statuses map[string]ProxyStatus
 			status := ProxyStatus{IsSynced: len(x.Resources) > 0}
 			for _, t := range x.Resources {
 				status.IsSynced = status.IsSynced && t.Sent == t.Acked
-				status.Rejection = max(status.Rejection, fmt.Sprintf("%.400s", t.LastError)) // the same error in each reading
+				status.Rejection = max(status.Rejection, fmt.Sprintf("%.400s", t.LastError)) // max picks the same error on every read
 			}
 			if status.IsSynced {
 				n.synced++
@@ -161,15 +161,15 @@ type Object struct {
 	Spec json.RawMessage
 }
 
-// IsFromMeshwright reports whether istiod got the object from Meshwright.
+// IsFromMeshwright reports whether istiod received the object from Meshwright.
 func (o *Object) IsFromMeshwright() bool { return isContentHash(o.Metadata.ResourceVersion) }
 
-// eachObject calls a function for each object that istiod has.
+// eachObject calls visit for each object that istiod has.
 func (p *pages) eachObject(ctx context.Context, visit func(Object)) error {
 	return p.read(ctx, "/debug/configz", func(body io.Reader) error { return eachElement(body, visit) })
 }
 
-// readKinds returns the kinds that istiod knows, as group/Kind.
+// readKinds returns the kinds that istiod supports, as group/Kind.
 func (p *pages) readKinds(ctx context.Context) (map[string]bool, error) {
 	kinds := map[string]bool{}
 	err := p.read(ctx, "/debug/resourcesz", func(body io.Reader) error {
@@ -182,7 +182,7 @@ func (p *pages) readKinds(ctx context.Context) (map[string]bool, error) {
 func eachElement[T any](body io.Reader, visit func(T)) error {
 	d := json.NewDecoder(body)
 	if start, err := d.Token(); err != nil || start != json.Delim('[') {
-		return errors.Join(errors.New("it is not a JSON array"), err)
+		return errors.Join(errors.New("the response is not a JSON array"), err)
 	}
 	for d.More() {
 		var element T
@@ -191,6 +191,6 @@ func eachElement[T any](body io.Reader, visit func(T)) error {
 		}
 		visit(element)
 	}
-	_, err := d.Token() // without the end, the page is incomplete
+	_, err := d.Token() // the page is incomplete without the closing bracket
 	return err
 }

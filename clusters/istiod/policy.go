@@ -19,7 +19,7 @@ type Policy struct {
 // A TargetRef names an object to which a policy is attached.
 type TargetRef struct{ Kind, Name string }
 
-// parsePolicy returns false if the object is not a [Policy].
+// parsePolicy converts o to a [Policy]. It returns false if o is not such a policy.
 func parsePolicy(t *resource.Type, o *Object) (Policy, bool) {
 	var spec struct {
 		Selector   struct{ MatchLabels map[string]string }

@@ -26,7 +26,7 @@ func (p Proxy) IsZtunnel() bool { return p.Type == "ztunnel" }
 // Namespace returns the namespace of the proxy's pod.
 func (p Proxy) Namespace() string { return p.ID[strings.LastIndexByte(p.ID, '.')+1:] }
 
-// ListProxies returns the proxies of all istiods. It returns an error if one of them does not answer.
+// ListProxies returns the proxies of all istiods. It returns an error if any istiod does not respond.
 func (r *Reader) ListProxies(ctx context.Context) ([]Proxy, error) {
 	all, err := r.allPages(ctx)
 	if err != nil {
@@ -48,8 +48,8 @@ func (r *Reader) ListProxies(ctx context.Context) ([]Proxy, error) {
 	return out, nil
 }
 
-// ProxyConfig has a hash of each listener, route configuration and cluster of a proxy, by a name such as
-// "Listener virtualInbound".
+// ProxyConfig holds a hash of each of a proxy's Envoy listeners, route configurations and clusters, keyed by a
+// name such as "Listener virtualInbound".
 type ProxyConfig map[string][sha256.Size]byte
 
 // ReadProxyConfig returns the configuration that istiod has for a proxy, or nil if the proxy has disconnected.

@@ -1,6 +1,6 @@
-// Package istiod finds out which of the objects that istiods were sent are in use. An
-// istiod acknowledges every response, even if it drops objects. So an agent reads istiod's debug
-// pages, and compares them with the snapshot that it serves.
+// Package istiod determines which of the objects sent to istiod are actually in use. An istiod acknowledges
+// every xDS response, even if it drops objects, so the agent reads istiod's debug pages and compares them with
+// the snapshot that it serves.
 package istiod
 
 import (
@@ -20,25 +20,24 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Config says which istiods to ask, and how often.
+// Config specifies which istiods to query, and how often.
 type Config struct {
-	// URLs are those of the istiods' monitoring ports, such as
-	// http://istiod.istio-system:15014. If a host has several addresses, as that of a
-	// headless Service has, there is an istiod at each.
+	// URLs lists the istiods' monitoring endpoints, such as http://istiod.istio-system:15014. If a host
+	// resolves to several addresses, as a headless Service does, each address is treated as a separate istiod.
 	URLs []string
-	// TokenFile has the token of a Kubernetes service account, for the audience istio-ca. istiod shows its debug pages
-	// only to service accounts of its own namespace, or to callers on its own host, who need
-	// no token. The file is read again for each comparison, because Kubernetes replaces it.
+	// TokenFile is the file that contains a Kubernetes service account token for the audience istio-ca. istiod
+	// serves its debug pages only to service accounts in its own namespace, and to callers on localhost, which
+	// need no token. The file is reread for each comparison, because Kubernetes rotates the token.
 	TokenFile string
 	// AgentVersion is the version of this program.
 	AgentVersion string
 
-	// Timeout is for each page of an istiod.
+	// Timeout limits each request to an istiod.
 	Timeout time.Duration
-	// SettleTime is the time for an istiod to process a response, or to push a change to its proxies.
+	// SettleTime is how long to wait for an istiod to process a response, or to push a change to its proxies.
 	SettleTime time.Duration
-	// ReadInterval is how often an istiod's objects are read while nothing new is sent: other
-	// sources may change. It is longer for an istiod that needs long to list its objects.
+	// ReadInterval is how often an istiod's objects are read while nothing new is sent, because other config
+	// sources may change. The interval is extended for an istiod that is slow to list its objects.
 	ReadInterval time.Duration
 }
 
@@ -56,12 +55,12 @@ func (c Config) Validate() error {
 		}
 	}
 	if c.Timeout <= 0 || c.SettleTime < 0 || c.ReadInterval < 0 {
-		return errors.New("istiod config: Timeout must be positive, SettleTime and ReadInterval not negative")
+		return errors.New("istiod config: Timeout must be positive, and SettleTime and ReadInterval must not be negative")
 	}
 	return nil
 }
 
-// Reader asks istiods. Only one goroutine may use it.
+// Reader queries istiods. It is not safe for concurrent use.
 type Reader struct {
 	config  Config
 	client  *http.Client
@@ -69,7 +68,7 @@ type Reader struct {
 	version string             // see [Observation.Version]
 }
 
-// istiod holds the findings for one of them.
+// istiod holds the findings for one istiod.
 type istiod struct {
 	address    string // host:port
 	release    string
@@ -80,16 +79,16 @@ type istiod struct {
 	ca            CA
 	metricsReadAt time.Time
 
-	target     Target   // that its objects were compared with
-	checksum   uint64   // of its objects from Meshwright
-	policies   []Policy // of other owners
+	target     Target   // the target that its objects were last compared with
+	checksum   uint64   // the checksum of its objects from Meshwright
+	policies   []Policy // the policies that Meshwright does not manage
 	readAt     time.Time
-	readTime   time.Duration // that it took to list its objects
+	readTime   time.Duration // how long it took to list its objects
 	failure    error         // why its objects could not be read the last time, or nil
 	retryAt    time.Time     // when to try again
 	unused     map[*resource.Resource]finding
-	extraneous map[response.ObjectRef]string // why istiod has each
-	fields     map[*resource.Resource]string // the field that the release does not know, "" if it knows all
+	extraneous map[response.ObjectRef]string // the explanation for each extraneous object
+	fields     map[*resource.Resource]string // the field that this Istio release does not support, or "" if it supports all
 }
 
 // finding says why an istiod does not use a resource as it was sent.
@@ -98,19 +97,19 @@ type finding struct {
 	reason string
 }
 
-// New returns a Reader. The error is that of [Config.Validate].
+// New returns a Reader, or the error from [Config.Validate].
 func New(config Config) (*Reader, error) {
 	if err := config.Validate(); err != nil {
 		return nil, err
 	}
-	// Connections to the addresses of pods need no proxy.
+	// Don't use an HTTP proxy for connections to pod addresses.
 	return &Reader{config: config, client: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 1, IdleConnTimeout: time.Minute}}, istiods: map[string]*istiod{}}, nil
 }
 
-// maxUnused is how many unused resources a report names, and how many surplus objects.
+// maxUnused is the maximum number of unused resources, and of extraneous objects, that a report lists.
 const maxUnused = 20
 
-// A Comparison is the result of [Reader.Compare]. It covers the istiods that have answered.
+// A Comparison is the result of [Reader.Compare]. It covers the istiods that responded.
 type Comparison struct {
 	Report      *agentpb.ReportRequest // never nil
 	Observation Observation
@@ -118,10 +117,10 @@ type Comparison struct {
 	IsDebugDisabled bool
 }
 
-// Compare asks all istiods which objects of the target they use, and then asks about their proxies. It may be
-// called every few seconds. After a change it gives the istiods some time, so it can take seconds itself. The error
-// is about the istiods that have not answered. revisions has the Istio revision of each istiod, in any
-// order, if the caller knows them.
+// Compare queries all istiods for the objects of target that they use, and then for their proxies. It may be
+// called every few seconds. After a change it waits for the istiods to settle, so a call can take several
+// seconds. The error describes the istiods that did not respond. revisions lists the Istio revision of each
+// istiod, in any order, if the caller knows them.
 func (r *Reader) Compare(ctx context.Context, target Target, revisions ...string) (Comparison, error) {
 	asked, err := r.findIstiods(ctx)
 	errs, disabled := []error{err}, 0
@@ -173,7 +172,8 @@ func (r *Reader) findIstiods(ctx context.Context) (found []*istiod, err error) {
 	return found, errors.Join(err, tokenErr)
 }
 
-// awaitPush gives the istiods time to push their objects if these have changed. Until the push, every proxy appears to be in sync.
+// awaitPush waits for the istiods to push their objects to the proxies, if the objects have changed. Until the
+// push, every proxy appears to be in sync.
 func (r *Reader) awaitPush(ctx context.Context, target Target, asked []*istiod) {
 	var checksums []uint64
 	for _, i := range asked {
@@ -186,18 +186,19 @@ func (r *Reader) awaitPush(ctx context.Context, target Target, asked []*istiod) 
 	}
 }
 
-// checkStarted returns an error if the istiod may not have read the API server yet. It serves its debug pages before that, but no proxies.
+// checkStarted returns an error if the istiod may not have synced with the API server yet. Until it has, it
+// serves its debug pages but accepts no proxies.
 func (i *istiod) checkStarted() error {
 	if len(i.unused) > 0 && i.proxies.all == 0 {
-		return errors.New("it has no proxies and lacks objects that are in the API server: it is starting, or does not read them")
+		return errors.New("istiod has no proxies and is missing objects that are in the API server: it is still starting, or does not read those objects")
 	}
 	return nil
 }
 
-// report sums up the findings for all istiods.
+// report summarizes the findings for all istiods.
 func (r *Reader) report(target Target, asked []*istiod, revisions []string) *agentpb.ReportRequest {
 	snap, replicas := target.Snapshot, map[string]int{}
-	if len(revisions) == len(asked) { // else they are not the same istiods
+	if len(revisions) == len(asked) { // otherwise the two lists describe different istiods
 		for _, revision := range revisions {
 			replicas[revision]++
 		}
@@ -209,7 +210,7 @@ func (r *Reader) report(target Target, asked []*istiod, revisions []string) *age
 			Proxies: i.proxies.all, SyncedProxies: i.proxies.synced, Sidecars: i.proxies.sidecars, Ztunnels: i.proxies.ztunnels,
 		})
 	}
-	out.Surplus, out.SurplusResources = listExtraneous(asked)
+	out.Extraneous, out.ExtraneousResources = listExtraneous(asked)
 	types := slices.SortedFunc(slices.Values(target.types()), func(a, b *resource.Type) int { return strings.Compare(a.Kind, b.Kind) })
 	var unused []*resource.Resource
 	for _, t := range types {
@@ -232,8 +233,8 @@ func (r *Reader) report(target Target, asked []*istiod, revisions []string) *age
 	return out
 }
 
-// findUnused returns why one of the istiods does not use a resource. A resource that is
-// labeled for one revision of istiod is only for the istiods of that revision.
+// findUnused reports whether any istiod is not using the resource o, and why. A resource that is labeled for
+// one Istio revision is expected only on that revision's istiods.
 func findUnused(o *resource.Resource, asked []*istiod, replicas map[string]int) (finding, bool) {
 	var first finding
 	count := 0
@@ -252,5 +253,5 @@ func findUnused(o *resource.Resource, asked []*istiod, replicas map[string]int) 
 	if users >= replicas[revision] {
 		return finding{}, false
 	}
-	return finding{agentpb.UnusedResource_DROPPED, fmt.Sprintf("it is labeled %s: %s, and only %d of the %d istiods of that revision use it", resource.RevisionLabel, revision, users, replicas[revision])}, true
+	return finding{agentpb.UnusedResource_DROPPED, fmt.Sprintf("the object is labeled %s: %s, but only %d of the %d istiods of that revision use it", resource.RevisionLabel, revision, users, replicas[revision])}, true
 }

@@ -22,9 +22,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// pages are the debug pages of an istiod, by path. Those in testdata are of a real one:
-// TestReadBack in the folder test has sent it the objects in sent.yaml, and saves its pages
-// when it is run with -record.
+// pages holds an istiod's debug pages, keyed by path. The pages in testdata were recorded from a real istiod:
+// TestReadBack in the test folder sends it the objects in sent.yaml, and saves its pages when run with -record.
 type pages map[string]string
 
 func recordedPages(t *testing.T, snap *snapshot.Snapshot) pages {
@@ -33,7 +32,7 @@ func recordedPages(t *testing.T, snap *snapshot.Snapshot) pages {
 	for _, path := range []string{"/version", "/debug/syncz", "/debug/configz", "/debug/resourcesz"} {
 		p[path] = testfile.Read(t, filepath.Join("testdata", filepath.Base(path)))
 	}
-	// The versions may have been others when the pages were recorded.
+	// The object versions may have changed since the pages were recorded.
 	for _, typ := range resource.XDSTypes {
 		for o := range snap.XDSResources(typ.ID).All() {
 			version := regexp.MustCompile(`("kind": "` + o.Type.Kind + `",[^{}]*{\s*"name": "` + o.Name + `",[^{}]*"resourceVersion": ")[0-9a-f]{24}"`)
@@ -43,7 +42,7 @@ func recordedPages(t *testing.T, snap *snapshot.Snapshot) pages {
 	return p
 }
 
-// with returns the pages with a text replaced in one of them.
+// with returns a copy of p in which the first occurrence of old in the page at path is replaced.
 func (p pages) with(path, old, replacement string) pages {
 	out := maps.Clone(p)
 	if !strings.Contains(out[path], old) {
@@ -53,8 +52,8 @@ func (p pages) with(path, old, replacement string) pages {
 	return out
 }
 
-// serve serves pages until the test ends. The first requests get the first version of the
-// pages, the next ones the second, and so on; the last version stays.
+// serve serves debug pages until the test ends. The first round of requests receives versions[0], the next
+// round versions[1], and so on. The last version is repeated.
 func serve(t *testing.T, versions ...pages) (url string) {
 	t.Helper()
 	reads := 0
@@ -78,7 +77,7 @@ func serve(t *testing.T, versions ...pages) (url string) {
 	return srv.URL
 }
 
-// compare asks istiods, and returns the report without their addresses.
+// compare queries the istiods at urls, and returns the report with their addresses removed.
 func compare(t *testing.T, snap *snapshot.Snapshot, change func(*istiod.Config), urls ...string) (*agentpb.ReportRequest, error) {
 	t.Helper()
 	c := istiod.DefaultConfig()
@@ -108,7 +107,7 @@ func readReport(t *testing.T) *agentpb.ReportRequest {
 	return report
 }
 
-// TestRecordedPages compares the snapshot of a real istiod with its recorded pages.
+// TestRecordedPages compares the snapshot that was sent to a real istiod with that istiod's recorded pages.
 func TestRecordedPages(t *testing.T) {
 	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
 	got, err := compare(t, snap, nil, serve(t, recordedPages(t, snap)))
@@ -117,8 +116,8 @@ func TestRecordedPages(t *testing.T) {
 	}
 }
 
-// TestReasons changes the pages of the real istiod, and checks the reported reason for
-// one object that the istiod used.
+// TestReasons modifies the recorded pages, and checks the reason that is reported for an object that istiod
+// originally used.
 func TestReasons(t *testing.T) {
 	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
 	recorded := recordedPages(t, snap).with("/version", "unknown", "1.29.6")
@@ -130,15 +129,15 @@ func TestReasons(t *testing.T) {
 	}{
 		"used":                {[][]pages{{recorded}}, ""},
 		"used by both":        {[][]pages{{recorded}, {recorded}}, ""},
-		"dropped by one":      {[][]pages{{recorded}, {recorded.with(configz, isRule, `"kind": "X"`)}}, `DROPPED istiod 1.29.6 drops it: its log has the reason, after "Error adding a new resource"`},
+		"dropped by one":      {[][]pages{{recorded}, {recorded.with(configz, isRule, `"kind": "X"`)}}, `DROPPED istiod 1.29.6 dropped the object: search istiod's log for "Error adding a new resource" to find the reason`},
 		"a moment later":      {[][]pages{{recorded.with(configz, isRule, `"kind": "X"`), recorded}}, ""},
-		"the kind is unknown": {[][]pages{{recorded.with(configz, isRule, `"kind": "X"`).with("/debug/resourcesz", `"DestinationRule"`, `"X"`)}}, "DROPPED istiod 1.29.6 does not know the kind DestinationRule"},
-		"an older version":    {[][]pages{{recorded.with(configz, version, strings.Repeat("a1", 12))}}, `DROPPED istiod 1.29.6 keeps an older version of it: its log has the reason, after "Error updating an existing resource"`},
-		"the cluster's own":   {[][]pages{{recorded.with(configz, version, "4711").with(configz, `"maxEjectionPercent": 10`, `"maxEjectionPercent": 20`)}}, "SHADOWED istiod uses an object of this name from another source, such as the cluster's own API server: delete or rename that one"},
+		"the kind is unknown": {[][]pages{{recorded.with(configz, isRule, `"kind": "X"`).with("/debug/resourcesz", `"DestinationRule"`, `"X"`)}}, "DROPPED istiod 1.29.6 does not support the kind DestinationRule"},
+		"an older version":    {[][]pages{{recorded.with(configz, version, strings.Repeat("a1", 12))}}, `DROPPED istiod 1.29.6 still uses an older version of the object: search istiod's log for "Error updating an existing resource" to find the reason`},
+		"the cluster's own":   {[][]pages{{recorded.with(configz, version, "4711").with(configz, `"maxEjectionPercent": 10`, `"maxEjectionPercent": 20`)}}, "SHADOWED istiod uses an object with the same name from another source, such as the cluster's API server: delete or rename that object"},
 		"the same object":     {[][]pages{{recorded.with(configz, version, "4711")}}, ""},
-		"an unknown field":    {[][]pages{{recorded.with(configz, `"maxEjectionPercent": 10`, `"x": 1`)}}, "DROPPED istiod 1.29.6 does not know the field trafficPolicy.outlierDetection.maxEjectionPercent, and uses the object without it"},
-		"an unknown value":    {[][]pages{{recorded.with(configz, `"UPGRADE"`, `2`)}}, "DROPPED istiod 1.29.6 does not know the field trafficPolicy.connectionPool.http.h2UpgradePolicy=UPGRADE, and uses the object without it"},
-		"none of the objects": {[][]pages{{recorded.with(configz, recorded[configz], "[]")}}, "DROPPED the istiod at ISTIOD has none of the objects: the agent must be one of its meshConfig.configSources"},
+		"an unknown field":    {[][]pages{{recorded.with(configz, `"maxEjectionPercent": 10`, `"x": 1`)}}, "DROPPED istiod 1.29.6 does not support the field trafficPolicy.outlierDetection.maxEjectionPercent, and uses the object without it"},
+		"an unknown value":    {[][]pages{{recorded.with(configz, `"UPGRADE"`, `2`)}}, "DROPPED istiod 1.29.6 does not support the field trafficPolicy.connectionPool.http.h2UpgradePolicy=UPGRADE, and uses the object without it"},
+		"none of the objects": {[][]pages{{recorded.with(configz, recorded[configz], "[]")}}, "DROPPED the istiod at ISTIOD has none of the objects: the agent must be listed in its meshConfig.configSources"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var urls []string
@@ -162,8 +161,8 @@ func TestReasons(t *testing.T) {
 	}
 }
 
-// TestIstiodOfOtherRevision checks that an object for one revision of istiod need not be at
-// the others.
+// TestIstiodOfOtherRevision checks that an object for one istiod revision does not have to be present in the
+// other revisions.
 func TestIstiodOfOtherRevision(t *testing.T) {
 	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
 	stable := recordedPages(t, snap)
@@ -180,7 +179,8 @@ func TestIstiodOfOtherRevision(t *testing.T) {
 	}
 }
 
-// TestReplicasOfOneRevision checks that an object for one revision has to be at each replica of it.
+// TestReplicasOfOneRevision checks that an object for one istiod revision must be present in every replica of
+// that revision.
 func TestReplicasOfOneRevision(t *testing.T) {
 	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
 	without := recordedPages(t, snap)
@@ -192,7 +192,7 @@ func TestReplicasOfOneRevision(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for other, want := range map[string]string{"stable": "", "canary": "it is labeled istio.io/rev: canary, and only 1 of the 2 istiods of that revision use it"} {
+	for other, want := range map[string]string{"stable": "", "canary": "the object is labeled istio.io/rev: canary, but only 1 of the 2 istiods of that revision use it"} {
 		result, err := r.Compare(t.Context(), istiod.Target{Snapshot: snap}, "canary", other)
 		report := result.Report
 		got := ""
@@ -205,7 +205,7 @@ func TestReplicasOfOneRevision(t *testing.T) {
 	}
 }
 
-// TestExtraneous gives one of two istiods objects that it was not sent.
+// TestExtraneous covers two istiods, one of which has objects that it was not sent.
 func TestExtraneous(t *testing.T) {
 	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
 	recorded := recordedPages(t, snap)
@@ -215,18 +215,18 @@ func TestExtraneous(t *testing.T) {
 	livedIn := recorded.with("/debug/configz", "[", "["+object("old", strings.Repeat("a1", 12), "")+object("copy", "7", `"meshwright.io/intents":"/v2/x"`)+object("theirs", "8", `"team":"a"`))
 	report, err := compare(t, snap, nil, serve(t, recorded), serve(t, livedIn))
 	want := readReport(t)
-	want.Istiods, want.Surplus = append(want.Istiods, want.Istiods[0]), 2
-	want.SurplusResources = []*agentpb.SurplusResource{
-		{Kind: "Sidecar", Namespace: "shop", Name: "copy", Reason: "the cluster's API server has a copy from an earlier configuration: delete it there"},
-		{Kind: "Sidecar", Namespace: "shop", Name: "old", Reason: "istiod still has it from an earlier configuration: restart istiod if it stays"},
+	want.Istiods, want.Extraneous = append(want.Istiods, want.Istiods[0]), 2
+	want.ExtraneousResources = []*agentpb.ExtraneousResource{
+		{Kind: "Sidecar", Namespace: "shop", Name: "copy", Reason: "the cluster's API server has a copy from an earlier configuration: delete that copy"},
+		{Kind: "Sidecar", Namespace: "shop", Name: "old", Reason: "istiod still has the object from an earlier configuration: restart istiod if this persists"},
 	}
 	if diff := cmp.Diff(want, report, protocmp.Transform()); diff != "" || err != nil {
 		t.Errorf("error %v, report (-want +got):\n%s", err, diff)
 	}
 }
 
-// TestUnreadableIstiods checks the error for istiods that can't be asked, and that the
-// report is about the others.
+// TestUnreadableIstiods checks the error for istiods that can't be queried, and that the report covers the
+// remaining istiods.
 func TestUnreadableIstiods(t *testing.T) {
 	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
 	recorded := recordedPages(t, snap)
@@ -237,14 +237,14 @@ func TestUnreadableIstiods(t *testing.T) {
 	for name, test := range map[string]struct {
 		url    string
 		change func(*istiod.Config)
-		want   string // in the error
+		want   string // a substring of the error
 	}{
 		"a token":            {serve(t, locked), withToken, ""},
 		"no token":           {serve(t, locked), nil, "the agent needs the token of a service account in istiod's namespace"},
 		"no token file":      {serve(t, recorded), func(c *istiod.Config) { c.TokenFile = token + "x" }, "read the token for istiod"},
 		"no debug pages":     {serve(t, pages{"/version": "1.29.6-0-Clean"}), nil, "ENABLE_DEBUG_ON_HTTP must not be false"},
 		"half a page":        {serve(t, recorded.with("/debug/configz", "\n]", "")), nil, "read /debug/configz: "},
-		"not JSON":           {serve(t, recorded.with("/debug/syncz", recorded["/debug/syncz"], "<html>")), nil, "read /debug/syncz: it is not a JSON array"},
+		"not JSON":           {serve(t, recorded.with("/debug/syncz", recorded["/debug/syncz"], "<html>")), nil, "read /debug/syncz: the response is not a JSON array"},
 		"nobody listens":     {"http://127.0.0.1:1", nil, "connection refused"},
 		"an unresolved host": {"http://istiod.invalid:15014", nil, "find the istiods: lookup istiod.invalid"},
 	} {

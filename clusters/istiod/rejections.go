@@ -11,10 +11,10 @@ import (
 // pushInterval is the shortest time between two full pushes that the agent requests from an istiod.
 const pushInterval = 20 * time.Second
 
-// rejections remembers which proxies of an istiod have rejected an update.
+// rejections tracks which of an istiod's proxies have rejected an update.
 //
-// istiod forgets a rejection when the proxy accepts any later update of the same type. With delta xDS,
-// that update need not contain the rejected resource. Only a full push shows whether the rejection is over.
+// istiod clears a rejection when the proxy accepts any later update of the same type. With delta xDS, that
+// update need not contain the rejected resource. Only a full push shows whether the proxy still rejects it.
 type rejections struct {
 	byProxy   map[string]string
 	total     float64 // istiod's counter
@@ -29,7 +29,7 @@ func (r *rejections) setTotal(total float64) {
 	r.total = total
 }
 
-// restore adds the rejections that istiod has forgotten to the statuses, and reports whether there were any.
+// restore adds the rejections that istiod has cleared back to statuses, and reports whether there were any.
 func (r *rejections) restore(statuses map[string]ProxyStatus) (hasForgotten bool) {
 	for id, rejection := range r.byProxy {
 		if status, isConnected := statuses[id]; isConnected && status.Rejection == "" {

@@ -18,34 +18,35 @@ type ClusterState struct {
 	Evidence response.Evidence
 }
 
-// failure returns why a cluster that gets the change has failed, or "".
+// failure explains why a cluster that is receiving the change has failed, or returns "".
 func (c ClusterState) failure(s *waves.Strategy) string {
 	switch isLate := c.For >= waves.Duration(s.Timeout); {
 	case c.State == response.StateRejected:
-		return "rejects the change: " + c.Message
+		return "rejected the change: " + c.Message
 	case c.State == response.StateDegraded && isLate:
 		return "has been degraded for " + s.Timeout + " since the change: " + c.Message
 	case (c.State == response.StatePending || c.State == response.StateUnverified) && isLate:
-		return "has not confirmed the change within " + s.Timeout + ": " + c.Message
+		return "has not acknowledged the change within " + s.Timeout + ": " + c.Message
 	case c.isAbsent(s) && isLate && s.Absent.Policy == waves.Late:
-		return "has been disconnected for " + s.Timeout
+		return "has been offline for " + s.Timeout
 	}
 	return ""
 }
 
 func (c ClusterState) isAbsent(s *waves.Strategy) bool {
-	return c.State == response.StateDisconnected && c.For >= waves.Duration(s.Absent.After)
+	isOffline := c.State == response.StateDisconnected || c.State == response.StateNeverSeen
+	return isOffline && c.For >= waves.Duration(s.Absent.After)
 }
 
-// decisiveCondition returns the health of a cluster if it holds up the rollout, and otherwise its sync
-// condition. A rollback ignores health, because it may not repair the problem that caused it.
+// decisiveCondition returns the cluster's health condition if that blocks the rollout, and its sync condition
+// otherwise. A rollback ignores health, because rolling back may not fix the problem that triggered it.
 func decisiveCondition(phase waves.Phase, c response.RolloutCluster) response.Condition {
 	switch {
 	case c.Sync.State != response.StateInSync, phase == waves.RollingBack, response.IsReady(c.Sync, c.Health):
 		return c.Sync
 	case c.Health.State == response.StateProgressing:
 		c.Health.State = response.StatePending
-	case health.HasRejection(c.Health): // unlike other problems, this can't be the effect of a restart
+	case health.HasRejection(c.Health): // unlike other problems, a rejection can't be caused by a restart
 		c.Health.State = response.StateRejected
 	}
 	return c.Health
@@ -53,20 +54,21 @@ func decisiveCondition(phase waves.Phase, c response.RolloutCluster) response.Co
 
 // watch holds this leader's observations of an active rollout.
 type watch struct {
-	verified *state.State                                // at which its steps were safe
-	lasted   map[string]map[response.State]time.Duration // by cluster
+	verified *state.State                                // the State at which the rollout's steps were last verified
+	lasted   map[string]map[response.State]time.Duration // the time spent in each state, by cluster
 	grants   grantWatch
 	seenAt   time.Time
 	phase    waves.Phase
 
-	acknowledgedAt time.Time // since when the current step only waits for proxies
+	acknowledgedAt time.Time // when the current step began to wait only for proxies
 
 	queriedAt time.Time
-	failingAt time.Time // since when only the metric is missing
+	failingAt time.Time // when the wave began to wait only for the metric
 }
 
-// observe returns the states with how long each has lasted since the cluster last confirmed, so that a
-// cluster whose connection flaps is late some time, too. A rollback starts the clocks again.
+// observe returns each cluster's state, with the total time spent in that state since the cluster was last in
+// sync. Accumulating the time ensures that a cluster with a flapping connection eventually times out too. A
+// rollback restarts the timers.
 func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutCluster, now time.Time) map[string]ClusterState {
 	if w.lasted == nil || phase == waves.RollingBack && w.phase != phase {
 		w.lasted = map[string]map[response.State]time.Duration{}
@@ -74,15 +76,19 @@ func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutClu
 	out := make(map[string]ClusterState, len(states))
 	for name, conditions := range states {
 		c := decisiveCondition(phase, conditions)
+		timer := c.State
+		if timer == response.StateNeverSeen { // A brief first connection must not restart the time of absence.
+			timer = response.StateDisconnected
+		}
 		switch lasted := w.lasted[name]; {
 		case c.State == response.StateInSync:
 			delete(w.lasted, name)
 		case lasted == nil:
 			w.lasted[name] = map[response.State]time.Duration{}
 		default:
-			lasted[c.State] += now.Sub(w.seenAt)
+			lasted[timer] += now.Sub(w.seenAt)
 		}
-		out[name] = ClusterState{c.State, c.Message, w.lasted[name][c.State], conditions.Evidence}
+		out[name] = ClusterState{c.State, c.Message, w.lasted[name][timer], conditions.Evidence}
 	}
 	if w.seenAt, w.phase = now, phase; phase != waves.Soaking {
 		w.failingAt = time.Time{}
@@ -90,8 +96,9 @@ func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutClu
 	return out
 }
 
-// awaitProxies delays the decision to take the next step, if clusters depend on each other. A cluster
-// confirms a change before its proxies have it, so the proxies of the next step could get it first.
+// awaitProxies delays the decision to advance to the next step if clusters depend on each other. A cluster
+// acknowledges a change before its proxies have it, so without the delay the next step's proxies could receive
+// the change first.
 func (w *watch) awaitProxies(p *waves.Progress, d Decision, now time.Time) Decision {
 	hasNextStep := p.Phase == waves.Progressing && p.Reached < len(p.Steps) || p.Phase == waves.RollingBack && p.Reached > 1
 	if d.Action == waves.Promote && hasNextStep && slices.ContainsFunc(p.Steps, func(s waves.Step) bool { return len(s.Required) > 0 }) {

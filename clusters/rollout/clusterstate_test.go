@@ -41,7 +41,7 @@ func TestAwaitProxies(t *testing.T) {
 		"when a cluster rejected": {waves.Progress{Phase: waves.Progressing, Reached: 1, Steps: []waves.Step{server, {}}}, waves.Abort, false},
 	} {
 		w, now, d := new(watch), time.Unix(1, 0), Decision{Action: tc.action}
-		for range 2 { // each step waits anew
+		for range 2 { // the delay restarts at each step
 			if waits := w.awaitProxies(&tc.progress, d, now) != d; waits != tc.waits {
 				t.Errorf("%s: the rollout waits: %v, want %v", name, waits, tc.waits)
 			}
@@ -52,7 +52,8 @@ func TestAwaitProxies(t *testing.T) {
 	}
 }
 
-// TestDegradedCluster checks that a rollout outlasts a restart at a site, but not a lasting problem.
+// TestDegradedCluster checks that a rollout tolerates a restart in a cluster, but is aborted by a persistent
+// problem.
 func TestDegradedCluster(t *testing.T) {
 	store := fleettest.Fleet(t, 2)
 	rollout := start(t, store, firstWave("c0"), split(t, "v1"))

@@ -47,12 +47,12 @@ const (
 	Author = "meshwright"
 
 	checkInterval  = 250 * time.Millisecond
-	idleFactor     = 10 // in a large fleet, a pause is so many times as long as the check before it
+	idleFactor     = 10 // in a large fleet, the pause after a check is this multiple of the check's duration
 	metricInterval = 10 * time.Second
-	proxyDelay     = time.Second // for an istiod to tell its proxies
+	proxyDelay     = time.Second // time for an istiod to update its proxies
 )
 
-// Controller moves rollouts on while its node leads the store.
+// Controller advances rollouts while its node is the store's leader.
 type Controller struct {
 	config     Config
 	prometheus promapi.API
@@ -72,9 +72,9 @@ func NewController(config Config) (*Controller, error) {
 	return c, err
 }
 
-// Run checks the rollouts until ctx ends. Only the leader may run it.
+// Run checks the rollouts until ctx is done. It must run only on the leader.
 func (c *Controller) Run(ctx context.Context) error {
-	c.watches = nil // a new leader starts the clocks again
+	c.watches = nil // a new leader restarts the timers
 	for {
 		start := time.Now()
 		c.check(ctx)
@@ -93,7 +93,7 @@ func (c *Controller) check(ctx context.Context) {
 	for _, o := range st.ActiveRollouts() {
 		c.watches[o.Path] = cmp.Or(known[o.Path], &watch{})
 		if c.config.Delivery.Snapshots.Revision() < o.Revision() {
-			continue // the clusters would seem to be in sync
+			continue // until the snapshots are rebuilt, the clusters would appear to be in sync
 		}
 		if d := c.decide(ctx, st, o, c.watches[o.Path]); d.Action != "" {
 			c.act(ctx, o, d)
@@ -114,7 +114,7 @@ func (c *Controller) decide(ctx context.Context, st *state.State, o *intent.Obje
 	}
 	if r.Progress.Phase != waves.RollingBack && c.isAffected(w.verified, st, o) {
 		if err := Verify(ctx, st, o); err != nil {
-			return Decision{waves.Abort, "a later write contradicts it: " + document.DescribeError(err)}
+			return Decision{waves.Abort, "a later write conflicts with the rollout: " + document.DescribeError(err)}
 		}
 	}
 	w.verified = st
@@ -126,15 +126,15 @@ func (c *Controller) decide(ctx context.Context, st *state.State, o *intent.Obje
 	return w.awaitProxies(&r.Progress, d, time.Now())
 }
 
-// isAffected reports whether the writes since an older State may concern the intents of a rollout. For
-// the writes of other tenants, its cost does not depend on the size of the rollout.
+// isAffected reports whether the writes between old and st may affect the intents of the rollout o. For writes
+// by other tenants, its cost does not depend on the size of the rollout.
 func (c *Controller) isAffected(old, st *state.State, o *intent.Object) bool {
 	r := o.RolloutSpec()
 	if old == nil || old.Revision() == st.Revision() {
 		return old == nil
 	}
 	if !reflect.DeepEqual(old.Get(o.Path).RolloutSpec().Ops, r.Ops) {
-		return true // a write has amended it
+		return true // a write has amended the rollout
 	}
 	transactions, isKnown := c.config.Store.Since(old.Revision())
 	if !isKnown {
@@ -149,8 +149,8 @@ func (c *Controller) isAffected(old, st *state.State, o *intent.Object) bool {
 	return slices.ContainsFunc(written, func(p intent.Path) bool { return hasPath(own, p) })
 }
 
-// applyMetric asks Prometheus now and then while a wave soaks, and once more at the end. A wave
-// never passes without a value.
+// applyMetric queries Prometheus periodically while a wave soaks, and once more at the end of the soak. A wave
+// never passes without a metric value.
 func (c *Controller) applyMetric(ctx context.Context, r *intent.RolloutSpec, w *watch, d Decision) Decision {
 	isOver := d.Action == waves.Promote
 	if time.Since(w.queriedAt) < metricInterval && (!isOver || !w.failingAt.IsZero()) {
@@ -160,15 +160,15 @@ func (c *Controller) applyMetric(ctx context.Context, r *intent.RolloutSpec, w *
 	violation, err := checkMetric(ctx, c.prometheus, r)
 	switch {
 	case violation != "":
-		return Decision{waves.Abort, fmt.Sprintf("in wave %d %s", r.Progress.CurrentStep().Wave, violation)}
+		return Decision{waves.Abort, fmt.Sprintf("in wave %d, %s", r.Progress.CurrentStep().Wave, violation)}
 	case err == nil:
 		return d
 	case isOver && w.failingAt.IsZero():
 		w.failingAt = w.queriedAt
 	case isOver && time.Since(w.failingAt) >= waves.Duration(r.Strategy.Timeout):
-		return Decision{waves.Abort, "Prometheus has given no value of the metric for " + r.Strategy.Timeout + ": the log of the leader says why"}
+		return Decision{waves.Abort, "Prometheus has returned no value for the metric for " + r.Strategy.Timeout + ": see the leader's log for the reason"}
 	}
-	c.config.Logger.Warn("the metric of a rollout is not known", "error", err.Error())
+	c.config.Logger.Warn("failed to query a rollout's metric", "error", err.Error())
 	return Decision{}
 }
 
@@ -178,7 +178,7 @@ func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision) {
 		if st.Get(o.Path) != o {
 			return nil, errors.New("the rollout has changed since it was checked")
 		}
-		if NeedsGrants(o.RolloutSpec(), d.Action) { // they also depend on clusters
+		if NeedsGrants(o.RolloutSpec(), d.Action) { // grants also depend on clusters, so check them again
 			if reason := LostGrant(ctx, st, o); reason != "" {
 				d = Decision{waves.Abort, reason}
 			}
@@ -199,11 +199,11 @@ func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision) {
 	log := c.config.Logger.With("rollout", o.Path.Name(), "reason", d.Reason)
 	switch {
 	case err != nil:
-		log.Warn("a rollout could not be moved on, the leader will try again", "error", err.Error())
+		log.Warn("failed to advance a rollout, will retry", "error", err.Error())
 	case d.Action == waves.Abort:
 		c.failures.Inc()
-		log.Warn("a rollout has failed and is rolled back")
+		log.Warn("rollout failed, rolling back")
 	default:
-		log.Info("a rollout goes on")
+		log.Info("rollout advanced")
 	}
 }

@@ -16,22 +16,22 @@ import (
 // Decision is the next action of a rollout.
 type Decision struct {
 	Action waves.Action // "" to wait
-	Reason string       // for the action, or for the wait
+	Reason string       // the reason for the action, or for waiting
 }
 
 func wait(format string, args ...any) Decision { return Decision{Reason: fmt.Sprintf(format, args...)} }
 
-// maxRollbackWait is how long a rollback waits for a connected cluster that no other depends on.
+// maxRollbackWait is how long a rollback waits for a connected cluster that no other cluster depends on.
 const maxRollbackWait = 30 * time.Second
 
-// Decide returns the next action of an active rollout, given the states of the clusters that have
-// got its change. It does not know the strategy's metric. It is pure, and needs the State only for
-// the labels of clusters.
+// Decide returns the next action for an active rollout, given the states of the clusters that have received its
+// change. It does not consider the strategy's metric. It has no side effects, and uses st only for cluster
+// labels.
 func Decide(st *state.State, r *intent.RolloutSpec, states map[string]ClusterState, now time.Time) Decision {
 	p := &r.Progress
 	switch p.Phase {
 	case waves.Paused:
-		return wait("it waits to be resumed or aborted")
+		return wait("waiting to be resumed or aborted")
 	case waves.RollingBack:
 		return decideRollback(st, r, states)
 	}
@@ -39,29 +39,28 @@ func Decide(st *state.State, r *intent.RolloutSpec, states map[string]ClusterSta
 		return Decision{waves.Abort, reason}
 	}
 	if names := degraded(r, states); len(names) > 0 {
-		return wait("it waits for %s to recover: %s", listClusters(st, names), states[names[0]].Message)
+		return wait("waiting for %s to recover: %s", listClusters(st, names), states[names[0]].Message)
 	}
 	if p.Phase == waves.Progressing {
 		return decideStep(st, r, states)
 	}
 	if end := p.Since.Add(waves.Duration(r.Strategy.Soak)); now.Before(end) {
-		return wait("wave %d soaks until %s", p.CurrentStep().Wave, end.Format(time.RFC3339))
+		return wait("wave %d is soaking until %s", p.CurrentStep().Wave, end.Format(time.RFC3339))
 	}
-	return Decision{waves.Promote, fmt.Sprintf("wave %d has soaked", p.CurrentStep().Wave)}
+	return Decision{waves.Promote, fmt.Sprintf("wave %d has finished soaking", p.CurrentStep().Wave)}
 }
 
-// Explain returns the reason for which an active rollout waits or moves, given the states of its
-// clusters.
+// Explain returns the reason why an active rollout is waiting or advancing, given the states of its clusters.
 func Explain(st *state.State, r *intent.RolloutSpec, states map[string]response.RolloutCluster, now time.Time) string {
 	d := Decide(st, r, new(watch).observe(r.Progress.Phase, states, now), now)
 	if d.Action == waves.Promote && r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil {
-		return "it waits for a value of the metric"
+		return "waiting for a metric value"
 	}
 	return d.Reason
 }
 
-// findFailure returns why the rollout has failed, or "". Earlier waves count, too: a cluster may
-// reject the change when it returns.
+// findFailure explains why the rollout has failed, or returns "". It checks earlier waves too, because an
+// offline cluster may reject the change when it reconnects.
 func findFailure(r *intent.RolloutSpec, states map[string]ClusterState) string {
 	failures := 0
 	for _, step := range r.Progress.Steps[:r.Progress.Reached] {
@@ -71,7 +70,7 @@ func findFailure(r *intent.RolloutSpec, states map[string]ClusterState) string {
 				continue
 			}
 			if failures++; failures > r.Strategy.MaxFailures || step.Requires(waves.Progressing, name) {
-				return fmt.Sprintf("%s in wave %d %s", name, step.Wave, reason)
+				return fmt.Sprintf("%s in wave %d %s", intent.FormatClusters(name), step.Wave, reason)
 			}
 		}
 	}
@@ -89,11 +88,11 @@ func degraded(r *intent.RolloutSpec, states map[string]ClusterState) (names []st
 	return names
 }
 
-// decideStep decides whether enough clusters of the current step have confirmed the change.
+// decideStep decides whether enough clusters in the current step have acknowledged the change.
 func decideStep(st *state.State, r *intent.RolloutSpec, states map[string]ClusterState) Decision {
 	p, s, step := &r.Progress, &r.Strategy, r.Progress.CurrentStep()
 	if servers := unconfirmed(step.Required[waves.Progressing], states); len(servers) > 0 {
-		return wait("it waits for %s, which clients on other clusters need", listClusters(st, servers))
+		return wait("waiting for %s, which clients on other clusters depend on", listClusters(st, servers))
 	}
 	acknowledged, acknowledgedInWave := 0, 0
 	for _, reached := range p.Steps[:p.Reached] {
@@ -102,26 +101,29 @@ func decideStep(st *state.State, r *intent.RolloutSpec, states map[string]Cluste
 			acknowledgedInWave += n
 		}
 	}
-	// Until one cluster has confirmed it, nothing shows that the change works.
-	skipsAbsent := s.Absent.Policy == waves.Skip && acknowledged > 0 || s.Absent.WaitFor > 0 && acknowledgedInWave >= s.Absent.WaitFor
+	// Until at least one cluster has acknowledged the change, there is no evidence that it works.
+	skipsByPolicy := s.Absent.Policy == waves.Skip && acknowledged > 0
+	hasEnough := s.Absent.WaitFor > 0 && acknowledgedInWave >= s.Absent.WaitFor
+	skipsAbsent := skipsByPolicy || hasEnough
 	missing := unconfirmed(step.Clusters, states)
 	awaited := slices.DeleteFunc(slices.Clone(missing), func(name string) bool {
 		return states[name].failure(s) != "" || skipsAbsent && states[name].isAbsent(s)
 	})
 	switch {
 	case len(awaited) > 0:
-		return wait("it waits for %s", listClusters(st, awaited))
+		return wait("waiting for %s", listClusters(st, awaited))
 	case acknowledged == 0 && len(missing) == 0:
-		return Decision{waves.Abort, "the clusters that should try the change were deleted or quarantined"}
+		return Decision{waves.Abort, "the clusters that were to test the change were deleted or quarantined"}
 	case acknowledged == 0:
-		return Decision{waves.Abort, "no cluster has confirmed the change, and " + missing[0] + " " + states[missing[0]].failure(s)}
+		return Decision{waves.Abort, "no cluster has acknowledged the change, and " + intent.FormatClusters(missing[0]) + " " + states[missing[0]].failure(s)}
 	case len(missing) > 0:
-		return Decision{waves.Promote, fmt.Sprintf("wave %d goes on without %s", step.Wave, listClusters(st, missing)) + describeEvidence(st, step.Clusters, states)}
+		return Decision{waves.Promote, fmt.Sprintf("wave %d continues without %s", step.Wave, listClusters(st, missing)) + describeEvidence(st, step.Clusters, states)}
 	}
-	return Decision{waves.Promote, listClusters(st, step.Clusters) + " confirmed the change" + describeEvidence(st, step.Clusters, states)}
+	return Decision{waves.Promote, listClusters(st, step.Clusters) + " acknowledged the change" + describeEvidence(st, step.Clusters, states)}
 }
 
-// describeEvidence returns a suffix that says how clusters have confirmed the change, or "" if none has.
+// describeEvidence returns a message suffix that lists the evidence for the clusters' acknowledgments, or "" if
+// no cluster has acknowledged the change.
 func describeEvidence(st *state.State, names []string, states map[string]ClusterState) string {
 	byEvidence := map[response.Evidence][]string{}
 	for _, name := range names {
@@ -144,11 +146,11 @@ func describeEvidence(st *state.State, names []string, states map[string]Cluster
 	return " (evidence: " + strings.Join(parts, "; ") + ")"
 }
 
-// decideRollback decides whether the step before the current one can lose the change, too.
+// decideRollback decides whether the rollback can continue to the step before the current step.
 func decideRollback(st *state.State, r *intent.RolloutSpec, states map[string]ClusterState) Decision {
 	step := r.Progress.CurrentStep()
 	if servers := unconfirmed(step.Required[waves.RollingBack], states); len(servers) > 0 {
-		return wait("it waits for %s to go back, which clients on other clusters need", listClusters(st, servers))
+		return wait("waiting for %s to roll back, which clients on other clusters depend on", listClusters(st, servers))
 	}
 	missing := unconfirmed(step.Clusters, states)
 	awaited := slices.DeleteFunc(slices.Clone(missing), func(name string) bool {
@@ -156,14 +158,15 @@ func decideRollback(st *state.State, r *intent.RolloutSpec, states map[string]Cl
 	})
 	switch {
 	case len(awaited) > 0:
-		return wait("it waits for %s to go back", listClusters(st, awaited))
+		return wait("waiting for %s to roll back", listClusters(st, awaited))
 	case len(missing) > 0:
-		return Decision{waves.Promote, "the rollback goes on without " + listClusters(st, missing)}
+		return Decision{waves.Promote, "the rollback continues without " + listClusters(st, missing)}
 	}
-	return Decision{waves.Promote, listClusters(st, step.Clusters) + " went back"}
+	return Decision{waves.Promote, listClusters(st, step.Clusters) + " rolled back"}
 }
 
-// unconfirmed returns those of some clusters that have not confirmed. Deleted and quarantined ones have no state.
+// unconfirmed returns the clusters in names that are not in sync. It skips deleted and quarantined clusters,
+// which have no entry in states.
 func unconfirmed(names []string, states map[string]ClusterState) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		c, exists := states[name]

@@ -14,27 +14,41 @@ import (
 func TestDecide(t *testing.T) {
 	acknowledged, refused := ClusterState{State: response.StateInSync, Evidence: response.EvidenceProxies}, ClusterState{State: response.StateRejected, Message: "no"}
 	reconnecting, absent, gone := ClusterState{State: response.StateDisconnected}, ClusterState{State: response.StateDisconnected, For: 3 * time.Minute}, ClusterState{State: response.StateDisconnected, For: time.Hour}
+	neverSeen := func(lasted time.Duration) ClusterState {
+		return ClusterState{State: response.StateNeverSeen, For: lasted}
+	}
 	for _, tc := range []struct {
 		strategy string
 		a, b     ClusterState
 		want     string
 	}{
-		{`{}`, acknowledged, acknowledged, "{promote a, b confirmed the change (evidence: proxies)}"},
-		{`{}`, acknowledged, ClusterState{State: response.StateInSync, Evidence: response.EvidenceIstiod}, "{promote a, b confirmed the change (evidence: istiod on b; proxies on a)}"},
-		{`{}`, acknowledged, gone, "{ it waits for b}"},
-		{`{}`, acknowledged, refused, "{abort b in wave 1 rejects the change: no}"},
-		{`{}`, acknowledged, ClusterState{State: response.StatePending, Message: "it is mute", For: time.Hour}, "{abort b in wave 1 has not confirmed the change within 10m: it is mute}"},
-		{`{}`, acknowledged, ClusterState{State: response.StateUnverified, Message: "no istiod", For: time.Minute}, "{ it waits for b}"},
-		{`{}`, acknowledged, ClusterState{State: response.StateUnverified, Message: "no istiod", For: time.Hour}, "{abort b in wave 1 has not confirmed the change within 10m: no istiod}"},
-		{`{"maxFailures":1}`, acknowledged, refused, "{promote wave 1 goes on without b (evidence: proxies on a)}"},
-		{`{"maxFailures":2}`, refused, refused, "{abort no cluster has confirmed the change, and a rejects the change: no}"},
-		{`{"absent":{"waitFor":1}}`, acknowledged, absent, "{promote wave 1 goes on without b (evidence: proxies on a)}"},
-		{`{"absent":{"waitFor":2}}`, acknowledged, absent, "{ it waits for b}"},
-		{`{"absent":{"policy":"skip"}}`, acknowledged, absent, "{promote wave 1 goes on without b (evidence: proxies on a)}"},
-		{`{"absent":{"policy":"skip"}}`, acknowledged, reconnecting, "{ it waits for b}"},
-		{`{"absent":{"policy":"skip"}}`, gone, gone, "{ it waits for a, b}"},
-		{`{"absent":{"policy":"late"}}`, acknowledged, absent, "{ it waits for b}"},
-		{`{"absent":{"policy":"late"}}`, acknowledged, gone, "{abort b in wave 1 has been disconnected for 10m}"},
+		{`{}`, acknowledged, acknowledged, "{promote a, b acknowledged the change (evidence: proxies)}"},
+		{`{}`, acknowledged, ClusterState{State: response.StateInSync, Evidence: response.EvidenceIstiod}, "{promote a, b acknowledged the change (evidence: istiod on b; proxies on a)}"},
+		{`{}`, acknowledged, gone, "{ waiting for b}"},
+		{`{}`, acknowledged, refused, "{abort b in wave 1 rejected the change: no}"},
+		{`{}`, acknowledged, ClusterState{State: response.StatePending, Message: "it is mute", For: time.Hour}, "{abort b in wave 1 has not acknowledged the change within 10m: it is mute}"},
+		{`{}`, acknowledged, ClusterState{State: response.StateUnverified, Message: "no istiod", For: time.Minute}, "{ waiting for b}"},
+		{`{}`, acknowledged, ClusterState{State: response.StateUnverified, Message: "no istiod", For: time.Hour}, "{abort b in wave 1 has not acknowledged the change within 10m: no istiod}"},
+		{`{"maxFailures":1}`, acknowledged, refused, "{promote wave 1 continues without b (evidence: proxies on a)}"},
+		{`{"maxFailures":2}`, refused, refused, "{abort no cluster has acknowledged the change, and a rejected the change: no}"},
+		{`{"absent":{"waitFor":1}}`, acknowledged, absent, "{promote wave 1 continues without b (evidence: proxies on a)}"},
+		{`{"absent":{"waitFor":2}}`, acknowledged, absent, "{ waiting for b}"},
+		{`{"absent":{"policy":"skip"}}`, acknowledged, absent, "{promote wave 1 continues without b (evidence: proxies on a)}"},
+		{`{"absent":{"policy":"skip"}}`, acknowledged, reconnecting, "{ waiting for b}"},
+		{`{"absent":{"policy":"skip"}}`, gone, gone, "{ waiting for a, b}"},
+		{`{"absent":{"policy":"late"}}`, acknowledged, absent, "{ waiting for b}"},
+		{`{"absent":{"policy":"late"}}`, acknowledged, gone, "{abort b in wave 1 has been offline for 10m}"},
+
+		// A cluster that has never connected is absent, like a disconnected cluster. A pending cluster is not.
+		{`{}`, acknowledged, neverSeen(time.Hour), "{ waiting for b}"},
+		{`{"absent":{"waitFor":1}}`, acknowledged, neverSeen(3 * time.Minute), "{promote wave 1 continues without b (evidence: proxies on a)}"},
+		{`{"absent":{"waitFor":2}}`, acknowledged, neverSeen(3 * time.Minute), "{ waiting for b}"},
+		{`{"absent":{"policy":"skip"}}`, acknowledged, neverSeen(3 * time.Minute), "{promote wave 1 continues without b (evidence: proxies on a)}"},
+		{`{"absent":{"policy":"skip"}}`, acknowledged, neverSeen(0), "{ waiting for b}"},
+		{`{"absent":{"policy":"skip"}}`, neverSeen(time.Hour), neverSeen(time.Hour), "{ waiting for a, b}"},
+		{`{"absent":{"policy":"skip"}}`, acknowledged, ClusterState{State: response.StatePending, For: 3 * time.Minute}, "{ waiting for b}"},
+		{`{"absent":{"policy":"late"}}`, acknowledged, neverSeen(3 * time.Minute), "{ waiting for b}"},
+		{`{"absent":{"policy":"late"}}`, acknowledged, neverSeen(time.Hour), "{abort b in wave 1 has been offline for 10m}"},
 	} {
 		r := &intent.RolloutSpec{Progress: waves.Progress{Phase: waves.Progressing, Reached: 1, Steps: []waves.Step{{Wave: 1, Clusters: []string{"a", "b"}}}}}
 		if err := json.Unmarshal([]byte(tc.strategy), &r.Strategy); err != nil {

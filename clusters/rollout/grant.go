@@ -12,15 +12,15 @@ import (
 	"github.com/meshwright/meshwright/snapshot/grant"
 )
 
-// NeedsGrants reports whether an action would go on with the change of a tenant. Its proposer must then
-// call [LostGrant].
+// NeedsGrants reports whether action would advance a tenant's change. If so, the caller must call [LostGrant]
+// before proposing the action.
 func NeedsGrants(r *intent.RolloutSpec, action waves.Action) bool {
 	isUnderWay := !r.Progress.Phase.IsFinal() && r.Progress.Phase != waves.RollingBack
 	return r.Confined && isUnderWay && (action == waves.Promote || action == waves.Resume)
 }
 
-// LostGrant returns why a tenant could no longer make the change of an active rollout, or "".
-// The result is meaningless if ctx has ended.
+// LostGrant explains why the tenant is no longer allowed to make an active rollout's change, or returns "". The
+// result is meaningless if ctx is done.
 func LostGrant(ctx context.Context, st *state.State, rollout *intent.Object) string {
 	staged := st.WithRollout(rollout)
 	ops := slices.DeleteFunc(slices.Clone(rollout.RolloutSpec().Ops), func(op intent.Op) bool { return staged.Stored(op.Path) == st.Stored(op.Path) })
@@ -31,13 +31,13 @@ func LostGrant(ctx context.Context, st *state.State, rollout *intent.Object) str
 	if err == nil {
 		return ""
 	}
-	return "its author is no longer granted the change: " + document.DescribeError(err)
+	return "the rollout's author is no longer allowed to make the change: " + document.DescribeError(err)
 }
 
-// grantWatch has the projects, as they were when they last granted the change of a rollout.
+// grantWatch holds the versions of the projects that last granted a rollout's change.
 type grantWatch map[intent.Path]*intent.Object
 
-// lostGrant is [LostGrant], if one of the projects has changed since the last call.
+// lostGrant calls [LostGrant] only if one of the projects has changed since the last call.
 func (g *grantWatch) lostGrant(ctx context.Context, st *state.State, rollout *intent.Object) string {
 	isCurrent := *g != nil
 	for project, was := range *g {

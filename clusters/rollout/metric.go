@@ -19,22 +19,22 @@ import (
 
 const queryTimeout = 5 * time.Second
 
-var errNoData = errors.New("the query has no value")
+var errNoData = errors.New("the query returned no value")
 
-// newPrometheus returns a client of the Prometheus at a URL, or nil for "".
+// newPrometheus returns a client for the Prometheus server at url, or nil if url is "".
 func newPrometheus(url string) (promapi.API, error) {
 	if url == "" {
 		return nil, nil
 	}
 	client, err := api.NewClient(api.Config{Address: url})
 	if err != nil || !strings.HasPrefix(url, "http://") && !strings.HasPrefix(url, "https://") {
-		return nil, errors.New("must be a URL such as http://prometheus:9090") // err has the password
+		return nil, errors.New("must be a URL such as http://prometheus:9090") // err may contain the password
 	}
 	return promapi.NewAPI(client), nil
 }
 
-// checkMetric returns how the metric of a rollout is out of range, or "". An error means that this
-// is not known.
+// checkMetric describes how the rollout's metric is out of range, or returns "" if it is in range. An error
+// means that the metric's value is unknown.
 func checkMetric(ctx context.Context, server promapi.API, r *intent.RolloutSpec) (violation string, err error) {
 	if server == nil {
 		return "", errors.New("this node was started without --prometheus-url")
@@ -44,7 +44,7 @@ func checkMetric(ctx context.Context, server promapi.API, r *intent.RolloutSpec)
 	m := r.Strategy.Metric
 	result, _, err := server.Query(ctx, strings.ReplaceAll(m.Query, "$clusters", clustersPattern(&r.Progress)), time.Time{})
 	if rejection, ok := errors.AsType[*promapi.Error](err); ok && rejection.Type == promapi.ErrBadData {
-		return "Prometheus refuses the query: " + rejection.Msg, nil
+		return "Prometheus rejected the query: " + rejection.Msg, nil
 	} else if err != nil {
 		return "", err
 	}
@@ -56,23 +56,23 @@ func checkMetric(ctx context.Context, server promapi.API, r *intent.RolloutSpec)
 	for _, s := range samples {
 		switch value := float64(s.Value); {
 		case m.Min != nil && value < *m.Min:
-			return fmt.Sprintf("the metric is %g, and must be at least %g", value, *m.Min), nil
+			return fmt.Sprintf("the metric is %g, but must be at least %g", value, *m.Min), nil
 		case m.Max != nil && value > *m.Max:
-			return fmt.Sprintf("the metric is %g, and must be at most %g", value, *m.Max), nil
-		case !math.IsNaN(value): // the error rate of no calls
+			return fmt.Sprintf("the metric is %g, but must be at most %g", value, *m.Max), nil
+		case !math.IsNaN(value): // NaN is the error rate when there are no calls
 			err = nil
 		}
 	}
 	return "", err
 }
 
-// clustersPattern returns a regular expression of the clusters that have the change, without their
-// providers, as Istio's metrics name them.
+// clustersPattern returns a regular expression that matches the clusters that have the change. The names omit
+// the provider, as in Istio's metrics.
 func clustersPattern(p *waves.Progress) string {
 	var names []string
 	for _, step := range p.Steps[:p.Reached] {
 		for _, name := range step.Clusters {
-			names = append(names, strings.ReplaceAll(path.Base(name), ".", "[.]")) // a backslash would depend on the quotes around it
+			names = append(names, strings.ReplaceAll(path.Base(name), ".", "[.]")) // escaping with a backslash would depend on the surrounding quotes
 		}
 	}
 	return strings.Join(names, "|")

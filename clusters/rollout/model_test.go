@@ -17,21 +17,21 @@ import (
 // The model moves a service from c0 to c3, while c1 and c2 call it.
 const oldServer, newServer, modelClusters = 0, 3, 4
 
-// A world is one state of the model: the real store, and simulated edges.
+// A world is one state of the model: the real store and simulated clusters.
 type world struct {
-	state   *state.State
-	edges   [modelClusters]edge
-	pending *rules.Command // that a leader has decided on, and that may be committed at any later time
-	path    string         // how the world came about
+	state    *state.State
+	clusters [modelClusters]modelCluster
+	pending  *rules.Command // a command that a leader has decided on, which may be committed at any later time
+	path     string         // the events that led to this world
 }
 
-type edge struct{ hasChange, isAway, refuses bool }
+type modelCluster struct{ hasChange, isAway, refuses bool }
 
 // explorer visits all worlds that one rollout can lead to.
 type explorer struct {
 	*testing.T
 	rollout intent.Path
-	old     intent.Spec // of the group
+	old     intent.Spec // the group's spec before the rollout
 }
 
 func (m *explorer) progress(w world) *waves.Progress { return &specOf(w.state, m.rollout).Progress }
@@ -44,19 +44,19 @@ func (m *explorer) isStale(w world) bool {
 	return w.pending.Control.IfMatch[0] != w.state.Get(m.rollout).Metadata.ResourceVersion
 }
 
-// key is equal for worlds with the same future.
+// key returns a string that is equal for worlds with the same possible futures.
 func (m *explorer) key(w world) string {
-	key := fmt.Sprint(m.progress(w).Phase, m.progress(w).Reached, w.edges)
+	key := fmt.Sprint(m.progress(w).Phase, m.progress(w).Reached, w.clusters)
 	if w.pending != nil {
 		key += fmt.Sprint(w.pending.Control.Action, m.isStale(w))
 	}
 	return key
 }
 
-// decide asks the real Decide, after each state has lasted for some time.
+// decide calls the real Decide, as if every cluster had been in its state for the duration lasted.
 func (m *explorer) decide(w world, lasted time.Duration) waves.Action {
 	states := map[string]ClusterState{}
-	for i, e := range w.edges {
+	for i, e := range w.clusters {
 		state := response.StatePending
 		switch {
 		case e.hasChange == m.isOffered(w, i):
@@ -71,7 +71,7 @@ func (m *explorer) decide(w world, lasted time.Duration) waves.Action {
 	return Decide(w.state, specOf(w.state, m.rollout), states, m.progress(w).Since.Add(lasted)).Action
 }
 
-// successors returns all that can happen next.
+// successors returns all worlds that can directly follow w.
 func (m *explorer) successors(w world) (out []world) {
 	add := func(what string, change func(*world)) {
 		next := w
@@ -79,11 +79,11 @@ func (m *explorer) successors(w world) (out []world) {
 		next.path += ", " + what
 		out = append(out, next)
 	}
-	for i, e := range w.edges {
-		add(fmt.Sprint("c", i, " comes or goes"), func(w *world) { w.edges[i].isAway = !e.isAway })
+	for i, e := range w.clusters {
+		add(fmt.Sprint("c", i, " comes or goes"), func(w *world) { w.clusters[i].isAway = !e.isAway })
 		if offered := m.isOffered(w, i); !e.isAway && offered != e.hasChange && !e.refuses {
 			m.checkPull(w, i, offered)
-			add(fmt.Sprint("c", i, " pulls"), func(w *world) { w.edges[i].hasChange = offered })
+			add(fmt.Sprint("c", i, " pulls"), func(w *world) { w.clusters[i].hasChange = offered })
 		}
 	}
 	for _, action := range []waves.Action{waves.Pause, waves.Resume, waves.Abort} {
@@ -108,9 +108,9 @@ func (m *explorer) successors(w world) (out []world) {
 	return out
 }
 
-// checkPull checks that a client is sent only to a server that has the service.
+// checkPull checks that a client is only routed to a cluster that runs the service.
 func (m *explorer) checkPull(w world, i int, getsChange bool) {
-	if i != oldServer && i != newServer && (getsChange && !w.edges[newServer].hasChange || !getsChange && w.edges[oldServer].hasChange) {
+	if i != oldServer && i != newServer && (getsChange && !w.clusters[newServer].hasChange || !getsChange && w.clusters[oldServer].hasChange) {
 		m.Fatalf("c%d is ahead of its server after %s", i, w.path)
 	}
 }
@@ -118,21 +118,21 @@ func (m *explorer) checkPull(w world, i int, getsChange bool) {
 // checkEnd checks that the change is stored for all clusters or for none.
 func (m *explorer) checkEnd(w world, policy waves.AbsencePolicy) {
 	phase := m.progress(w).Phase
-	for i, e := range w.edges {
+	for i, e := range w.clusters {
 		if phase.IsFinal() && m.isOffered(w, i) != (phase == waves.Succeeded) || phase == waves.Succeeded && policy != waves.Skip && !e.hasChange {
 			m.Fatalf("the rollout is %s, but c%d is %+v after %s", phase, i, e, w.path)
 		}
 	}
 	isQuiet := phase != waves.Paused && !phase.IsFinal() && !slices.ContainsFunc([]int{0, 1, 2, 3}, func(i int) bool {
-		return w.edges[i].isAway || w.edges[i].hasChange != m.isOffered(w, i) && !w.edges[i].refuses
+		return w.clusters[i].isAway || w.clusters[i].hasChange != m.isOffered(w, i) && !w.clusters[i].refuses
 	})
 	if isQuiet && m.decide(w, time.Hour) == "" {
-		m.Fatalf("all edges have answered, and the rollout is stuck after %s", w.path)
+		m.Fatalf("all clusters have answered, and the rollout is stuck after %s", w.path)
 	}
 }
 
-// TestModel checks every interleaving of edges that pull, refuse, leave and return, of an operator,
-// and of leaders that die or whose decisions arrive late.
+// TestModel checks every interleaving of clusters that pull or reject configuration, disconnect and reconnect;
+// operator actions; and leaders that crash or whose decisions are committed late.
 func TestModel(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-long runs this test")
@@ -146,7 +146,7 @@ func TestModel(t *testing.T) {
 		m.rollout = start(t, store, strategy, place(t, []int{newServer}, []int{1, 2}))
 		queue := slices.Repeat([]world{{state: store.State(), path: string(policy)}}, modelClusters+1)
 		for i := range modelClusters {
-			queue[i].edges[i].refuses = true
+			queue[i].clusters[i].refuses = true
 		}
 		seen, phases := map[string]bool{}, map[waves.Phase]bool{}
 		for ; len(queue) > 0; queue = queue[1:] {

@@ -15,15 +15,16 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// An order gives each cluster a wave, and a step in it, that satisfy the dependencies.
+// An order assigns each cluster to a wave, and to a step within that wave, so that the dependencies are
+// satisfied.
 type order struct {
-	components []*component // each comes before those that must follow it
+	components []*component // in topological order
 	parts      []*part
 	links      []link
 }
 
-// A part is clusters with the same dependencies and the same chosen wave. They end up in one step, so
-// the work follows the number of parts, and not that of pairs of clusters.
+// A part is a set of clusters with the same dependencies and the same chosen wave. They always end up in the
+// same step, so the cost scales with the number of parts rather than the number of cluster pairs.
 type part struct {
 	node       simple.Node
 	clusters   []string // in path order
@@ -38,14 +39,14 @@ type link struct {
 	client, server *part
 }
 
-// A component is a strongly connected component of the links: one part, or several that must each
-// come before the others and so get the change together.
+// A component is a strongly connected component of the graph of links: either one part, or several parts that
+// depend on each other in a cycle and therefore receive the change together.
 type component struct {
 	clusters []string
 	isCircle bool
-	after    map[*component]bool // those that must follow it, and whether they are its clients
+	after    map[*component]bool // the components that must come later, and whether each is a client of this component
 
-	// These count the clusters that it must follow, and that must follow it. A circle counts as one.
+	// These count the clusters that must come before and after the component. A cycle counts as one.
 	predecessors, successors int
 
 	chosenWave, wave int
@@ -59,7 +60,7 @@ func (c *component) size() int {
 	return len(c.clusters)
 }
 
-// inOrder returns the two sides of a dependency in the order in which they must get the change.
+// inOrder returns the two sides of a dependency in the order in which they must receive the change.
 func inOrder[T any](d *traffic.Dependency, client, server T) (first, second T) {
 	if d.IsAdded {
 		return server, client
@@ -67,8 +68,8 @@ func inOrder[T any](d *traffic.Dependency, client, server T) (first, second T) {
 	return client, server
 }
 
-// newOrder orders clusters, which are in path order, as close to the chosen waves as it can. It
-// fails if clusters of different waves depend on each other in a circle.
+// newOrder orders clusters, which must be in path order, staying as close to the chosen waves as possible. It
+// fails if clusters in different waves depend on each other in a cycle.
 func newOrder(st *state.State, clusters []intent.Path, chosen map[intent.Path]int, dependencies []traffic.Dependency) (*order, error) {
 	o := &order{}
 	o.findParts(clusters, chosen, dependencies)
@@ -77,8 +78,8 @@ func newOrder(st *state.State, clusters []intent.Path, chosen map[intent.Path]in
 		first, second := inOrder(e.Dependency, e.client, e.server)
 		a, b := first.component, second.component
 		if a == b && first.chosenWave != second.chosenWave {
-			return nil, intent.Errorf(intent.Invalid, "%s and %s are in different waves, and calls to %s would fail whichever gets the change first: "+
-				"roll out its additions and then its removals, or put %s into one wave", e.client.clusters[0], e.server.clusters[0], e.Host, listClusters(st, a.clusters))
+			return nil, intent.Errorf(intent.Invalid, "%s and %s are in different waves, and calls to %s would fail regardless of which cluster receives the change first: "+
+				"roll out the additions first and the removals afterward, or put %s in the same wave", e.client.clusters[0], e.server.clusters[0], e.Host, listClusters(st, a.clusters))
 		}
 		if _, isKnown := a.after[b]; a != b && !isKnown {
 			a.after[b] = e.IsAdded
@@ -90,7 +91,8 @@ func newOrder(st *state.State, clusters []intent.Path, chosen map[intent.Path]in
 	return o, nil
 }
 
-// findParts divides the groups of the dependencies, and all other clusters, by their chosen waves.
+// findParts splits each dependency's cluster groups, and all remaining clusters, into parts by their chosen
+// waves.
 func (o *order) findParts(clusters []intent.Path, chosen map[intent.Path]int, dependencies []traffic.Dependency) {
 	partsOf := map[intent.Path][]*part{} // for each cluster, the parts of its group
 	divide := func(group []intent.Path) []*part {
@@ -136,7 +138,7 @@ func (o *order) findComponents() {
 		first, second := inOrder(e.Dependency, e.client, e.server)
 		g.SetEdge(simple.Edge{F: first.node, T: second.node})
 	}
-	for _, members := range slices.Backward(topo.TarjanSCC(g)) { // it finds the last ones first
+	for _, members := range slices.Backward(topo.TarjanSCC(g)) { // TarjanSCC returns components in reverse topological order
 		c := &component{after: map[*component]bool{}}
 		for _, node := range members {
 			p := o.parts[node.ID()]
@@ -148,8 +150,9 @@ func (o *order) findComponents() {
 	}
 }
 
-// moveComponents resolves each pair that is in the wrong order. Of the two it moves the one with
-// more partners, or else the server: a data center moves, and its hundred shops keep their waves.
+// moveComponents fixes each pair of components that is in the wrong order. It moves the component with more
+// partners, or the server if there is a tie. For example, a data center moves, and its hundred shops keep their
+// waves.
 func (o *order) moveComponents() {
 	for _, c := range slices.Backward(o.components) {
 		for next, isClient := range c.after {
@@ -202,7 +205,8 @@ func (o *order) steps() []waves.Step {
 	return out
 }
 
-// warnings says which clusters are not in the wave that was chosen, and which have no safe order.
+// warnings returns warnings about clusters that were moved from their chosen wave, and about clusters that have
+// no safe order.
 func (o *order) warnings(st *state.State) (out []string) {
 	moved := map[int][]string{} // by their new wave
 	var circles [][]string
@@ -214,7 +218,7 @@ func (o *order) warnings(st *state.State) (out []string) {
 			circles = append(circles, c.clusters)
 		}
 	}
-	const risk = " and get the change together: calls between them may fail until all have it"
+	const risk = " and receive the change together: calls between them may fail until all of them have it"
 	if len(circles) > response.MaxNamedClusters {
 		out = append(out, fmt.Sprintf("%s depend on each other in %d groups,%s", listClusters(st, slices.Concat(circles...)), len(circles), risk))
 	} else {
@@ -224,7 +228,7 @@ func (o *order) warnings(st *state.State) (out []string) {
 	}
 	for wave, names := range moved {
 		slices.Sort(names)
-		out = append(out, fmt.Sprintf("wave %d also has %s, so that no client gets ahead of its server", wave, listClusters(st, names)))
+		out = append(out, fmt.Sprintf("wave %d also includes %s, so that clients and the services that they call change in a safe order", wave, listClusters(st, names)))
 	}
 	slices.Sort(out)
 	return out

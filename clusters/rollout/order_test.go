@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// TestOrderOfGroups checks that dependencies between groups give the same steps as those between all
-// pairs of their clusters, with work that follows the groups.
+// TestOrderOfGroups checks that dependencies between groups of clusters produce the same steps as dependencies
+// between all pairs of their clusters, while the work depends on the number of groups.
 func TestOrderOfGroups(t *testing.T) {
 	st := fleettest.NewMemoryStore().State()
 	rapid.Check(t, func(t *rapid.T) {

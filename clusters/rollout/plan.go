@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
@@ -21,17 +20,17 @@ import (
 // impact is the effect of a change on the order of clusters.
 type impact struct {
 	units        []intent.Path
-	clusters     []intent.Path        // whose objects change, in path order
-	dependencies []traffic.Dependency // between these
+	clusters     []intent.Path        // the clusters whose objects change, in path order
+	dependencies []traffic.Dependency // the dependencies between those clusters
 }
 
-// isOfOtherTenant reports whether an intent is in a project that has tenants, and that is not among the
-// projects of a rollout. Whatever these tenants write must not block or end the rollout.
+// isOfOtherTenant reports whether the intent p is in a project that has tenants and is not one of the rollout's
+// projects. Writes by those tenants must not block or abort the rollout.
 func isOfOtherTenant(st *state.State, projects []intent.Path, p intent.Path) bool {
 	return st.Project(p) != nil && !slices.Contains(projects, p.Project())
 }
 
-// newImpact returns the impact of changes on some of the units that they affect.
+// newImpact returns the impact of the changes in d on units, which may be a subset of the affected units.
 func newImpact(ctx context.Context, d *diff.Diff, units []intent.Path) (*impact, error) {
 	clusters, err := d.ChangedClusters(ctx)
 	if err != nil {
@@ -42,7 +41,7 @@ func newImpact(ctx context.Context, d *diff.Diff, units []intent.Path) (*impact,
 	out := impact{units: units, clusters: clusters}
 	all, err := traffic.Dependencies(ctx, d.Old, d.New, units)
 	if errors.Is(err, traffic.ErrTooLarge) {
-		return nil, intent.Errorf(intent.Invalid, "the change concerns too many pairs of a calling and a serving cluster to put them in order: roll out fewer services at a time")
+		return nil, intent.Errorf(intent.Invalid, "the change affects too many pairs of calling and serving clusters to order them: roll out fewer services at a time")
 	} else if err != nil {
 		return nil, err
 	}
@@ -68,9 +67,9 @@ func hasPath(sorted []intent.Path, p intent.Path) bool {
 	return found
 }
 
-// Plan returns the steps in which clusters get the changes between two States, and warnings about
-// where they differ from the strategy, which must be valid. There are no steps if no cluster's
-// objects change. A rejection is an [intent.Error].
+// Plan returns the steps in which clusters receive the changes in d, and warnings about where the steps deviate
+// from the strategy s, which must be valid. It returns no steps if no cluster's objects change. A rejection is
+// an [intent.Error].
 func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.Step, warnings []string, err error) {
 	old := d.Old
 	change, err := newImpact(ctx, d, d.Units())
@@ -85,14 +84,14 @@ func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.S
 	if err != nil || steps[0].Wave == 1 {
 		return steps, warnings, err
 	}
-	// Without a first wave, many clusters would get an untested change at once.
+	// Without a first wave, many clusters would receive an untested change at once.
 	canary := steps[0].Clusters[0]
 	chosen[intent.ParseClusterName(canary)] = 1
 	steps, warnings, err = change.order(old, chosen)
 	if err == nil && steps[0].Wave > 1 {
-		return nil, nil, intent.Errorf(intent.Invalid, "the first wave has no cluster that can start with the change: choose among %s", listClusters(old, steps[0].Clusters))
+		return nil, nil, intent.Errorf(intent.Invalid, "no cluster in the first wave can safely receive the change first: choose from %s", listClusters(old, steps[0].Clusters))
 	}
-	return steps, append(warnings, "no cluster of the first wave can start with the change, so "+canary+" gets it first"), err
+	return steps, append(warnings, "no cluster in the first wave can safely receive the change first, so the rollout starts with "+intent.FormatClusters(canary)+" instead"), err
 }
 
 // order returns the steps for the chosen waves, and warnings about where they differ from these waves.
@@ -100,7 +99,7 @@ func (i *impact) order(st *state.State, chosen map[intent.Path]int) (steps []wav
 	o, err := newOrder(st, i.clusters, chosen, i.dependencies)
 	if err != nil { // clusters that fail over to each other can't all come first
 		o, err = newOrder(st, i.clusters, chosen, withoutFailover(i.dependencies))
-		warnings = append(warnings, "clusters of different waves fail over to each other: until all have the change, a call that fails over may be refused")
+		warnings = append(warnings, "clusters in different waves fail over to each other: until all of them have the change, a call that fails over may be refused")
 	}
 	if err != nil {
 		return nil, nil, err
@@ -112,8 +111,9 @@ func withoutFailover(all []traffic.Dependency) []traffic.Dependency {
 	return slices.DeleteFunc(slices.Clone(all), func(d traffic.Dependency) bool { return d.IsFailover })
 }
 
-// FindOverlapping returns those of some rollouts that affect one of the services among the units of a change
-// to some projects. The order of each rollout holds only without the other.
+// FindOverlapping returns the rollouts in others that affect any of the services in units, where units and
+// projects describe another change. Overlapping rollouts are unsafe, because each rollout's order assumes that
+// it is the only change.
 func FindOverlapping(st *state.State, units, projects []intent.Path, others []*intent.Object) (found []*intent.Object) {
 	for _, o := range others {
 		services := slices.DeleteFunc(slices.Clone(units), func(p intent.Path) bool {
@@ -129,7 +129,7 @@ func FindOverlapping(st *state.State, units, projects []intent.Path, others []*i
 	return found
 }
 
-// chooseWaves returns the wave that the user asks for, for each cluster that changes.
+// chooseWaves returns the wave that the user requested for each affected cluster.
 func (i *impact) chooseWaves(st *state.State, all []waves.Wave) (map[intent.Path]int, error) {
 	chosen, candidates := map[intent.Path]int{}, i.candidates()
 	for n, w := range all {
@@ -150,8 +150,8 @@ func (i *impact) chooseWaves(st *state.State, all []waves.Wave) (map[intent.Path
 	return chosen, nil
 }
 
-// candidates returns the clusters in the order in which shares take them: those that few others
-// depend on first, and then by a hash, which spreads a share over regions and is always the same.
+// candidates returns the clusters in the order in which percentage waves select them. Clusters with the fewest
+// dependencies come first. Ties are broken by a hash, which is deterministic and spreads a wave across regions.
 func (i *impact) candidates() []intent.Path {
 	partners, groups := map[intent.Path]int{}, map[intent.Path][]intent.Path{} // by the first cluster of a group
 	for _, d := range i.dependencies {
@@ -183,8 +183,8 @@ func (i *impact) candidates() []intent.Path {
 	return out
 }
 
-// namedClusters returns the clusters that a wave lists or selects, in path order. A misspelled
-// name is an error: it would make a later wave larger.
+// namedClusters returns the clusters that the wave w lists or selects, in path order. An unknown name is an
+// error, because a typo would silently make a later wave larger.
 func namedClusters(st *state.State, w waves.Wave) ([]intent.Path, error) {
 	out := slices.Clone(st.SelectClusters(intent.ClusterSelector{Selector: &intent.Selector{MatchLabels: w.MatchLabels}}))
 	if len(w.MatchLabels) > 0 && len(out) == 0 {
@@ -193,7 +193,7 @@ func namedClusters(st *state.State, w waves.Wave) ([]intent.Path, error) {
 	for _, name := range w.Clusters {
 		cluster := intent.ParseClusterName(name)
 		if st.Get(cluster) == nil {
-			return nil, fmt.Errorf("names the cluster %s, which does not exist", name)
+			return nil, fmt.Errorf("names the cluster %s, which does not exist", intent.FormatClusters(name))
 		}
 		out = append(out, cluster)
 	}
@@ -201,8 +201,8 @@ func namedClusters(st *state.State, w waves.Wave) ([]intent.Path, error) {
 	return out, nil
 }
 
-// Verify returns why the steps of an active rollout are no longer safe after later writes, or nil.
-// Clusters that are in no step get the change at the end.
+// Verify returns an error if later writes have made an active rollout's steps unsafe. Clusters that are not in
+// any step receive the change when the rollout ends.
 func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error {
 	staged := diff.OfRollout(st, rollout)
 	projects := rollout.RolloutSpec().Projects
@@ -237,21 +237,22 @@ func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error 
 	for _, d := range withoutFailover(change.dependencies) {
 		firsts, seconds := inOrder(&d, d.Clients, d.Servers)
 		if first, second := spanOf(firsts)[1], spanOf(seconds)[0]; stepOf(first) > stepOf(second) {
-			return fmt.Errorf("%s now has to get the change before %s, because of calls to %s", first.ClusterName(), second.ClusterName(), d.Host)
+			return fmt.Errorf("%s must now receive the change before %s, because of calls to %s", first.ShortClusterName(), second.ShortClusterName(), d.Host)
 		}
 	}
 	return nil
 }
 
-// listClusters names a few clusters, and describes more by their labels.
+// listClusters formats names for a message. It lists a few clusters by name, and describes a larger set by its
+// labels.
 func listClusters(st *state.State, names []string) string {
 	if len(names) <= response.MaxNamedClusters {
-		return strings.Join(names, ", ")
+		return intent.FormatClusters(names...)
 	}
 	return st.DescribeClusters(ClusterPaths(names))
 }
 
-// ClusterPaths returns the paths of clusters that steps name, in path order.
+// ClusterPaths converts cluster names, as used in steps, to paths in path order.
 func ClusterPaths(names []string) []intent.Path {
 	paths := make([]intent.Path, len(names))
 	for i, name := range names {

@@ -21,7 +21,7 @@ import (
 
 var rulePath = fleettest.ServicePath(0, 0) + "/routing-rules/split"
 
-// place returns the group with its servers and clients on some clusters.
+// place returns a write that places the group's server and client apps on the given clusters.
 func place(t *testing.T, servers, clients []int) intent.Op {
 	spec := &intent.GroupSpec{Namespace: "shop", Placements: []intent.Placement{{App: "server"}, {App: "client"}}}
 	for i, numbers := range [][]int{servers, clients} {
@@ -32,7 +32,7 @@ func place(t *testing.T, servers, clients []int) intent.Op {
 	return fleettest.PutOp(t, fleettest.GroupPath(0), spec)
 }
 
-// split returns a rule that gives each version the same share.
+// split returns a write of a route that splits traffic evenly between versions.
 func split(t *testing.T, versions ...string) intent.Op {
 	spec := &intent.RoutingRuleSpec{}
 	for _, v := range versions {
@@ -46,7 +46,7 @@ func firstWave(cluster string) waves.Strategy {
 	return waves.Strategy{Waves: []waves.Wave{{Clusters: []string{"edge/" + cluster}}}}
 }
 
-// startCommand plans a rollout.
+// startCommand plans a rollout of ops and returns the command that starts it.
 func startCommand(st *state.State, s waves.Strategy, ops ...intent.Op) (c rules.Command, warnings []string, err error) {
 	s.Normalize()
 	c = rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: ops}
@@ -72,7 +72,7 @@ func specOf(st *state.State, rollout intent.Path) *intent.RolloutSpec {
 	return st.Get(rollout).RolloutSpec()
 }
 
-// control returns an action that comes a second after the last one.
+// control returns a command that applies action to rollout one second after the previous action.
 func control(st *state.State, rollout intent.Path, action waves.Action) rules.Command {
 	return rules.Command{Kind: rules.ControlRollout, At: specOf(st, rollout).Progress.Since.Add(time.Second), Control: &rules.RolloutControl{Rollout: rollout, Action: action}}
 }
@@ -82,7 +82,7 @@ func TestPlan(t *testing.T) {
 	star, half := place(t, center, shops), waves.Strategy{Waves: []waves.Wave{{Percent: 25}, {Percent: 50}}}
 	fleetWide := fleettest.ServiceSpec(1)
 	fleetWide.Scope = intent.ScopeFleet
-	const moved = ", so that no client gets ahead of its server"
+	const moved = ", so that clients and the services that they call change in a safe order"
 	type ops = []intent.Op
 	for _, tc := range []struct {
 		name           string
@@ -90,16 +90,16 @@ func TestPlan(t *testing.T) {
 		strategy       waves.Strategy
 		want           []string
 	}{
-		{"a new version reaches the server first", ops{star}, ops{split(t, "v1", "v2")}, firstWave("c2"), []string{"1: c0", "1: c2", "2: c1 c3", "wave 1 also has c0" + moved}},
+		{"a new version reaches the server first", ops{star}, ops{split(t, "v1", "v2")}, firstWave("c2"), []string{"1: c0", "1: c2", "2: c1 c3", "wave 1 also includes c0" + moved}},
 		{"an old one leaves it last", ops{star, split(t, "v1", "v2")}, ops{split(t, "v2")}, firstWave("c2"), []string{"1: c2", "2: c1 c3", "2: c0"}},
 		{"shares take clients first", ops{star, split(t, "v1", "v2")}, ops{split(t, "v2")}, half, []string{"1: c1", "2: c3", "3: c2", "3: c0"}},
-		{"a service moves", ops{star}, ops{place(t, []int{4}, shops)}, firstWave("c1"), []string{"1: c4", "1: c1", "2: c2 c3", "2: c0", "wave 1 also has c4" + moved}},
-		{"one client of many servers waits for them", ops{place(t, shops, center)}, ops{split(t, "v1")}, waves.Strategy{Waves: []waves.Wave{{Clusters: []string{"edge/c0"}, MatchLabels: map[string]string{"index": "1"}}}}, []string{"1: c1", "2: c2 c3", "2: c0", "wave 2 also has c0" + moved}},
-		{"clusters fail over to each other", ops{place(t, shops, shops)}, append(ops{fleettest.PutOp(t, fleettest.ServicePath(0, 1), fleetWide)}, fleettest.ServiceOps(t, 0, 1)[1:]...), firstWave("c1"), []string{"1: c1", "2: c2 c3", "clusters of different waves fail over to each other: until all have the change, a call that fails over may be refused"}},
+		{"a service moves", ops{star}, ops{place(t, []int{4}, shops)}, firstWave("c1"), []string{"1: c4", "1: c1", "2: c2 c3", "2: c0", "wave 1 also includes c4" + moved}},
+		{"one client of many servers waits for them", ops{place(t, shops, center)}, ops{split(t, "v1")}, waves.Strategy{Waves: []waves.Wave{{Clusters: []string{"edge/c0"}, MatchLabels: map[string]string{"index": "1"}}}}, []string{"1: c1", "2: c2 c3", "2: c0", "wave 2 also includes c0" + moved}},
+		{"clusters fail over to each other", ops{place(t, shops, shops)}, append(ops{fleettest.PutOp(t, fleettest.ServicePath(0, 1), fleetWide)}, fleettest.ServiceOps(t, 0, 1)[1:]...), firstWave("c1"), []string{"1: c1", "2: c2 c3", "clusters in different waves fail over to each other: until all of them have the change, a call that fails over may be refused"}},
 		{"clusters that keep to themselves need no order", ops{place(t, shops, shops)}, fleettest.ServiceOps(t, 0, 1), firstWave("c1"), []string{"1: c1", "2: c2 c3"}},
-		{"no order is safe", ops{star, split(t, "v1")}, ops{split(t, "v2")}, firstWave("c1"), []string{"c1 and c0 are in different waves, and calls to svc0.shop.mesh.internal would fail whichever gets the change first: roll out its additions and then its removals, or put 4 clusters (c0 and others) into one wave"}},
-		{"the first wave is not affected", ops{star}, ops{split(t, "v1")}, firstWave("c4"), []string{"1: c0", "2: c1 c2 c3", "no cluster of the first wave can start with the change, so c0 gets it first"}},
-		{"another canary goes alone", ops{place(t, shops, shops)}, fleettest.ServiceOps(t, 0, 1), firstWave("c4"), []string{"1: c1", "2: c2 c3", "no cluster of the first wave can start with the change, so c1 gets it first"}},
+		{"no order is safe", ops{star, split(t, "v1")}, ops{split(t, "v2")}, firstWave("c1"), []string{"c1 and c0 are in different waves, and calls to svc0.shop.mesh.internal would fail regardless of which cluster receives the change first: roll out the additions first and the removals afterward, or put 4 clusters (c0 and others) in the same wave"}},
+		{"the first wave is not affected", ops{star}, ops{split(t, "v1")}, firstWave("c4"), []string{"1: c0", "2: c1 c2 c3", "no cluster in the first wave can safely receive the change first, so the rollout starts with c0 instead"}},
+		{"another canary goes alone", ops{place(t, shops, shops)}, fleettest.ServiceOps(t, 0, 1), firstWave("c4"), []string{"1: c1", "2: c2 c3", "no cluster in the first wave can safely receive the change first, so the rollout starts with c1 instead"}},
 		{"a name is misspelled", ops{star}, ops{split(t, "v1")}, firstWave("c9"), []string{"wave 1 names the cluster c9, which does not exist"}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -120,8 +120,8 @@ func TestPlan(t *testing.T) {
 	}
 }
 
-// TestVerify checks that a rollout outlasts a new client cluster, but not a new server cluster that its
-// first clients would need.
+// TestVerify checks that a rollout stays valid when a client cluster is added, but not when a server cluster is
+// added that the rollout's first clients would depend on.
 func TestVerify(t *testing.T) {
 	store := fleettest.Fleet(t, 4)
 	rollout := start(t, store, firstWave("c1"), split(t, "v1", "v2"))
@@ -130,7 +130,7 @@ func TestVerify(t *testing.T) {
 		want  string
 	}{
 		{place(t, []int{0}, []int{1, 2}), "<nil>"},
-		{place(t, []int{0, 3}, []int{1, 2}), "edge/c3 now has to get the change before edge/c1, because of calls to svc0.shop.mesh.internal"},
+		{place(t, []int{0, 3}, []int{1, 2}), "c3 must now receive the change before c1, because of calls to svc0.shop.mesh.internal"},
 	} {
 		store.MustApply(t, tc.write)
 		if got := fmt.Sprint(Verify(t.Context(), store.State(), store.State().Get(rollout))); got != tc.want {
@@ -139,8 +139,8 @@ func TestVerify(t *testing.T) {
 	}
 }
 
-// TestPlanOfChain checks that a plan says the same for any number of shops, and that a further shop
-// costs less than its configuration would.
+// TestPlanOfChain checks that a plan is the same for any number of shops, and that planning for an additional
+// shop costs less than generating its configuration.
 func TestPlanOfChain(t *testing.T) {
 	const small, large, maxPerShop = 20, 100, 300
 	rule := func(app string) intent.Op {
@@ -151,7 +151,7 @@ func TestPlanOfChain(t *testing.T) {
 		percent int
 		want    string
 	}{
-		"a central service": {rule("central-0"), 49, "[1: 2 1: 50 2: 50] [wave 1 also has edge/dc-0, edge/dc-1, so that no client gets ahead of its server]"},
+		"a central service": {rule("central-0"), 49, "[1: 2 1: 50 2: 50] [wave 1 also includes dc-0, dc-1, so that clients and the services that they call change in a safe order]"},
 		"a local service":   {rule("local-0"), 50, "[1: 50 2: 50] []"},
 	} {
 		var got string
@@ -176,8 +176,8 @@ func TestPlanOfChain(t *testing.T) {
 	}
 }
 
-// TestOtherTenantsHaveNoSay has a service of another project call the group that a rollout moves. Its writes and
-// its rollouts count only while admins alone can make them.
+// TestOtherTenantsHaveNoSay covers a rollout that moves a group that is a client of another project's service.
+// The other project's writes and rollouts affect the rollout only as long as nobody but admins can make them.
 func TestOtherTenantsHaveNoSay(t *testing.T) {
 	const group = "/v2/projects/games/composite-apps/ca/v1/deployment-intent-groups/g"
 	const service = group + "/traffic-group-intents/tg/inbound-intents/in"
@@ -185,7 +185,7 @@ func TestOtherTenantsHaveNoSay(t *testing.T) {
 	client.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g0"}
 	for hasTenants, want := range map[bool]string{
 		true:  "<nil>, 0 overlapping",
-		false: "edge/c1 now has to get the change before edge/c2, because of calls to svc0.games.mesh.internal, 1 overlapping",
+		false: "c1 must now receive the change before c2, because of calls to svc0.games.mesh.internal, 1 overlapping",
 	} {
 		store := fleettest.Fleet(t, 5)
 		rollout := start(t, store, firstWave("c2"), place(t, []int{0}, []int{1, 2}))

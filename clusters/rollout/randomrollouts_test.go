@@ -19,7 +19,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// hashes returns the version of everything that each cluster gets.
+// hashes returns a hash of each cluster's complete configuration.
 func hashes(st *state.State, summaryOf func(intent.Path) *snapshot.Summary) map[intent.Path]string {
 	out := map[intent.Path]string{}
 	for o := range st.List(intent.KindCluster, "") {
@@ -36,7 +36,7 @@ func runCache(t *testing.T, store *fleettest.MemoryStore) *snapshot.Cache {
 	return cache
 }
 
-// reloaded returns the State as a node has it after a restart.
+// reloaded returns st as a node would load it after a restart.
 func reloaded(t *testing.T, st *state.State) *state.State {
 	var file bytes.Buffer
 	if _, err := archive.WriteState(t.Context(), &file, st); err != nil {
@@ -49,11 +49,11 @@ func reloaded(t *testing.T, st *state.State) *state.State {
 	return out
 }
 
-// TestRandomRollouts turns one random fleet into another, by plain writes and by rollouts that overlap in
-// time. At each revision the cache, a restarted node and the history must agree on each cluster's objects,
-// and a step must change nothing for other clusters.
+// TestRandomRollouts transforms one random fleet into another, using plain writes and concurrent rollouts. At
+// each revision, the cache, a restarted node and the history must agree on each cluster's objects, and a
+// rollout step must not affect clusters outside the step.
 func TestRandomRollouts(t *testing.T) {
-	// With this seed, the trust domain changes for a client of one of two services with the same pods.
+	// With this seed, two services share their pods, and the trust domain changes for a client of one of them.
 	const sharedPods = 4841344075372052056
 	for _, seed := range append(fleettest.FleetSeeds(), sharedPods) {
 		t.Run(fmt.Sprint("fleet-seed=", seed), func(t *testing.T) {
@@ -105,7 +105,7 @@ func gets(st *state.State, rollout, cluster intent.Path) bool {
 	return p.Phase == waves.Succeeded || p.HasReached(cluster.ClusterName())
 }
 
-// randomCommand returns a write, the start of a rollout or an action. It may be illegal.
+// randomCommand returns a write, the start of a rollout, or a rollout action. The command may be invalid.
 func randomCommand(st *state.State, roll fleettest.Dice, writes []intent.Op) rules.Command {
 	if active := st.ActiveRollouts(); len(active) > 0 && roll("act", 5) < 2 {
 		return control(st, active[roll("on", len(active))].Path, []waves.Action{waves.Abort, waves.Promote}[min(1, roll("action", 6))])

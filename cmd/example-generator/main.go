@@ -1,5 +1,5 @@
-// Command example is an external generator. It turns on access logs in the namespace of
-// each deployment intent group with the label access-logs=on.
+// Command example is an external generator. It enables access logs in the namespace of each group that has the
+// label access-logs=on.
 package main
 
 import (

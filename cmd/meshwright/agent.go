@@ -14,17 +14,21 @@ import (
 	"github.com/meshwright/meshwright/server/agent"
 )
 
-const agentLong = `Run an agent in a member cluster, beside its istiods. It gets the cluster's configuration from a hub, and serves it to
-the istiods, also while no hub can be reached, and after a restart. It applies the objects that xDS can't deliver to
-the cluster's API server, and repairs them. A hub is a Meshwright server.
+const agentLong = `Run the agent for a cluster. The agent runs in the cluster, next to its istiods.
 
-The agent joins once, with a token from ` + "`meshwright cluster token CLUSTER`" + `. It then renews its certificate by
-itself. Each flag can also be set by the environment variable in brackets, or in the YAML file that --config names.`
+The agent pulls the cluster's configuration from the hub and serves it to the istiods over xDS. It keeps serving the
+last configuration while the hub is unreachable, even after a restart. It applies the objects that xDS can't deliver
+to the cluster's API server, and keeps them reconciled.
+
+The agent joins once, with a token from ` + "`meshwright cluster token CLUSTER`" + `. After that, it renews its certificate
+automatically.
+
+Each flag can also be set with the environment variable shown in brackets, or in the YAML file given with --config.`
 
 // agentGCPercent trades CPU for memory: an agent is nearly always idle, and runs on small machines.
 const agentGCPercent = 40
 
-// agentOptions are the flags that are not part of the agent's configuration.
+// agentOptions holds the agent's configuration and the flags that are not part of it.
 type agentOptions struct {
 	config     agent.Config
 	kubeconfig string // file
@@ -37,7 +41,7 @@ func newAgent(env cli.Environment) *cobra.Command {
 	flags, fileFlag := o.flags(), cli.ConfigFlag(&file)
 	cmd := &cobra.Command{
 		Use:   "agent",
-		Short: "Run an agent in a member cluster",
+		Short: "Run the agent for a cluster",
 		Long:  agentLong,
 		Example: "  meshwright agent --hub hub-0.example:15012,hub-1.example:15012 --join-token-file token\n" +
 			"  meshwright agent --hub hub.example:15012 --data-dir /var/lib/meshwright-agent",
@@ -61,7 +65,7 @@ func newAgent(env cli.Environment) *cobra.Command {
 	return cmd
 }
 
-// flags makes the flags, each with an environment variable.
+// flags creates the flags, each of which can also be set by an environment variable.
 func (o *agentOptions) flags() *pflag.FlagSet {
 	c := &o.config
 	flags := pflag.NewFlagSet("agent", pflag.ContinueOnError)
@@ -69,31 +73,31 @@ func (o *agentOptions) flags() *pflag.FlagSet {
 	text := func(value *string, name, usage string) { flags.StringVar(value, name, *value, usage) }
 	list := func(value *[]string, name, usage string) { flags.StringSliceVar(value, name, *value, usage) }
 
-	list(&c.Hubs, "hub", "The `addresses` of the hubs, separated by commas: --xds-tls-addr of the nodes, or a TCP proxy in front of them.")
-	text(&c.Token, "join-token", "The `token` for the first certificate. Other users of this machine can read command lines, so prefer the variable or --join-token-file.")
-	text(&c.TokenFile, "join-token-file", "The `file` that holds the join token. The agent joins again when it has a new one.")
-	text(&c.DataDir, "data-dir", "The `directory` of the certificate and the last configuration.")
+	list(&c.Hubs, "hub", "Comma-separated `addresses` of the hub: each node's --xds-tls-addr, or a TCP proxy in front of the nodes.")
+	text(&c.Token, "join-token", "The join `token` that is exchanged for the first certificate. Other users of this machine can read command lines, so prefer the environment variable or --join-token-file.")
+	text(&c.TokenFile, "join-token-file", "The `file` that contains the join token. The agent joins again when the file contains a new token.")
+	text(&c.DataDir, "data-dir", "The `directory` that stores the certificate and the last configuration.")
 	text(&c.StateSecret, "state-secret", "The `name` of a Secret in the agent's namespace that stores the certificate and the last configuration, instead of --data-dir.")
-	text(&o.kubeconfig, "kubeconfig", "The `file` that says how to reach the cluster's API server. The default is the pod's service account. Without either, the agent only relays.")
-	flags.BoolVar(&c.RelayOnly, "relay-only", false, "Apply no objects to the API server, and read no facts there.")
-	list(&c.SecretNamespaces, "secret-namespaces", "The `namespaces` in which the agent applies Secrets, separated by commas. The default is all namespaces.")
-	flags.BoolVar(&c.ForceConflicts, "force-conflicts", false, "Overrule other tools also in objects that were in the API server before the agent applied them.")
+	text(&o.kubeconfig, "kubeconfig", "The kubeconfig `file` for the cluster's API server. Defaults to the pod's service account. Without either, the agent only relays configuration to istiod.")
+	flags.BoolVar(&c.RelayOnly, "relay-only", false, "Only relay configuration to istiod. Don't apply objects to the API server or collect facts from it.")
+	list(&c.SecretNamespaces, "secret-namespaces", "Comma-separated `namespaces` in which the agent applies Secrets. Defaults to all namespaces.")
+	flags.BoolVar(&c.ForceConflicts, "force-conflicts", false, "Overwrite fields that other tools manage, even in objects that the agent did not create.")
 
-	list(&c.XDSAddrs, "xds-addr", "The `addresses` for istiods without TLS, separated by commas.")
-	text(&c.XDSTLSAddr, "xds-tls-addr", "The `address` for istiods over TLS. It needs --xds-cert.")
-	text(&c.XDSCert, "xds-cert", "PEM `file` of the certificate of --xds-tls-addr. The agent reads it again when it changes.")
-	text(&c.XDSKey, "xds-key", "PEM `file` of the key of --xds-cert.")
-	text(&c.HTTPAddr, "http-addr", "The `address` of /healthz, /readyz, /status and /metrics.")
+	list(&c.XDSAddrs, "xds-addr", "Comma-separated `addresses` on which to serve xDS to istiods without TLS.")
+	text(&c.XDSTLSAddr, "xds-tls-addr", "The `address` on which to serve xDS to istiods over TLS. Requires --xds-cert.")
+	text(&c.XDSCert, "xds-cert", "PEM `file` with the certificate for --xds-tls-addr. It is reloaded when it changes.")
+	text(&c.XDSKey, "xds-key", "PEM `file` with the private key for --xds-cert.")
+	text(&c.HTTPAddr, "http-addr", "The `address` on which to serve /healthz, /readyz, /status and /metrics.")
 	list(&c.Insecure, "insecure", agent.Risks.Usage())
 
-	list(&c.Istiods.URLs, "istiod", "The `URLs` of the istiods' monitoring ports, separated by commas, such as http://istiod.istio-system:15014. They must lead to each replica, as a headless Service does. The agent reports which objects they use.")
-	text(&c.Istiods.TokenFile, "istiod-token-file", "The `file` of a service account token, which istiod asks for unless it runs on the same host.")
+	list(&c.Istiods.URLs, "istiod", "Comma-separated `URLs` of the istiods' monitoring ports, such as http://istiod.istio-system:15014. They must resolve to every replica, as a headless Service does. The agent reports which objects the istiods use.")
+	text(&c.Istiods.TokenFile, "istiod-token-file", "The `file` with a service account token, which istiod requires from callers on other hosts.")
 	text(&o.logLevel, "log-level", "The lowest `level` to log: debug, info, warn or error.")
 	cli.AddVariables(flags)
 	return flags
 }
 
-// finish completes and checks the configuration.
+// finish completes and validates the configuration.
 func (o *agentOptions) finish(cmd *cobra.Command) error {
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(o.logLevel)); err != nil {
@@ -110,8 +114,8 @@ func (o *agentOptions) finish(cmd *cobra.Command) error {
 	return o.config.CheckFiles()
 }
 
-// readKubeconfig finds the API server and the agent's namespace. It ignores kubectl's default
-// file, because that may name any cluster.
+// readKubeconfig determines the API server and the agent's namespace. It ignores kubectl's default kubeconfig,
+// which could point to any cluster.
 func (o *agentOptions) readKubeconfig() error {
 	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(&clientcmd.ClientConfigLoadingRules{ExplicitPath: o.kubeconfig}, &clientcmd.ConfigOverrides{})
 	config, err := loader.ClientConfig()

@@ -13,12 +13,12 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// testHub is a node that has the example fleet, and serves agents.
+// testHub is a node that stores the example fleet and serves agents.
 type testHub struct {
 	t         *testing.T
 	node      *node.Node
 	dataDir   string
-	addr      string // for agents
+	addr      string // the address that agents connect to
 	authority *accesstest.CA
 }
 
@@ -31,7 +31,7 @@ func startHub(t *testing.T) *testHub {
 	return h
 }
 
-// start starts the node at the address that it had, with a new certificate.
+// start starts the node at its previous address, with a new certificate.
 func (h *testHub) start() {
 	h.t.Helper()
 	n, err := startNode(h.t.Context(), h.dataDir, func(c *node.Config) {
@@ -67,10 +67,10 @@ func (h *testHub) newToken(cluster string) string {
 // agentProcess is a running agent.
 type agentProcess struct {
 	*program
-	url string // of its HTTP pages
+	url string // base URL of the agent's HTTP server
 }
 
-// agentArgs returns the command line of an agent of the hub. Later flags win.
+// agentArgs returns the command line for an agent that connects to h. Later flags override earlier ones.
 func (h *testHub) agentArgs(flags ...string) []string {
 	return append([]string{"agent", "--hub", h.addr, "--xds-addr", "127.0.0.1:0", "--http-addr", "127.0.0.1:0"}, flags...)
 }
@@ -79,11 +79,11 @@ func (h *testHub) agentArgs(flags ...string) []string {
 func (h *testHub) startAgent(dir string, env cli.Environment, flags ...string) agentProcess {
 	h.t.Helper()
 	p := startProcess(h.t, dir, env, h.agentArgs(flags...)...)
-	return agentProcess{p, "http://" + p.waitForLog("HTTP is served")["addr"].(string)}
+	return agentProcess{p, "http://" + p.waitForLog("serving HTTP")["addr"].(string)}
 }
 
-// joinAgent returns the directory of a stopped agent that has a certificate and the
-// configuration of edge/shop-1.
+// joinAgent joins an agent as edge/shop-1, stops it, and returns its directory, which contains its certificate
+// and configuration.
 func (h *testHub) joinAgent() (dir string) {
 	h.t.Helper()
 	dir = h.t.TempDir()
@@ -103,14 +103,14 @@ func (r agentProcess) waitUntilReady() {
 	waitForPage(r.t, r.url+"/readyz", `{"status":"ready"}`)
 }
 
-// revoke revokes the credentials of a cluster by a quarantine, which it ends at once.
+// revoke revokes a cluster's credentials by quarantining the cluster and releasing it immediately.
 func (h *testHub) revoke(cluster string) {
 	h.t.Helper()
 	h.mustRun("", "cluster", "quarantine", cluster)
 	h.mustRun("", "cluster", "release", cluster)
 }
 
-// replaceFile replaces a file at once, as Kubernetes does with those of a Secret.
+// replaceFile replaces a file atomically, as Kubernetes does for the files of a mounted Secret.
 func replaceFile(t *testing.T, path, text string) {
 	t.Helper()
 	if err := atomicfile.Write(path, []byte(text)); err != nil {
@@ -129,8 +129,8 @@ func TestJoinTokenWithNewline(t *testing.T) {
 	h.startAgent(t.TempDir(), nil, "--config", testfile.Temp(t, "join-token: |\n  "+token())).waitUntilConnected("edge/shop-1")
 }
 
-// TestJoinInBackground starts a revoked agent with a new token while no hub answers. It serves
-// its stored configuration at once, and joins when the hub is back.
+// TestJoinInBackground starts a revoked agent with a new token while the hub is down. The agent serves its
+// stored configuration immediately, and joins when the hub is back.
 func TestJoinInBackground(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
@@ -141,7 +141,7 @@ func TestJoinInBackground(t *testing.T) {
 
 	r := h.startAgent(dir, nil, "--join-token", token)
 	r.waitUntilReady()
-	r.waitForLog("xDS is served")
+	r.waitForLog("serving xDS")
 	r.waitForLog("the agent can't join yet")
 	h.start()
 	r.waitForLog("the agent has joined")
@@ -149,8 +149,8 @@ func TestJoinInBackground(t *testing.T) {
 	r.stop()
 }
 
-// TestJoinOtherCluster starts an agent with a token for another cluster than that of its
-// certificate. It serves nothing until it has joined as that cluster.
+// TestJoinOtherCluster starts an agent whose token and certificate name different clusters. The agent serves
+// nothing until it has joined as the token's cluster.
 func TestJoinOtherCluster(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
@@ -163,8 +163,8 @@ func TestJoinOtherCluster(t *testing.T) {
 	r.waitUntilConnected("edge/shop-2")
 }
 
-// TestJoinTokenFileIsReadAgain replaces the token file of a running agent that was revoked.
-// Neither a missing file nor an unusable token keeps the agent from serving.
+// TestJoinTokenFileIsReadAgain replaces the token file of a running agent whose credentials were revoked. The
+// agent keeps serving even if the file is missing or the token is unusable.
 func TestJoinTokenFileIsReadAgain(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
@@ -177,10 +177,10 @@ func TestJoinTokenFileIsReadAgain(t *testing.T) {
 
 	file := filepath.Join(dir, "token")
 	replaceFile(t, file, "no token")
-	r.waitForLog("the new join token is unusable: the agent goes on with its old certificate", "copy the whole token")
+	r.waitForLog("the new join token is unusable: the agent keeps its old certificate", "copy the whole token")
 	_, pin, _ := strings.Cut(h.newToken("edge/shop-1"), ":")
 	replaceFile(t, file, "unknown:"+pin)
-	r.waitForLog("the hub refuses the join token: the agent goes on with its old certificate")
+	r.waitForLog("the hub rejected the join token: the agent keeps its old certificate")
 	replaceFile(t, file, h.newToken("edge/shop-2"))
 	r.waitForLog("the new join token is for another cluster")
 	r.waitUntilReady()
@@ -192,19 +192,19 @@ func TestJoinTokenFileIsReadAgain(t *testing.T) {
 	}
 }
 
-// TestUnwritableDirectoryKeepsToken checks that an agent which can't store a certificate exits
-// before it uses up its token.
+// TestUnwritableDirectoryKeepsToken checks that an agent that can't store a certificate exits before it
+// consumes its token.
 func TestUnwritableDirectoryKeepsToken(t *testing.T) {
 	t.Parallel()
 	h, dir := startHub(t), t.TempDir()
-	// Permissions don't stop root, so a directory is in the way of the agent's first write.
+	// File permissions don't apply to root, so put a directory where the agent writes its first file.
 	testfile.Write(t, filepath.Join(dir, "agent-data", "next-key.pem", "obstacle"), "")
 	token := h.newToken("edge/shop-1")
 	checkFailure(t, h.startAgent(dir, nil, "--join-token", token).wait(), cli.ExitRefused, "the agent can't store its key in agent-data/next-key.pem")
 	h.startAgent(t.TempDir(), nil, "--join-token", token).waitUntilReady()
 }
 
-// TestStopWhileJoining checks that SIGTERM is no failure for an agent that waits for a hub.
+// TestStopWhileJoining checks that an agent that is waiting for the hub exits successfully on SIGTERM.
 func TestStopWhileJoining(t *testing.T) {
 	t.Parallel()
 	p := startProcess(t, t.TempDir(), nil, "agent", "--hub", "127.0.0.1:1", "--join-token", "edge/shop-1/X:"+strings.Repeat("0", 32), "--http-addr", "127.0.0.1:0")

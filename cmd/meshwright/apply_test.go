@@ -17,15 +17,15 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// TestApplyEqualsPost gives the same text to apply and, as curl does, to POST /v2/apply of a second node.
-// The results, the warnings and the errors with their lines and fields must be the same.
+// TestApplyEqualsPost sends the same text to one node with the apply command, and to a second node with a plain
+// POST /v2/apply. The results, the warnings and the errors, including their lines and fields, must be the same.
 func TestApplyEqualsPost(t *testing.T) {
 	applied, posted := newClient(t, mustStart(t)).URL(), newClient(t, mustStart(t)).URL()
 	const service = "apiVersion: meshwright.io/v1\nkind: Service\nmetadata: {name: catalog, project: shop, group: prod}\nspec:\n"
 	for _, step := range []struct {
 		name, text string
 		code       int
-		places     []string // of the errors, as "LINE FIELD"
+		places     []string // error locations, as "LINE FIELD"
 	}{
 		{"no document", "", cli.ExitUsage, nil},
 		{"a missing group", service + "  port: 80\n", cli.ExitRefused, []string{"3 metadata.group"}},
@@ -46,6 +46,9 @@ func TestApplyEqualsPost(t *testing.T) {
 
 		want := result{Code: step.code}
 		for _, r := range body.Results {
+			if r.Name == "trafficgroup shop/prod/default" { // the command does not list the default traffic group
+				continue
+			}
 			want.Stdout += fmt.Sprintf("%-9s %s\n", cli.EffectName(r.Effect), r.Name)
 		}
 		for _, warning := range body.Warnings {
@@ -78,7 +81,7 @@ func TestPreview(t *testing.T) {
 		"changed":[{"kind":"VirtualService","namespace":"ns","name":"b","patch":{"spec":{"http":[{"timeout":"1s"}]}}}],
 		"removed":[{"kind":"DestinationRule","namespace":"ns","name":"c"}]}],"warnings":["mind the gap"]}`)
 	got := meshwright("anchor: "+group+"\n", nil, "apply", "--dry-run", "-f", "-", "--server", url)
-	want := result{cli.ExitOK, `cluster edge/c1
+	want := result{cli.ExitOK, `cluster c1
   + Gateway ns/a
   ~ VirtualService ns/b
       spec:
@@ -91,7 +94,8 @@ func TestPreview(t *testing.T) {
 	}
 }
 
-// TestPreviewOfManyCalls checks that declared clients share a line if they change alike, and that no other change does.
+// TestPreviewOfManyCalls checks that identical changes to declared clients are combined into one line, and that
+// no other changes are combined.
 func TestPreviewOfManyCalls(t *testing.T) {
 	var p response.Preview
 	add := func(kind response.NodeKind, name, now string) {
@@ -111,7 +115,7 @@ func TestPreviewOfManyCalls(t *testing.T) {
 	}
 	got := meshwright("anchor: "+group+"\n", nil, "apply", "--dry-run", "-f", "-", "--server", startServer(t, 200, "application/json", string(body)))
 	want := result{cli.ExitOK, fmt.Sprintf(`calls
-  + 20 calls from edge/c1 become possible: GET is allowed
+  + 20 calls from c1 become possible: GET is allowed
       such as %s/till0 to stock:80, %[1]s/till1 to stock:80, %[1]s/till2 to stock:80; -o yaml lists all
   + any app can now call stock:80: GET is allowed
   + office can now call stock:80: all calls are allowed
@@ -122,7 +126,7 @@ No cluster's configuration would change.
 	}
 }
 
-// TestLargeFolder changes a few documents of a folder with more objects than a rollout can change.
+// TestLargeFolder changes a few documents in a folder that has more objects than one rollout may change.
 func TestLargeFolder(t *testing.T) {
 	doc := func(kind, metadata, spec string) string {
 		return fmt.Sprintf("---\n{apiVersion: meshwright.io/v1, kind: %s, metadata: {%s}, spec: {%s}}\n", kind, metadata, spec)
@@ -148,7 +152,7 @@ func TestLargeFolder(t *testing.T) {
 	}
 	mustRun(t, filler.String()+stored, nil, "apply", "-f", "-", "--server", url)
 
-	// The unchanged clusters must make no difference to a dry run.
+	// The unchanged clusters must not affect the output of a dry run.
 	compare := func(name, text string, diffCode int) {
 		t.Helper()
 		for command, code := range map[string]int{"diff": diffCode, "apply --dry-run": 0} {
@@ -177,8 +181,8 @@ func TestLargeFolder(t *testing.T) {
 	compare("a revert of the rollout", stored, 1)
 }
 
-// TestLargeFolderIsAtomic applies 3,000 objects with a mistake in the last file. Nothing may be stored: a client
-// without its access points, for example, could make every call.
+// TestLargeFolderIsAtomic applies 3,000 objects with a mistake in the last file. Nothing may be stored, because
+// a partial write is unsafe: for example, a client stored without its access points could make any call.
 func TestLargeFolderIsAtomic(t *testing.T) {
 	env := cli.Environment{"MESHWRIGHT_SERVER": newClient(t, mustStart(t)).URL()}
 	const service = "---\n{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: %s}, spec: {appLabel: app=%[1]s, port: %d, clients: [{name: c, allow: [GET /]}]}}\n"
@@ -194,11 +198,11 @@ func TestLargeFolderIsAtomic(t *testing.T) {
 
 	// The first mistake is found in the document itself, and the second only while the operations are applied.
 	last := filepath.Join(dir, "z.yaml")
-	const noParent = "its parent, the service default/default/absent, does not exist: create it first"
+	const noParent = "its parent, service default/default/absent, does not exist: create it first"
 	for _, mistake := range []struct{ text, want string }{
 		{
 			fmt.Sprintf(service, "last", 70000),
-			"422 Unprocessable Entity: the documents are invalid\n  " + last + ":2 (document 1): spec.port: must be from 1 to 65535, is 70000\n",
+			"422 Unprocessable Entity: the documents are invalid\n  " + last + ":2 (document 1): spec.port: must be from 1 to 65535, but is 70000\n",
 		},
 		{
 			"{apiVersion: meshwright.io/v1, kind: Client, metadata: {name: c, service: absent}}",
@@ -211,7 +215,7 @@ func TestLargeFolderIsAtomic(t *testing.T) {
 	}
 
 	testfile.Write(t, last, fmt.Sprintf(service, "last", 80))
-	if got, want := strings.Count(mustRun(t, "", env, "apply", "-f", dir), "created "), 2+3*1001; got != want {
+	if got, want := strings.Count(mustRun(t, "", env, "apply", "-f", dir), "created "), 1+3*1001; got != want {
 		t.Errorf("the corrected folder creates %d objects, want %d", got, want)
 	}
 }

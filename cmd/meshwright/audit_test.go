@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// TestAuditPages reads more changes than the server returns in one page.
+// TestAuditPages reads more changes than the hub returns in one page.
 func TestAuditPages(t *testing.T) {
 	n := mustStart(t)
 	var in strings.Builder

@@ -11,8 +11,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestBackupToPipe writes a backup to a pipe, which must remain: root may say
-// -o /dev/null.
+// TestBackupToPipe checks that writing a backup to a pipe does not replace the pipe. This matters because root
+// might specify -o /dev/null.
 func TestBackupToPipe(t *testing.T) {
 	sum := sha256.Sum256([]byte("all there is"))
 	whole := "all there is" + string(sum[:])
@@ -20,7 +20,7 @@ func TestBackupToPipe(t *testing.T) {
 	if err := syscall.Mkfifo(pipe, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	reader, err := os.OpenFile(pipe, os.O_RDWR, 0) // waits for no writer
+	reader, err := os.OpenFile(pipe, os.O_RDWR, 0) // O_RDWR does not block until a writer opens the pipe
 	if err != nil {
 		t.Fatal(err)
 	}

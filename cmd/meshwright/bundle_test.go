@@ -17,7 +17,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// firstPosition is the position of the bundles of startBundleServer.
+// firstPosition is the position of the bundles that startBundleServer serves.
 const firstPosition = `{"timeline":{"id":"1"},"revision":1,"changed":1}`
 
 // signatures returns the signatures of a bundle for a cluster, as headers.
@@ -43,8 +43,7 @@ func startBundleServer(t *testing.T, bundle string, signatures map[string]string
 	return server.URL
 }
 
-// TestVerifyBundle reads and installs a signed bundle, a changed one, and one without a
-// signature.
+// TestVerifyBundle reads and installs a signed bundle, a tampered bundle and an unsigned bundle.
 func TestVerifyBundle(t *testing.T) {
 	private, _, key := accesstest.NewSigningKey(t)
 	const bundle = `{"kind":"List","items":[]}`
@@ -53,11 +52,11 @@ func TestVerifyBundle(t *testing.T) {
 	for _, test := range []struct {
 		name, body string
 		signatures map[string]string
-		err        string // of both commands
-		installErr string // of install alone
+		err        string // the error expected from both commands
+		installErr string // the error expected only from install
 	}{
 		{"signed", bundle, signed, "", ""},
-		{"changed", `{"kind":"List","items":[{}]}`, signed, "is not signed with the key", ""},
+		{"changed", `{"kind":"List","items":[{}]}`, signed, "signature does not match the key", ""},
 		{"unsigned", bundle, nil, "--signing-key-file", ""},
 		{"another cluster's", bundle, signatures(private, bundle, "edge/b"), "", "not signed for cluster edge/a at revision 1"},
 	} {
@@ -73,7 +72,7 @@ func TestVerifyBundle(t *testing.T) {
 			}
 			got = meshwright("", nil, "install", "edge/a", "--once", "--server", server, "--verify-key", key, "--kubeconfig", kubeconfig)
 			rejection := test.err + test.installErr
-			if rejection == "" && got.Code != cli.ExitUnreachable { // it goes on to the API server, which there is not
+			if rejection == "" && got.Code != cli.ExitUnreachable { // install proceeds to the API server, which does not exist
 				t.Errorf("install: %+v", got)
 			}
 			if rejection != "" && (got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, rejection)) {
@@ -105,14 +104,14 @@ func TestVerifyDirectory(t *testing.T) {
 		"a missing object":  {edit("kustomization.yaml", "- shop_configmap_a.yaml\n", ""), "was changed, added or removed"},
 		"another order":     {edit("kustomization.yaml", "- shop_configmap_a.yaml\n", "- shop_configmap_a.yaml\n- namespace_shop.yaml\n"), "was changed, added or removed"},
 		"a patch":           {edit("kustomization.yaml", "kind: Kustomization\n", "kind: Kustomization\nnamePrefix: x\n"), "kustomization.yaml was changed"},
-		"without signature": {func(_ *testing.T, dir string) { os.Remove(filepath.Join(dir, "bundle.sig")) }, "has no signature"},
+		"without signature": {func(_ *testing.T, dir string) { os.Remove(filepath.Join(dir, "bundle.sig")) }, "contains no signature"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			mustRun(t, "", nil, "bundle", "edge/a", "--out", dir, "--server", startBundleServer(t, bundle, signatures(private, bundle, "edge/a")))
 			test.change(t, dir)
 			got := meshwright("", nil, "bundle", "verify", dir, "--verify-key", key)
-			if test.err == "" && (got.Code != cli.ExitOK || !strings.Contains(got.Stdout, "The 2 objects")) {
+			if test.err == "" && (got.Code != cli.ExitOK || !strings.Contains(got.Stdout, "valid for all objects (2)")) {
 				t.Errorf("%+v", got)
 			}
 			if test.err != "" && (got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, test.err)) {
@@ -120,7 +119,7 @@ func TestVerifyDirectory(t *testing.T) {
 			}
 		})
 	}
-	// A server without a key leaves no signature of another bundle behind.
+	// Downloading from a hub without a signing key must remove the previous bundle's signature.
 	dir := t.TempDir()
 	for _, signed := range []map[string]string{signatures(private, bundle, "edge/a"), nil} {
 		got := meshwright("", nil, "bundle", "edge/a", "--out", dir, "--server", startBundleServer(t, bundle, signed))

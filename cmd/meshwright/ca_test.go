@@ -12,7 +12,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// TestMeshCAKeyIsNeverShown looks for the issuing CA's key in each response that may contain the stored object.
+// TestMeshCAKeyIsNeverShown checks that the issuing CA's key is absent from every response that could contain
+// the stored object.
 func TestMeshCAKeyIsNeverShown(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -25,7 +25,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// These are the folders of Helm charts.
+// The directories of the Helm charts.
 const (
 	chart      = "../../deploy/helm/meshwright"
 	agentChart = "../../deploy/helm/meshwright-agent"
@@ -44,12 +44,11 @@ func runHelm(t *testing.T, values string, args ...string) (string, error) {
 // release holds the objects of a rendered chart that the server depends on.
 type release struct {
 	statefulSet apps.StatefulSet
-	deployment  apps.Deployment // of an agent
+	deployment  apps.Deployment // only in the agent's chart
 	configMap   core.ConfigMap
 }
 
-// renderChart renders a chart. It fails the test if an object has a field that
-// Kubernetes does not know.
+// renderChart renders a chart. It fails the test if an object has a field that is not in the Kubernetes API.
 func renderChart(t *testing.T, chart, values string) release {
 	t.Helper()
 	out, err := runHelm(t, values, "template", "meshwright", chart)
@@ -76,7 +75,7 @@ func renderChart(t *testing.T, chart, values string) release {
 	return r
 }
 
-// configuration returns the configuration of the server in a pod.
+// configuration returns the configuration that the node in the chart's first pod would run with.
 func (r release) configuration(t *testing.T) node.Config {
 	t.Helper()
 	server := r.statefulSet.Spec.Template.Spec.Containers[0]
@@ -97,8 +96,8 @@ func (r release) configuration(t *testing.T) node.Config {
 	return config
 }
 
-// TestChart checks that the server accepts the settings that the chart makes, and finds
-// the files that they name.
+// TestChart checks that the node accepts the settings that the chart generates, and that the files they refer
+// to are mounted.
 func TestChart(t *testing.T) {
 	for name, values := range map[string]string{
 		"default": "{}",
@@ -113,7 +112,7 @@ volumeMounts: [{ name: backup, mountPath: /backup }]`,
 		"tokens alone": `
 tls: { certManager: false, members: members, server: server }
 settings: { oidc-issuer: https://login.example, oidc-audience: meshwright }`,
-		"edges with certificates": `
+		"clusters with certificates": `
 tls: { hosts: [shop-1.edge.example] }
 serviceMonitor: { enabled: true }`,
 	} {
@@ -138,7 +137,7 @@ serviceMonitor: { enabled: true }`,
 	}
 }
 
-// mounts reports whether a path is on a volume of pods.
+// mounts reports whether path is on a volume that is mounted in pod's first container.
 func mounts(pod core.PodTemplateSpec, path string) bool {
 	for _, mount := range pod.Spec.Containers[0].VolumeMounts {
 		if strings.HasPrefix(path+"/", mount.MountPath+"/") {
@@ -148,8 +147,8 @@ func mounts(pod core.PodTemplateSpec, path string) bool {
 	return false
 }
 
-// TestAgentChart checks that the agent accepts the flags that its chart makes, and finds the
-// files that they name.
+// TestAgentChart checks that the agent accepts the flags that its chart generates, and that the files they
+// refer to are mounted.
 func TestAgentChart(t *testing.T) {
 	for name, values := range map[string]string{
 		"plaintext": `{ hubs: ["hub.example:15012"], joinToken: token }`,
@@ -173,7 +172,7 @@ settings: { log-level: debug }`,
 	}
 }
 
-// TestAgentChartPermissions checks that the agent knows which permissions the chart gives it.
+// TestAgentChartPermissions checks that the agent's flags match the permissions that the chart grants it.
 func TestAgentChartPermissions(t *testing.T) {
 	for values, want := range map[string][]any{
 		"":                         {"meshwright-meshwright-agent-state", false, []string{"hub"}},
@@ -191,7 +190,7 @@ func TestAgentChartPermissions(t *testing.T) {
 	}
 }
 
-// TestChartRejections checks that the chart refuses values with which no server would start.
+// TestChartRejections checks that the chart rejects values that would prevent a node from starting.
 func TestChartRejections(t *testing.T) {
 	for values, want := range map[string]string{
 		"replicas: 2":                                        "replicas",
@@ -212,8 +211,8 @@ func TestChartRejections(t *testing.T) {
 	}
 }
 
-// TestChartValues checks that the values which all charts have reach their pods, also those
-// that Helm reads as numbers.
+// TestChartValues checks that the values common to all charts are applied to the pods, including values that
+// Helm parses as numbers.
 func TestChartValues(t *testing.T) {
 	digest := "sha256:" + strings.Repeat("a", 64)
 	common := `
@@ -257,11 +256,11 @@ func TestChartCopies(t *testing.T) {
 	}
 }
 
-// settingsSchema matches the property settings in a values.schema.json.
+// settingsSchema matches the "settings" property in a values.schema.json file.
 var settingsSchema = regexp.MustCompile(`(?ms)^    "settings": \{$.*?^    \}`)
 
-// TestChartSettings checks that each chart's schema has the flags of its command, so that Helm
-// refuses a wrong setting before it replaces a pod. With -update it writes the schemas.
+// TestChartSettings checks that each chart's schema lists its command's flags, so that Helm rejects an invalid
+// setting before it replaces a pod. With -update, the test writes the schemas.
 func TestChartSettings(t *testing.T) {
 	for folder, name := range map[string]string{chart: "server", agentChart: "agent"} {
 		command, _, err := newRoot(nil, func() {}).Find([]string{name})
@@ -270,7 +269,7 @@ func TestChartSettings(t *testing.T) {
 		}
 		var properties []string
 		command.Flags().VisitAll(func(f *pflag.Flag) {
-			// With these, the command would read another file of settings, or would end at once.
+			// These flags would make the command read a different settings file, or exit immediately.
 			if !slices.Contains([]string{"config", "help"}, f.Name) {
 				properties = append(properties, fmt.Sprintf("        %q: %s", f.Name, flagSchema(t, f)))
 			}

@@ -19,7 +19,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// TestServerFromEnvironment sets the connection's flags by variables.
+// TestServerFromEnvironment sets the connection flags through environment variables.
 func TestServerFromEnvironment(t *testing.T) {
 	url := startServer(t, 200, "application/json", `{"clusters":{"total":1}}`)
 	mustRun(t, "", cli.Environment{"MESHWRIGHT_SERVER": url}, "status")
@@ -31,7 +31,7 @@ func TestServerFromEnvironment(t *testing.T) {
 	}
 }
 
-// TestTLS connects to a server that asks for a certificate.
+// TestTLS connects to a server that requires a client certificate.
 func TestTLS(t *testing.T) {
 	srv := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") }))
 	srv.Config.ErrorLog = log.New(io.Discard, "", 0) // handshakes are meant to fail
@@ -49,7 +49,7 @@ func TestTLS(t *testing.T) {
 		"no cert":    {all[:5], cli.ExitUnreachable, "certificate required"},
 		"no CA":      {slices.Delete(slices.Clone(all), 3, 5), cli.ExitUnreachable, "with --ca-file"},
 		"no key":     {all[:7], cli.ExitUsage, "--cert-file and --key-file"},
-		"CA is none": {[]string{"status", "--server", srv.URL, "--ca-file", keyFile}, cli.ExitUsage, "holds no PEM certificate"},
+		"CA is none": {[]string{"status", "--server", srv.URL, "--ca-file", keyFile}, cli.ExitUsage, "contains no PEM certificate"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := meshwright("", nil, c.args...); got.Code != c.want || !strings.Contains(got.Stderr, c.says) {
@@ -77,7 +77,7 @@ func TestToken(t *testing.T) {
 		says  string
 	}{
 		{"", nil, []string{"status"}, cli.ExitRefused, "401 Unauthorized: the request has no credential"},
-		{"", nil, []string{"status", "--token-file", file}, cli.ExitRefused, "403 Forbidden: " + issuer.URL + "#alice may not do this: the role viewer or editor or admin is required"},
+		{"", nil, []string{"status", "--token-file", file}, cli.ExitRefused, "403 Forbidden: " + issuer.URL + "#alice is not allowed to do this: the role viewer or editor or admin is required"},
 		{binding, cli.Environment{"MESHWRIGHT_SERVER": server, "MESHWRIGHT_TOKEN": issuer.Token("root")}, []string{"apply", "-f", "-"}, cli.ExitOK, "created   rolebinding readers"},
 		{"", nil, []string{"status", "--token-file", file}, cli.ExitOK, ""},
 		{"", cli.Environment{"MESHWRIGHT_SERVER": server, "MESHWRIGHT_TOKEN": issuer.Token("root") + "\n"}, []string{"status"}, cli.ExitOK, ""},

@@ -38,22 +38,22 @@ func TestContextCommands(t *testing.T) {
 		commandLine string
 		want        result
 	}{
-		{"context use a", usageResult("there is no context \"a\": create it with `meshwright login` or `meshwright context set`")},
-		{"login", usageResult("there is no current context: name the server, as in `meshwright login https://hub.example:9018`")},
-		{"login http://hub.example", usageResult("http://hub.example must use https: http is for this machine only")},
-		{"context set a", usageResult("a new context needs --server")},
-		{"context set a --server https://me:secret@a.example", usageResult("the server must be a URL such as https://hub.example:9018, without a user or a query")},
-		{"context set a --server a.example --cert-file /c", usageResult("a context needs both --cert-file and --key-file, or neither")},
-		{"context set a --server a.example/ --token-file /t -p shop", result{Stdout: "The context a is stored, for https://a.example\n"}},
-		{"context set b --server b.example --cert-file /c --key-file /k", result{Stdout: "The context b is stored, for https://b.example\n"}},
-		{"context use b", result{Stdout: "The current context is b, for https://b.example\n"}},
+		{"context use a", usageResult("context \"a\" not found; create it with `meshwright login` or `meshwright context set`")},
+		{"login", usageResult("no current context is set; specify the hub's URL, as in `meshwright login https://hub.example:9018`")},
+		{"login http://hub.example", usageResult("http://hub.example must use https: http is allowed only for localhost")},
+		{"context set a", usageResult("--server is required for a new context")},
+		{"context set a --server https://me:secret@a.example", usageResult("the server must be a URL such as https://hub.example:9018, without user information or a query")},
+		{"context set a --server a.example --cert-file /c", usageResult("--cert-file and --key-file must be set together")},
+		{"context set a --server a.example/ --token-file /t -p shop", result{Stdout: "Saved context a (https://a.example)\n"}},
+		{"context set b --server b.example --cert-file /c --key-file /k", result{Stdout: "Saved context b (https://b.example)\n"}},
+		{"context use b", result{Stdout: "Switched to context b (https://b.example)\n"}},
 		{"context list", result{Stdout: "CURRENT   NAME   SERVER              PROJECT   CREDENTIAL\n" +
 			"          a      https://a.example   shop      token file\n*         b      https://b.example   -         certificate\n"}},
-		{"login c.example --context a", usageResult("the context a is for https://a.example: choose another name with --context")},
-		{"whoami --context c", usageResult(`there is no context "c": the contexts are a, b`)},
-		{"context set a --server c.example", result{Stdout: "The context a is stored, for https://c.example\n"}},
-		{"context delete b", result{Stdout: "The context b is deleted.\n"}},
-		{"context delete b", usageResult(`there is no context "b": the contexts are a`)},
+		{"login c.example --context a", usageResult("context a already uses https://a.example; choose another name with --context")},
+		{"whoami --context c", usageResult(`context "c" not found; available contexts: a, b`)},
+		{"context set a --server c.example", result{Stdout: "Saved context a (https://c.example)\n"}},
+		{"context delete b", result{Stdout: "Deleted context b.\n"}},
+		{"context delete b", usageResult(`context "b" not found; available contexts: a`)},
 	} {
 		expectResult(t, env, step.commandLine, step.want)
 	}
@@ -71,13 +71,13 @@ func TestContextCommands(t *testing.T) {
 		writers.Go(func() { meshwright("", env, "context", "set", fmt.Sprint("n", i), "--server", "n.example") })
 	}
 	writers.Wait()
-	expectResult(t, env, "context use x", usageResult(`there is no context "x": the contexts are a, n0, n1, n2, n3, n4, n5, n6, n7`))
+	expectResult(t, env, "context use x", usageResult(`context "x" not found; available contexts: a, n0, n1, n2, n3, n4, n5, n6, n7`))
 
 	env["MESHWRIGHT_TOKEN"] = "secret"
-	expectResult(t, env, "context use a", result{0, "The current context is a, for https://c.example\n", "warning: the variable MESHWRIGHT_TOKEN conflicts with this context: unset it\n"})
+	expectResult(t, env, "context use a", result{0, "Switched to context a (https://c.example)\n", "warning: environment variable MESHWRIGHT_TOKEN conflicts with this context; unset it\n"})
 }
 
-// TestContextCredentials checks which server gets which token.
+// TestContextCredentials checks which token is sent to which server.
 func TestContextCredentials(t *testing.T) {
 	var received process.Log
 	start := func(name string) string {
@@ -104,7 +104,7 @@ contexts:
 	for _, test := range []struct {
 		flags string
 		env   cli.Environment
-		want  string // the request, or else the error
+		want  string // the expected request or error
 	}{
 		{"", nil, "a:of-a"},
 		{"--context b", nil, "b:of-b"},
@@ -129,8 +129,8 @@ contexts:
 		{"", cli.Environment{"MESHWRIGHT_CERT_FILE": "cert", "MESHWRIGHT_KEY_FILE": "key"}, rejection("MESHWRIGHT_CERT_FILE")},
 		{"--cert-file cert", cli.Environment{"MESHWRIGHT_KEY_FILE": "key"}, rejection("MESHWRIGHT_KEY_FILE")},
 		{"", cli.Environment{"MESHWRIGHT_TOKEN": ""}, "a:of-a"},
-		{"--context a", cli.Environment{"MESHWRIGHT_SERVER": b}, "meshwright: the context a is for " + a + ", but MESHWRIGHT_SERVER is " + b + ": unset the variable\n"},
-		{"--context old", nil, "meshwright: your sign-in to " + a + " has expired (the provider has given no refresh token): run `meshwright login --context old`\n"},
+		{"--context a", cli.Environment{"MESHWRIGHT_SERVER": b}, "meshwright: context a uses " + a + ", but MESHWRIGHT_SERVER is set to " + b + "; unset the environment variable\n"},
+		{"--context old", nil, "meshwright: your sign-in to " + a + " has expired (the OIDC provider did not issue a refresh token): run `meshwright login --context old`\n"},
 		{"--contexts-file= --server " + a, nil, "a:"},
 		{"--contexts-file " + damaged + " --server " + a, nil, "a:"},
 	} {
@@ -142,16 +142,16 @@ contexts:
 			t.Errorf("%s %v: got %q, want %q", test.flags, test.env, got, test.want)
 		}
 	}
-	if got := meshwright("", nil, "whoami", "--contexts-file", damaged); got.Code != cli.ExitUsage || !strings.Contains(got.Stderr, damaged+" is damaged") || strings.Contains(got.Stderr, "secret") {
+	if got := meshwright("", nil, "whoami", "--contexts-file", damaged); got.Code != cli.ExitUsage || !strings.Contains(got.Stderr, damaged+" is invalid") || strings.Contains(got.Stderr, "secret") {
 		t.Errorf("a damaged file: %+v", got)
 	}
 }
 
-// TestWriteNamesServer checks when a command says where it writes.
+// TestWriteNamesServer checks when a command prints the address of the hub that it writes to.
 func TestWriteNamesServer(t *testing.T) {
 	n := mustStart(t)
 	server, env := "http://"+n.RESTAddr(), cli.Environment{"XDG_CONFIG_HOME": t.TempDir()}
-	remote := strings.Replace(server, "127.0.0.1", "0.0.0.0", 1) // is no loopback address, but reaches this machine
+	remote := strings.Replace(server, "127.0.0.1", "0.0.0.0", 1) // not a loopback address, but still reaches this machine
 	mustRun(t, "", env, "context", "set", "dev", "--server", server)
 	const cluster = "/v2/cluster-providers/edge/clusters/shop-1"
 	line := "Writing to " + server + " (context dev)\n"
@@ -171,10 +171,10 @@ func TestWriteNamesServer(t *testing.T) {
 	}
 	expectResult(t, env, "whoami --context dev -o yaml", result{Stdout: "context: dev\nroles:\n- role: admin\nserver: " + server + "\n"})
 	expectResult(t, env, "login --context dev", result{Code: cli.ExitRefused, Stderr: "meshwright: " + server +
-		": this server does not authenticate callers, so nobody needs to sign in\n`meshwright context set` stores a server without signing in\n"})
+		": this hub does not authenticate callers, so you don't need to sign in\nTo save a hub's URL without signing in, use `meshwright context set`\n"})
 }
 
-// TestContextProject resolves a name that two projects have.
+// TestContextProject resolves a name that exists in several projects.
 func TestContextProject(t *testing.T) {
 	server, env := "http://"+mustStart(t).RESTAddr(), cli.Environment{"HOME": t.TempDir()}
 	mustRun(t, "", env, "context", "set", "dev", "--server", server, "--project", "shop")
@@ -185,7 +185,7 @@ func TestContextProject(t *testing.T) {
 	for _, step := range [][2]string{
 		{"delete group prod", "deleted   group shop/prod\n"},
 		{"delete group prod -p bank", "deleted   group bank/prod\n"},
-		{"delete group prod", ""}, // The name must not pass to the only project that still has it.
+		{"delete group prod", ""}, // The name must not resolve to the only other project that still has such a group.
 		{"delete group mail/prod", "deleted   group mail/prod\n"},
 	} {
 		if got := meshwright("", env, strings.Fields(step[0])...); got.Stdout != step[1] {

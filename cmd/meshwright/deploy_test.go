@@ -16,14 +16,13 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// deployFile reads a file below deploy.
+// deployFile reads a file in the deploy directory.
 func deployFile(t *testing.T, name string) string {
 	t.Helper()
 	return testfile.Read(t, filepath.Join("../../deploy", name))
 }
 
-// TestSystemdUnits checks that the commands of the units are ones that the server and the
-// agent accept.
+// TestSystemdUnits checks that the node and the agent accept the command lines in the systemd units.
 func TestSystemdUnits(t *testing.T) {
 	args, directory := readUnit(t, "meshwright", "server")
 	server, err := configure(args, nil)
@@ -46,9 +45,8 @@ func TestSystemdUnits(t *testing.T) {
 	}
 }
 
-// readUnit returns the flags with which a unit starts a command of the program, and the
-// directory that systemd makes for it. It also checks that systemd finds no fault with the
-// unit.
+// readUnit returns the flags that the unit passes to command, and the directory that systemd creates for the
+// unit. It also verifies the unit with systemd-analyze.
 func readUnit(t *testing.T, name, command string) (args []string, directory string) {
 	t.Helper()
 	unit := deployFile(t, "systemd/"+name+".service")
@@ -70,7 +68,7 @@ func readUnit(t *testing.T, name, command string) (args []string, directory stri
 	}
 	path := filepath.Join(t.TempDir(), name+".service")
 	testfile.Write(t, path, strings.Replace(unit, start[1], program, 1))
-	// It also complains about other units of this machine, and fails then.
+	// Ignore the exit code, because systemd-analyze also fails on problems in this machine's other units.
 	out, _ := exec.CommandContext(t.Context(), analyze, "verify", "--man=no", path).CombinedOutput()
 	for line := range strings.Lines(string(out)) {
 		if strings.Contains(line, "meshwright") {
@@ -80,8 +78,8 @@ func readUnit(t *testing.T, name, command string) (args []string, directory stri
 	return args, directory
 }
 
-// TestMeshValues checks that Istio's API has each setting that we ship, because istiod ignores
-// unknown ones.
+// TestMeshValues checks that every setting that we ship exists in Istio's API, because istiod ignores unknown
+// settings.
 func TestMeshValues(t *testing.T) {
 	var values struct{ MeshConfig json.RawMessage }
 	if err := yaml.Unmarshal([]byte(deployFile(t, "istiod/mesh.yaml")), &values); err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// TestDocs runs the commands of each page. The package doctest says how to write a page.
+// TestDocs runs the commands on each documentation page. Package doctest describes how to write a page.
 func TestDocs(t *testing.T) {
 	root := os.DirFS(repository.Path(t, ""))
 	files, err := fs.Glob(root, "docs/*/*.md")
@@ -46,7 +46,7 @@ func TestDocs(t *testing.T) {
 	}
 }
 
-// TestThreatModelNamesTests checks that the tests exist which the threat model gives as evidence.
+// TestThreatModelNamesTests checks that the tests that the threat model cites as evidence exist.
 func TestThreatModelNamesTests(t *testing.T) {
 	tests := readFiles(t, func(file string) bool { return strings.HasSuffix(file, "_test.go") })
 	for _, name := range regexp.MustCompile(`\bTest[A-Z]\w+`).FindAllString(testfile.Read(t, repository.Path(t, "docs/reference/security.md")), -1) {
@@ -59,8 +59,8 @@ func TestThreatModelNamesTests(t *testing.T) {
 // textFile is a file of the repository.
 type textFile struct{ path, text string }
 
-// readFiles reads the selected files of the repository, outside of the folders that hold
-// test data, build results and installed packages.
+// readFiles reads the repository's files for which isSelected returns true. It skips the folders that contain
+// test data, build output and installed packages.
 func readFiles(t *testing.T, isSelected func(file string) bool) []textFile {
 	t.Helper()
 	root := os.DirFS(repository.Path(t, ""))

@@ -9,8 +9,8 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-// TestDoctorWithoutFacts checks that doctor does not call a cluster healthy whose agent can ask
-// nobody. TestPods has the clusters with facts.
+// TestDoctorWithoutFacts checks that doctor does not report a cluster as healthy if its agent can't collect any
+// facts. TestPods covers clusters that report facts.
 func TestDoctorWithoutFacts(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
@@ -19,8 +19,8 @@ func TestDoctorWithoutFacts(t *testing.T) {
 	waitForLine(t, func() string { return h.mustRun("", "status", "edge/shop-1") }, "Unknown", "Facts", "no permissions")
 	got := meshwright("", env, "doctor", "edge/shop-1")
 	want := []any{
-		cli.ExitRefused, "meshwright: cluster edge/shop-1 is not known to be in sync and healthy\n",
-		`Sync:   Unverified: no istiod is connected to the agent: check that istiod runs, and that the agent is in its meshConfig.configSources
+		cli.ExitRefused, "meshwright: cluster shop-1 is not known to be in sync and healthy\n",
+		`Sync:   Unverified: no istiod is connected to the agent: check that istiod is running, and that the agent is listed in its meshConfig.configSources
 Health: Unknown
 
 LEVEL     CHECK   FINDING

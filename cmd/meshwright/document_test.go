@@ -13,8 +13,9 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// checkSameBundles applies a short form, and then its long form. Both must describe the same objects and give the
-// same bundles. They share a server, because bundles have the times at which their intents were created.
+// checkSameBundles applies the short and long forms of the same documents. Both must describe the same objects
+// and produce the same bundles. They are applied to the same node, because bundles contain the creation times
+// of their intents.
 func checkSameBundles(t *testing.T, base, short, long string, clusters int) {
 	t.Helper()
 	c := newClient(t, mustStart(t))
@@ -38,7 +39,7 @@ func checkSameBundles(t *testing.T, base, short, long string, clusters int) {
 		t.Errorf("the bundles differ (-short +long):\n%s", diff)
 	}
 	shortLines := apply(short)
-	if all := strings.Join(append(longLines, shortLines...), "\n"); strings.Contains(all, "created ") || len(shortLines) != len(longLines)-1 { // the traffic group is implied
+	if all := strings.Join(append(longLines, shortLines...), "\n"); strings.Contains(all, "created ") || len(shortLines) != len(longLines) {
 		t.Errorf("the forms describe different objects:\n%s", all)
 	}
 }
@@ -79,8 +80,8 @@ func TestFirstIntentInShortForm(t *testing.T) {
 
 const shortGroup = "{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: default}}\n"
 
-// TestConcurrentReplacements has several writers create and replace one service. Each must succeed, and the service
-// must end as one of them has described it.
+// TestConcurrentReplacements creates and replaces one service from several concurrent writers. Every write must
+// succeed, and the final service must match one writer's document.
 func TestConcurrentReplacements(t *testing.T) {
 	url := newClient(t, mustStart(t)).URL()
 	mustRun(t, shortGroup, nil, "apply", "-f", "-", "--server", url)

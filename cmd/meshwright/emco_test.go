@@ -24,11 +24,11 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// emcoFiles are the files of a folder in the order in which EMCO's examples send them.
+// emcoFiles lists a folder's files in the order in which EMCO's examples send them.
 var emcoFiles = []string{"projects.yaml", "clusters.yaml", "logicalclouds.yaml", "apps.yaml", "intents.yaml"}
 
-// postLikeEMCO sends the documents of a file one by one, with the bodies that EMCO's emcoctl
-// makes of them. It goes on after a rejection, as emcoctl does, and returns all rejections.
+// postLikeEMCO sends a file's documents one by one, with the request bodies that EMCO's emcoctl would send.
+// Like emcoctl, it continues after a rejection. It returns all rejections.
 func postLikeEMCO(t *testing.T, server, file string, values any) (rejections []string) {
 	t.Helper()
 	parsed, err := template.ParseFiles(file)
@@ -75,7 +75,7 @@ func postLikeEMCO(t *testing.T, server, file string, values any) (rejections []s
 	}
 }
 
-// formLikeEMCO puts a body and a file into a form.
+// formLikeEMCO returns a multipart form that contains body and a file.
 func formLikeEMCO(t *testing.T, body []byte) (form []byte, contentType string) {
 	t.Helper()
 	var b bytes.Buffer
@@ -104,9 +104,9 @@ func bundles(t *testing.T, c *client.Client) map[string]string {
 	return out
 }
 
-// TestEMCOFolders applies folders like those with which EMCO's users drive its traffic
-// controller, as they are: all at once, and document by document as emcoctl sends them. Both
-// must give each cluster the same bundle, which is in testdata/emco/FOLDER/CLUSTER.yaml.
+// TestEMCOFolders applies unmodified folders like those that EMCO users write for its traffic controller, both
+// all at once and document by document as emcoctl sends them. Both ways must produce the same bundle for each
+// cluster, which is in testdata/emco/FOLDER/CLUSTER.yaml.
 func TestEMCOFolders(t *testing.T) {
 	folders, err := filepath.Glob("testdata/emco/*")
 	if err != nil || len(folders) < 6 {

@@ -18,8 +18,8 @@ func kubeconfigFor(url string) string {
 	return fmt.Sprintf("{apiVersion: v1, kind: Config, current-context: test, contexts: [{name: test, context: {cluster: test}}], clusters: [{name: test, cluster: {server: %q}}]}", url)
 }
 
-// startRestrictedAPIServer simulates a Kubernetes API server that has no custom resource
-// definitions, and lets its caller write nothing but ConfigMaps. It returns a kubeconfig file.
+// startRestrictedAPIServer simulates a Kubernetes API server that has no custom resource definitions and only
+// allows writes to ConfigMaps. It returns the path of a kubeconfig file.
 func startRestrictedAPIServer(t *testing.T) string {
 	t.Helper()
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -32,7 +32,7 @@ func startRestrictedAPIServer(t *testing.T) string {
 		case r.Method == http.MethodGet:
 			w.WriteHeader(http.StatusNotFound)
 		case strings.Contains(r.URL.Path, "/configmaps/"):
-			applied, _ := io.ReadAll(r.Body) // the installer reports a broken answer
+			applied, _ := io.ReadAll(r.Body) // on error, the installer reports the malformed response
 			_, _ = w.Write(applied)
 		default:
 			w.WriteHeader(http.StatusForbidden)
@@ -43,8 +43,8 @@ func startRestrictedAPIServer(t *testing.T) string {
 	return testfile.Temp(t, kubeconfigFor(srv.URL))
 }
 
-// TestInstallerCredentialsAreReadAgain replaces the CA file, and then the token file, of an
-// installer that can't reach its server with them.
+// TestInstallerCredentialsAreReadAgain starts an installer whose CA file and token file don't work with the
+// hub, and then replaces the files one after the other.
 func TestInstallerCredentialsAreReadAgain(t *testing.T) {
 	t.Parallel()
 	old, current, issuer := accesstest.NewCA(t), accesstest.NewCA(t), accesstest.NewIssuer(t)
@@ -62,12 +62,13 @@ func TestInstallerCredentialsAreReadAgain(t *testing.T) {
 	p.stop()
 }
 
-// TestDeletedClusterStaysDeleted deletes a cluster that its installer has registered. Neither that
-// installer nor the next one may register it again: without its labels it would lose all objects.
+// TestDeletedClusterStaysDeleted deletes a cluster that was registered by its installer. Neither that installer
+// nor a later one may register the cluster again, because without its labels the cluster would lose all its
+// objects.
 func TestDeletedClusterStaysDeleted(t *testing.T) {
 	t.Parallel()
 	s := startReadyServer(t)
-	const cluster, rejection = "/v2/cluster-providers/edge/clusters/a", "cluster edge/a was deleted, and may not register itself again"
+	const cluster, rejection = "/v2/cluster-providers/edge/clusters/a", "cluster a was deleted and cannot register itself again"
 	install := []string{"install", "edge/a", "--kubeconfig", startRestrictedAPIServer(t), "--cluster-configuration", testfile.Temp(t, "spec: {region: eu}")}
 	p := startProcess(t, t.TempDir(), cli.Environment{"MESHWRIGHT_SERVER": s.url}, install...)
 	p.waitForLog("bundle applied")
@@ -85,7 +86,8 @@ func TestDeletedClusterStaysDeleted(t *testing.T) {
 	}
 }
 
-// TestInstallerSendsItsRecord lets an installer send one allowed field, and one that an admin must set.
+// TestInstallerSendsItsRecord covers an installer that sends one writable field of its cluster record, and one
+// field that only an admin may set.
 func TestInstallerSendsItsRecord(t *testing.T) {
 	t.Parallel()
 	authority, issuer := accesstest.NewCA(t), accesstest.NewIssuer(t)
@@ -97,7 +99,7 @@ func TestInstallerSendsItsRecord(t *testing.T) {
 	admin := envOf("root")
 	mustRun(t, `{anchor: /v2/role-bindings/shop-1, spec: {role: installer, cluster: edge/shop-1, subjects: [{user: "`+issuer.URL+`#shop-1"}], allow: {fields: [zone]}}}`, admin, "apply", "-f", "-")
 	install := []string{"install", "edge/shop-1", "--once", "--kubeconfig", startRestrictedAPIServer(t), "--cluster-configuration", testfile.Temp(t, "spec: {region: eu-north, zone: a}")}
-	const warning = "warning: ignored the installer's change to region: an admin can update the cluster's record, or allow the change in the installer's role binding\n"
+	const warning = "warning: ignored the installer's change to region: an admin can update the cluster record, or make the fields writable in the installer's role binding\n"
 	if got := meshwright("", envOf("shop-1"), install...); got.Code != 0 || got.Stderr != warning {
 		t.Fatalf("the first install: %+v", got)
 	}

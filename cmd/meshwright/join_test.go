@@ -18,18 +18,18 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/golden"
 )
 
-// startSite starts an agent that knows only the hub's address, and perhaps a token.
-func (h *testHub) startSite(dir, token string) agentProcess {
+// startWithToken starts an agent that is configured with only the hub's address and token, which may be empty.
+func (h *testHub) startWithToken(dir, token string) agentProcess {
 	h.t.Helper()
 	return h.startAgent(dir, nil, "--join-token="+token)
 }
 
-// tokenOf returns the join token of a script for a site.
-func tokenOf(script, site string) string {
-	return strings.Replace(regexp.MustCompile(`token: "(.*)"`).FindStringSubmatch(script)[1], "${CLUSTER}", site, 1)
+// tokenOf extracts the join token from script, substituting cluster for the cluster's name.
+func tokenOf(script, cluster string) string {
+	return strings.Replace(regexp.MustCompile(`token: "(.*)"`).FindStringSubmatch(script)[1], "${CLUSTER}", cluster, 1)
 }
 
-// waitForKey returns the key that the log of an agent shows while it waits for approval.
+// waitForKey returns the key that the agent logs while it waits for approval.
 func (r agentProcess) waitForKey() string {
 	r.t.Helper()
 	return regexp.MustCompile(`[0-9a-f]{32}`).FindString(r.waitForLog("meshwright cluster approve")["error"].(string))
@@ -67,33 +67,34 @@ func (h *testHub) checkScript(file, script string) {
 	golden.Check(h.t, filepath.Join("testdata", "join", file), variableText.ReplaceAllString(script, "*"))
 }
 
-// TestAddCluster adds a cluster, and joins with the token of its script. TestPods runs the script.
+// TestAddCluster adds a cluster, and joins an agent with the token from the generated script. TestPods runs the
+// script itself.
 func TestAddCluster(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
 	script := h.mustRun("", "cluster", "add", "edge/depot", "--label", "tier=depot", "--region", "north", "--zone", "north-1",
 		"--trust-domain", "depot.example", "--gateway-address", "192.0.2.99")
 	h.checkScript("depot.sh", script)
-	h.startSite(t.TempDir(), tokenOf(script, "")).waitUntilConnected("edge/depot")
+	h.startWithToken(t.TempDir(), tokenOf(script, "")).waitUntilConnected("edge/depot")
 	waitForPage(t, h.url()+"/v2/cluster-providers/edge/clusters/depot", `"labels":{"tier":"depot"}`)
 
-	h.mustFail("the cluster edge/depot is registered already", "cluster", "add", "edge/depot", "--region", "south")
+	h.mustFail("cluster depot is already registered", "cluster", "add", "edge/depot", "--region", "south")
 	h.checkScript("depot.sh", h.mustRun("", "cluster", "add", "depot", "--replace"))
 	h.mustFail("/spec/trustDomain", "cluster", "add", "edge/other", "--trust-domain", "$(id)")
-	h.mustFail("cluster edge/other not found", "status", "edge/other")
+	h.mustFail("cluster other not found", "status", "edge/other")
 }
 
-// TestPinnedHub checks that an agent sends its token to no hub but the one that made it.
+// TestPinnedHub checks that an agent sends its token only to the hub that issued it.
 func TestPinnedHub(t *testing.T) {
 	t.Parallel()
 	h, other := startHub(t), startHub(t)
 	other.newToken("edge/shop-1")
-	other.startSite(t.TempDir(), h.newToken("edge/shop-1")).waitForLog("the agent can't join yet", "the hub does not have the agent authority")
+	other.startWithToken(t.TempDir(), h.newToken("edge/shop-1")).waitForLog("the agent can't join yet", "the hub does not have the agent CA")
 	waitForPage(t, other.url()+"/metrics", `meshwright_agent_enrollments_total{request="join",result="refused"} 0`)
 }
 
-// TestSharedToken lets sites join with one token: one is approved after a restart, one is denied,
-// one has the name of a registered cluster, and one still waits when the token is revoked.
+// TestSharedToken joins several clusters with one shared token: one is approved after a restart, one is denied,
+// one uses the name of a registered cluster, and one is still waiting when the token is revoked.
 func TestSharedToken(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
@@ -102,36 +103,36 @@ func TestSharedToken(t *testing.T) {
 	var tokens []response.SharedToken
 	h.mustGet(&tokens, "cluster", "shared-tokens")
 	id := tokens[0].ID
-	const reason = "the join token is shared by many sites"
+	const reason = "the join token is shared by many clusters"
 
 	dir := t.TempDir()
-	site := h.startSite(dir, tokenOf(script, "shop-7"))
-	key := site.waitForKey()
-	site.stop()
+	shop := h.startWithToken(dir, tokenOf(script, "shop-7"))
+	key := shop.waitForKey()
+	shop.stop()
 	h.checkRequests(response.JoinRequest{Cluster: "edge/shop-7", Key: key, Reason: reason, SharedToken: id})
-	h.mustFail("cluster edge/shop-7 not found", "status", "edge/shop-7")
-	h.mustFail("no agent of cluster edge/shop-7 waits with the key", "cluster", "approve", "edge/shop-7", strings.Repeat("0", 32))
+	h.mustFail("cluster shop-7 not found", "status", "edge/shop-7")
+	h.mustFail("no join request found for cluster shop-7 with key", "cluster", "approve", "edge/shop-7", strings.Repeat("0", 32))
 	h.mustRun("", "cluster", "approve", "edge/shop-7", key)
-	site = h.startSite(dir, tokenOf(script, "shop-7"))
-	site.waitUntilConnected("edge/shop-7")
+	shop = h.startWithToken(dir, tokenOf(script, "shop-7"))
+	shop.waitUntilConnected("edge/shop-7")
 	waitForPage(t, h.url()+"/v2/cluster-providers/edge/clusters/shop-7", `"labels":{"tier":"shop"}`, `"network":"shop-7"`, `"trustDomain":"shop-7.shops.example"`)
 
-	denied := h.startSite(t.TempDir(), tokenOf(script, "shop-8"))
+	denied := h.startWithToken(t.TempDir(), tokenOf(script, "shop-8"))
 	deniedKey := denied.waitForKey()
 	h.mustRun("", "cluster", "deny", "edge/shop-8", deniedKey)
-	namesake := h.startSite(t.TempDir(), tokenOf(script, "shop-7"))
+	namesake := h.startWithToken(t.TempDir(), tokenOf(script, "shop-7"))
 	key = namesake.waitForKey()
 	h.checkRequests(
 		response.JoinRequest{Cluster: "edge/shop-7", Key: key, Reason: reason, SharedToken: id, NameTaken: true},
 		response.JoinRequest{Cluster: "edge/shop-8", Key: deniedKey, Reason: reason, SharedToken: id, Denied: true})
-	h.mustFail("the cluster edge/shop-7 is registered already", "cluster", "approve", "edge/shop-7", key)
+	h.mustFail("cluster shop-7 is already registered", "cluster", "approve", "edge/shop-7", key)
 	h.mustRun("", "cluster", "approve", "edge/shop-7", key, "--replace")
 	namesake.waitUntilConnected("edge/shop-7")
-	waitForPage(t, site.url+"/status", `"connected":false`, "revoked")
+	waitForPage(t, shop.url+"/status", `"connected":false`, "revoked")
 	checkFailure(t, denied.wait(), cli.ExitRefused, "an admin has denied the agent's key")
 
 	backup := filepath.Join(t.TempDir(), "backup")
-	late := h.startSite(t.TempDir(), tokenOf(script, "shop-9"))
+	late := h.startWithToken(t.TempDir(), tokenOf(script, "shop-9"))
 	key = late.waitForKey()
 	h.mustRun("", "backup", "-o", backup)
 	h.mustRun("", "cluster", "shared-tokens", "revoke", id)
@@ -140,56 +141,56 @@ func TestSharedToken(t *testing.T) {
 		t.Fatal(err)
 	}
 	h.mustRun("", "restore", backup, "--store", store)
-	h.mustFail("no agent of cluster edge/shop-9 waits", "cluster", "approve", "edge/shop-9", key)
-	checkFailure(t, late.wait(), cli.ExitRefused, "the join token is not known")
+	h.mustFail("no join request found for cluster shop-9", "cluster", "approve", "edge/shop-9", key)
+	checkFailure(t, late.wait(), cli.ExitRefused, "unknown join token")
 	namesake.waitUntilConnected("edge/shop-7")
 }
 
-// TestRefusedAgent approves an agent that has lost its volume, and then the same one after it
-// was revoked. The status of its cluster has the reason each time, also after the hub's restart.
+// TestRefusedAgent approves an agent that has lost its volume, and approves it again after its credentials were
+// revoked. Each time, the cluster's status shows why the agent was refused, even after the hub restarts.
 func TestRefusedAgent(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
 	token, status := h.newToken("edge/shop-1"), func() string { return h.url() + "/v2/status/clusters/edge/shop-1" }
-	site := h.startSite(t.TempDir(), token)
-	site.waitUntilConnected("edge/shop-1")
-	site.stop()
+	shop := h.startWithToken(t.TempDir(), token)
+	shop.waitUntilConnected("edge/shop-1")
+	shop.stop()
 
 	dir := t.TempDir()
-	site = h.startSite(dir, token)
-	key := site.waitForKey()
-	site.stop()
+	shop = h.startWithToken(dir, token)
+	key := shop.waitForKey()
+	shop.stop()
 	h.stop()
 	h.start()
-	waitForPage(t, status(), "the hub refuses its agent: the join token was used at ", `"key":"`+key+`"`)
-	waitForPage(t, h.url()+"/v2/status", "the hub refuses its agent: the join token was used at ")
+	waitForPage(t, status(), "the hub refuses the cluster's agent: the join token was already used at ", `"key":"`+key+`"`)
+	waitForPage(t, h.url()+"/v2/status", "the hub refuses the cluster's agent: the join token was already used at ")
 	h.mustRun("", "cluster", "approve", "edge/shop-1", key)
-	site = h.startSite(dir, token)
-	site.waitUntilConnected("edge/shop-1")
+	shop = h.startWithToken(dir, token)
+	shop.waitUntilConnected("edge/shop-1")
 	h.checkRequests()
 
 	h.mustRun("", "cluster", "quarantine", "edge/shop-1")
-	site.waitForLog("the agent's certificate could not be renewed", "the cluster edge/shop-1 is quarantined")
+	shop.waitForLog("failed to renew the agent's certificate", "cluster shop-1 is quarantined")
 	h.checkRequests()
 	h.mustRun("", "cluster", "release", "edge/shop-1")
-	key = site.waitForKey()
-	waitForPage(t, status(), "the hub refuses its agent: the agent's certificate was revoked")
+	key = shop.waitForKey()
+	waitForPage(t, status(), "the hub refuses the cluster's agent: the agent's certificate was revoked")
 	h.checkRequests(response.JoinRequest{Cluster: "edge/shop-1", Key: key, Reason: "the agent's certificate was revoked"})
 	h.mustRun("", "cluster", "approve", "edge/shop-1", key)
-	site.waitUntilConnected("edge/shop-1")
+	shop.waitUntilConnected("edge/shop-1")
 	h.checkRequests()
 }
 
-// TestRotation changes the hub's certificate and CA, and rotates the agent authority by the
-// commands of the documentation, while two agents are away. One returns before the old authority
-// is removed, and the other after that.
+// TestRotation changes the hub's certificate and CA, and rotates the agent CA with the documented commands,
+// while two agents are offline. One agent reconnects before the old agent CA is removed, and the other
+// afterward.
 func TestRotation(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
 	early, late := h.joinAgent(), t.TempDir()
-	site := h.startSite(late, tokenOf(h.mustRun("", "cluster", "add", "edge/shop-2"), ""))
-	site.waitUntilConnected("edge/shop-2")
-	site.stop()
+	shop := h.startWithToken(late, tokenOf(h.mustRun("", "cluster", "add", "edge/shop-2"), ""))
+	shop.waitUntilConnected("edge/shop-2")
+	shop.stop()
 	h.stop()
 	h.authority = accesstest.NewCA(t)
 	h.start()
@@ -197,26 +198,26 @@ func TestRotation(t *testing.T) {
 	shell := doctest.NewSession(t, doctest.Config{Env: []string{"MESHWRIGHT_SERVER=" + h.url(), "PATH=" + os.Getenv("PATH")}})
 	shell.Run(t, blocks[0].Commands...)
 
-	site = h.startSite(early, "")
-	site.waitForLog("the agent's certificate is renewed")
-	site.waitUntilConnected("edge/shop-1")
-	site.stop()
+	shop = h.startWithToken(early, "")
+	shop.waitForLog("renewed the agent's certificate")
+	shop.waitUntilConnected("edge/shop-1")
+	shop.stop()
 
 	shell.Run(t, blocks[1].Commands...)
-	site = h.startSite(early, "")
-	site.waitUntilConnected("edge/shop-1")
-	site.waitForLog("the agent's certificate is renewed") // and it forgets the old authority
-	site.stop()
+	shop = h.startWithToken(early, "")
+	shop.waitUntilConnected("edge/shop-1")
+	shop.waitForLog("renewed the agent's certificate") // the agent also drops the old agent CA
+	shop.stop()
 
-	site = h.startSite(late, "")
-	site.waitUntilReady()
-	waitForPage(t, site.url+"/status", "the hub does not have the agent authority")
-	site.stop()
-	h.startSite(late, h.newToken("edge/shop-2")).waitUntilConnected("edge/shop-2")
+	shop = h.startWithToken(late, "")
+	shop.waitUntilReady()
+	waitForPage(t, shop.url+"/status", "the hub does not have the agent CA")
+	shop.stop()
+	h.startWithToken(late, h.newToken("edge/shop-2")).waitUntilConnected("edge/shop-2")
 }
 
-// TestRestoredAuthority restores a backup into a new store that has an agent authority already.
-// The hub then identifies itself to the agents of both.
+// TestRestoredAuthority restores a backup into a new store that already has an agent CA. The hub can then
+// authenticate itself to the agents of both stores.
 func TestRestoredAuthority(t *testing.T) {
 	t.Parallel()
 	h, backup := startHub(t), filepath.Join(t.TempDir(), "backup")
@@ -226,31 +227,31 @@ func TestRestoredAuthority(t *testing.T) {
 	h.dataDir = t.TempDir()
 	h.start()
 	fresh := t.TempDir()
-	site := h.startSite(fresh, tokenOf(h.mustRun("", "cluster", "add", "edge/shop-2"), ""))
-	site.waitUntilConnected("edge/shop-2")
-	site.stop()
+	shop := h.startWithToken(fresh, tokenOf(h.mustRun("", "cluster", "add", "edge/shop-2"), ""))
+	shop.waitUntilConnected("edge/shop-2")
+	shop.stop()
 	store, err := storeID(h.url())
 	if err != nil {
 		t.Fatal(err)
 	}
 	h.mustRun("", "restore", backup, "--store", store, "--confirm")
-	h.startSite(old, "").waitUntilConnected("edge/shop-1")
-	h.startSite(fresh, "").waitUntilConnected("edge/shop-2")
+	h.startWithToken(old, "").waitUntilConnected("edge/shop-1")
+	h.startWithToken(fresh, "").waitUntilConnected("edge/shop-2")
 }
 
-// TestReplacedAgent replaces the machine of a cluster while the old one is still running.
+// TestReplacedAgent replaces a cluster's machine while the old machine is still running.
 func TestReplacedAgent(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
-	old := h.startSite(h.joinAgent(), "")
+	old := h.startWithToken(h.joinAgent(), "")
 	old.waitUntilConnected("edge/shop-1")
 	for _, command := range []string{"token", "add"} {
-		h.mustFail("an agent of cluster edge/shop-1 is connected", "cluster", command, "edge/shop-1")
+		h.mustFail("an agent of cluster shop-1 is connected", "cluster", command, "edge/shop-1")
 	}
 
 	token := tokenOf(h.mustRun("", "cluster", "add", "edge/shop-1", "--replace"), "")
-	h.startSite(t.TempDir(), token).waitUntilConnected("edge/shop-1")
+	h.startWithToken(t.TempDir(), token).waitUntilConnected("edge/shop-1")
 	key := old.waitForKey()
 	h.checkRequests(response.JoinRequest{Cluster: "edge/shop-1", Key: key, Reason: "the agent's certificate was revoked"})
-	h.mustFail("an agent of cluster edge/shop-1 is connected", "cluster", "approve", "edge/shop-1", key)
+	h.mustFail("an agent of cluster shop-1 is connected", "cluster", "approve", "edge/shop-1", key)
 }

@@ -1,8 +1,8 @@
-// Command meshwright runs a Meshwright server, and talks to one.
+// Command meshwright runs a Meshwright node or agent, and is the command-line client for a hub.
 //
-// This package has the commands that run a node or an agent. The others are in a package for
-// each group that help shows: intentcmd, clustercmd, logincmd and nodecmd. All of them use package
-// cli for flags, output and errors, and package client to speak HTTP.
+// This package implements the commands that run a node or an agent. The other commands are in one package per
+// help group: intentcmd, clustercmd, logincmd and nodecmd. They all use package cli for flags, output and
+// errors, and package client for HTTP requests.
 package main
 
 import (
@@ -30,8 +30,8 @@ func main() {
 	os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr, cli.NewEnvironment(os.Environ())))
 }
 
-// run executes one command line and returns its exit code. The first SIGINT or
-// SIGTERM ends the command gracefully, a second one kills it.
+// run executes one command line and returns its exit code. The first SIGINT or SIGTERM stops the command
+// gracefully, and a second one kills it.
 func run(args []string, stdin io.Reader, stdout, stderr io.Writer, env cli.Environment) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
@@ -52,16 +52,18 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer, env cli.Envir
 		fmt.Fprintln(stderr, "meshwright:", err.Error())
 	}
 	if client.HasStatus(err, http.StatusUnauthorized) {
-		fmt.Fprintln(stderr, "Sign in with `meshwright login`, or give a valid token or client certificate.")
+		fmt.Fprintln(stderr, "Sign in with `meshwright login`, or specify a valid token or client certificate.")
 	}
 	return cli.ExitCode(err)
 }
 
-const rootLong = `Meshwright turns intents into the Istio configuration of each member cluster. An intent says which service may be
-called, by whom, and how. ` + "`meshwright server`" + ` runs a node. Most other commands talk to a running node over REST.`
+const rootLong = `Meshwright generates the Istio configuration for a fleet of clusters from intents, and delivers it to them.
+An intent declares who may call a service, and how.
 
-// newRoot builds the tree of commands. It calls parsed when the command line is
-// legal and its command is about to run.
+Use ` + "`meshwright server`" + ` to run a node of the hub. Most other commands call a running hub's REST API.`
+
+// newRoot builds the command tree. parsed is called once the command line has been parsed successfully, just
+// before the command runs.
 func newRoot(env cli.Environment, parsed func()) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "meshwright",
@@ -83,7 +85,7 @@ func newRoot(env cli.Environment, parsed func()) *cobra.Command {
 	}{
 		{"Intents, clusters and roles:", intentcmd.Commands(conn)},
 		{"Cluster configuration:", append(clustercmd.Commands(conn), newAgent(env))},
-		{"Servers and signing in:", logincmd.Commands(conn)},
+		{"Contexts and signing in:", logincmd.Commands(conn)},
 		{"Nodes and their store:", append(nodecmd.Commands(conn), newServer(env), newRecover(env))},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
@@ -109,7 +111,7 @@ func addCompletion(root *cobra.Command) {
 	root.InitDefaultCompletionCmd()
 	for _, cmd := range root.Commands() {
 		if cmd.Name() == "completion" {
-			cmd.RunE = cli.ShowHelp // without it, cobra accepts the name of any shell
+			cmd.RunE = cli.ShowHelp // without RunE, cobra accepts any shell name
 		}
 	}
 }

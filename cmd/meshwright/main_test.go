@@ -101,7 +101,7 @@ func newClient(t *testing.T, n *node.Node) *client.Client {
 	return c
 }
 
-// storeID asks a server which store it has.
+// storeID returns the ID of the store that the node at url belongs to.
 func storeID(url string) (string, error) {
 	resp, err := http.Head(url + "/v2/backup")
 	if err != nil {
@@ -129,8 +129,8 @@ func waitUntilReady(ctx context.Context, url string) error {
 	}
 }
 
-// exits is a command of the scripts that runs a command and checks its exit code:
-// exits 3 meshwright status.
+// exits is a test script command that runs another command and checks its exit code, as in "exits 3 meshwright
+// status".
 func exits(ts *testscript.TestScript, neg bool, args []string) {
 	want, err := strconv.Atoi(args[0])
 	if err != nil || neg {
@@ -187,7 +187,7 @@ func startServer(t *testing.T, status int, contentType, body string) string {
 	return srv.URL
 }
 
-// TestExitCodes checks the codes that help promises, and the message of each failure.
+// TestExitCodes checks the exit codes that the help documents, and the message for each failure.
 func TestExitCodes(t *testing.T) {
 	const problemJSON = "application/problem+json"
 	silent := "http://" + process.Listen(t).Addr().String() // accepts connections, and never answers
@@ -203,39 +203,39 @@ func TestExitCodes(t *testing.T) {
 		"no such command":       {[]string{"aply"}, cli.ExitUsage, `unknown command "aply" for "meshwright": did you mean apply?`},
 		"command of kubectl":    {[]string{"create", "-f", "x.yaml"}, cli.ExitUsage, `unknown command "create" for "meshwright": did you mean apply?`},
 		"no such subcommand":    {[]string{"cluster", "addd", "shop-1"}, cli.ExitUsage, "did you mean add?\nSee `meshwright cluster --help`."},
-		"file without -f":       {[]string{"apply", "x.yaml"}, cli.ExitUsage, "apply takes no arguments: to name a file, write -f x.yaml\n"},
+		"file without -f":       {[]string{"apply", "x.yaml"}, cli.ExitUsage, "apply takes no arguments; to specify a file, use -f x.yaml\n"},
 		"no such shell":         {[]string{"completion", "nosh"}, cli.ExitUsage, `unknown command "nosh"`},
 		"no such flag":          {[]string{"get", "--x"}, cli.ExitUsage, "unknown flag: --x\nSee `meshwright get --help`."},
 		"no argument":           {[]string{"bundle"}, cli.ExitUsage, "accepts 1 arg(s)"},
-		"too many":              {[]string{"status", "a/b", "c/d"}, cli.ExitUsage, "give one object"},
+		"too many":              {[]string{"status", "a/b", "c/d"}, cli.ExitUsage, "specify exactly one object"},
 		"bad -o":                {[]string{"status", "-o", "xml"}, cli.ExitUsage, "must be yaml, json or table"},
-		"no such path":          {[]string{"get", "/v2/nothing"}, cli.ExitUsage, `"/v2/nothing" is not the path of an object`},
-		"no cluster":            {[]string{"bundle", "a/b/c"}, cli.ExitUsage, `"a/b/c" is no cluster`},
-		"no status":             {[]string{"status", "rolebinding", "a"}, cli.ExitUsage, "rolebinding a is delivered to no cluster"},
-		"no history":            {[]string{"history", "/v2/nothing"}, cli.ExitUsage, "is not the path of an object"},
-		"no roll-back":          {[]string{"rollback", "service", "1"}, cli.ExitUsage, "the name of the service is missing"},
+		"no such path":          {[]string{"get", "/v2/nothing"}, cli.ExitUsage, `"/v2/nothing" is not an object path`},
+		"no cluster":            {[]string{"bundle", "a/b/c"}, cli.ExitUsage, `invalid cluster name "a/b/c"`},
+		"no status":             {[]string{"status", "rolebinding", "a"}, cli.ExitUsage, "rolebinding a has no status, because it is not delivered to clusters"},
+		"no history":            {[]string{"history", "/v2/nothing"}, cli.ExitUsage, "is not an object path"},
+		"no roll-back":          {[]string{"rollback", "service", "1"}, cli.ExitUsage, "missing service name"},
 		"no version":            {[]string{"rollback", "shop-1"}, cli.ExitUsage, "accepts between 2 and 3 arg(s)"},
 		"no limit":              {[]string{"audit", "--limit", "0"}, cli.ExitUsage, "--limit must be at least 1"},
-		"no files":              {[]string{"apply"}, cli.ExitUsage, "no file is given"},
+		"no files":              {[]string{"apply"}, cli.ExitUsage, "no input specified"},
 		"absent file":           {[]string{"apply", "-f", "/nonexistent/x.yaml"}, cli.ExitUsage, "no such file"},
-		"nothing to delete":     {[]string{"delete"}, cli.ExitUsage, "give either objects"},
+		"nothing to delete":     {[]string{"delete"}, cli.ExitUsage, "specify either objects"},
 		"bad server":            {[]string{"status", "--server", "localhost:9018"}, cli.ExitUsage, "must be a URL"},
 		"absent CA":             {[]string{"status", "--server", "https://127.0.0.1:1", "--ca-file", "/nonexistent/ca"}, cli.ExitUsage, "--ca-file"},
-		"CA without TLS":        {[]string{"status", "--ca-file", "/nonexistent/ca"}, cli.ExitUsage, "--ca-file needs an https --server"},
-		"token over plain HTTP": {[]string{"status", "--server", "http://hub.example", "--token", "t"}, cli.ExitUsage, "a token is sent only over https"},
-		"two tokens":            {[]string{"status", "--token", "t", "--token-file", "f"}, cli.ExitUsage, "give only one of them"},
+		"CA without TLS":        {[]string{"status", "--ca-file", "/nonexistent/ca"}, cli.ExitUsage, "--ca-file requires an https URL"},
+		"token over plain HTTP": {[]string{"status", "--server", "http://hub.example", "--token", "t"}, cli.ExitUsage, "a token can be sent only over https"},
+		"two tokens":            {[]string{"status", "--token", "t", "--token-file", "f"}, cli.ExitUsage, "--token and --token-file cannot be used together"},
 		"absent token":          {[]string{"status", "--token-file", "/nonexistent/token"}, cli.ExitUsage, "--token-file"},
 		"empty token":           {[]string{"status", "--token-file", os.DevNull}, cli.ExitUsage, "is empty"},
 		"server: bad flag":      {[]string{"server", "--rest-addr", "x"}, cli.ExitUsage, "--rest-addr"},
 		"server: open":          {[]string{"server", "--rest-addr", "0.0.0.0:0"}, cli.ExitUsage, "--insecure"},
 		"refused":               {[]string{"status", "--server", refused}, cli.ExitRefused, "meshwright: 404 Not Found: there is none"},
 		"failed":                {[]string{"status", "--server", startServer(t, 500, "text/plain", "oops")}, cli.ExitRefused, "500 Internal Server Error: oops"},
-		"answer is not JSON":    {[]string{"status", "--server", startServer(t, 200, "text/plain", "hello")}, cli.ExitRefused, "read the server's answer"},
-		"unavailable":           {[]string{"status", "--server", startServer(t, 503, problemJSON, `{"title":"x","outcome":"unknown"}`)}, cli.ExitUnreachable, "Run the same command again"},
-		"no server":             {[]string{"status", "--server", "http://" + process.FreeAddr(t)}, cli.ExitUnreachable, "Start a server with `meshwright server`"},
+		"answer is not JSON":    {[]string{"status", "--server", startServer(t, 200, "text/plain", "hello")}, cli.ExitRefused, "read the hub's response"},
+		"unavailable":           {[]string{"status", "--server", startServer(t, 503, problemJSON, `{"title":"x","outcome":"unknown"}`)}, cli.ExitUnreachable, "It is safe to run the same command again"},
+		"no server":             {[]string{"status", "--server", "http://" + process.FreeAddr(t)}, cli.ExitUnreachable, "Start a hub with `meshwright server`"},
 		"timeout":               {[]string{"status", "--timeout", "1ms", "--server", silent}, cli.ExitUnreachable, "Timeout"},
-		"silent backup":         {[]string{"backup", "-o", "-", "--timeout", "1ms", "--server", silent}, cli.ExitUnreachable, "no data was transferred for --timeout"},
-		"no timeout":            {[]string{"backup", "--timeout", "0s"}, cli.ExitUsage, "--timeout must be more than 0"},
+		"silent backup":         {[]string{"backup", "-o", "-", "--timeout", "1ms", "--server", silent}, cli.ExitUnreachable, "no data was transferred within --timeout"},
+		"no timeout":            {[]string{"backup", "--timeout", "0s"}, cli.ExitUsage, "--timeout must be greater than 0"},
 		"timeout is no value":   {[]string{"status", "--timeout", "soon"}, cli.ExitUsage, "--timeout"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -11,10 +11,10 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// restPath matches the parts by which a REST path shows, also without its beginning.
+// restPath matches segments that identify a REST path, even if the start of the path is missing.
 var restPath = regexp.MustCompile(`/v2/|cluster-providers/|composite-apps/|-intents/`)
 
-// TestNoPathsForPeople runs the commands of a day, and their failures. No output may have a REST path.
+// TestNoPathsForPeople runs everyday commands, including failing ones. No output may contain a REST path.
 func TestNoPathsForPeople(t *testing.T) {
 	env := cli.Environment{"MESHWRIGHT_SERVER": "http://" + mustStart(t).RESTAddr(), "VISUAL": "sed -i s/port:.80/port:\\ 81/"}
 	waves := filepath.Join(t.TempDir(), "waves.yaml")

@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-// TestTablesWithoutControlCharacters prints text that others chose: it must not command
-// the terminal.
+// TestTablesWithoutControlCharacters checks that untrusted text in a table can't send control sequences to the
+// terminal.
 func TestTablesWithoutControlCharacters(t *testing.T) {
 	url := startServer(t, 200, "application/json", `{"columns":[{"name":"Name"},{"name":"Description"}],"rows":[{"cells":[["a"],["one\ntwo\u001b[2J\tthree"]]}]}`)
 	got := meshwright("", nil, "get", "clusters", "--server", url)

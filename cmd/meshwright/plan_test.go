@@ -50,7 +50,7 @@ func TestViewerPlansPullRequest(t *testing.T) {
 		{stored, "diff -f - --set shop -o markdown", cli.ExitOK, "### Meshwright plan\n\nNothing changes.\n"},
 		{changed, "diff -f -", cli.ExitRefused, "+  authorization: open\n"},
 		{"", "delete service cart --dry-run", cli.ExitOK, "would delete service shop/prod/cart\n"},
-		{strings.Replace(changed, "authorization: open", "globalName: bank.example", 1), "apply -f - --dry-run -o markdown", cli.ExitRefused, "**There is no plan, because the dry run has failed.**\n\n#### Error\n\n```\n403 Forbidden"},
+		{strings.Replace(changed, "authorization: open", "globalName: bank.example", 1), "apply -f - --dry-run -o markdown", cli.ExitRefused, "**The dry run failed, so no plan is available.**\n\n#### Error\n\n```\n403 Forbidden"},
 		{changed, "apply -f - -o markdown", cli.ExitUsage, ""},
 		{changed, "apply -f - --confirm", cli.ExitRefused, ""},
 		{"", "delete service cart", cli.ExitRefused, ""},

@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// program is the program in a process of its own.
+// program is a meshwright command running in its own process.
 type program struct {
 	*process.Process
 	t              *testing.T
@@ -35,7 +35,7 @@ func startProcess(t *testing.T, dir string, env cli.Environment, args ...string)
 	return p
 }
 
-// wait returns when the process has exited.
+// wait waits for the process to exit, and returns its exit code and output.
 func (p *program) wait() result {
 	p.t.Helper()
 	select {
@@ -55,7 +55,7 @@ func (p *program) stop() {
 	}
 }
 
-// waitForLog returns the first log event that has all of some texts.
+// waitForLog waits for and returns the first log event that contains all of texts.
 func (p *program) waitForLog(texts ...string) map[string]any {
 	p.t.Helper()
 	var event map[string]any
@@ -65,8 +65,7 @@ func (p *program) waitForLog(texts ...string) map[string]any {
 	return event
 }
 
-// waitForLine reads a text again and again, and returns its first line that has all of some
-// texts.
+// waitForLine polls read until a line of its result contains all of texts, and returns the first such line.
 func waitForLine(t *testing.T, read func() string, texts ...string) (line string) {
 	t.Helper()
 	wait.Every(t, 20*time.Millisecond, time.Minute, fmt.Sprintf("a line with %q", texts), func() error {
@@ -90,7 +89,7 @@ func containsAll(text string, parts []string) bool {
 	return true
 }
 
-// waitForPage waits until a line of a page has all of some texts.
+// waitForPage waits until a line of the page at url contains all of texts.
 func waitForPage(t *testing.T, url string, texts ...string) {
 	t.Helper()
 	waitForLine(t, func() string {

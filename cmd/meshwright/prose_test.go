@@ -19,10 +19,11 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-// otherPrograms are the programs whose flags are not checked when they follow the name.
+// otherPrograms lists external programs. Flags that follow one of these names are not checked.
 var otherPrograms = strings.Fields("apt-get bash cosign ctr curl docker gh git go grep helm istioctl kubectl kustomize micromamba openssl prometheus systemctl")
 
-// otherFlags are flags of other programs that may stand alone in a paragraph with the given word.
+// otherFlags lists flags of external programs. Each flag may appear on its own in a paragraph that contains the
+// word that it maps to.
 var otherFlags = map[string]string{
 	"--force-conflicts": "helm", "--reuse-values": "helm", "--set": "helm", "--take-ownership": "helm",
 	"--from-file": "kubectl", "--no-print-directory": "make", "--source": "external-dns", "--wait": "visual",
@@ -39,7 +40,7 @@ func TestProse(t *testing.T) {
 	}
 	for _, cmd := range c.commands {
 		if strings.HasPrefix(cmd.CommandPath(), "meshwright completion") {
-			continue // Cobra has written this help.
+			continue // Cobra generates this help.
 		}
 		check(paragraph{cmd.CommandPath() + " --help", cmd.Long + "\n" + cmd.Example}, cmd)
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
@@ -78,6 +79,9 @@ func TestProseChecker(t *testing.T) {
 }
 
 func hasProse(file string) bool {
+	if file == commandReference || file == "docs/reference/fields.md" {
+		return false // These pages are generated from texts that are checked at their source.
+	}
 	if strings.HasSuffix(path.Dir(file), "test") || strings.HasPrefix(file, "test/") || strings.HasPrefix(file, "docs/") {
 		return path.Ext(file) == ".md"
 	}
@@ -88,14 +92,15 @@ func hasProse(file string) bool {
 	return false
 }
 
-// paragraph is a text in which a flag belongs to the commands that are named.
+// paragraph is a unit of text. A flag in a paragraph is assumed to belong to a command that the paragraph
+// mentions.
 type paragraph struct{ place, text string }
 
 // paragraphEnd matches an empty line, and the end of a comment, a table row or a list item.
 var paragraphEnd = regexp.MustCompile(`\n\n|-->\n|\n *(\||- )`)
 
-// splitParagraphs returns the paragraphs of a file. Those of a Go file are the lines of its
-// comments, and its string literals of several words.
+// splitParagraphs returns the paragraphs of f. In a Go file, each comment line and each multi-word string
+// literal is a paragraph.
 func splitParagraphs(f textFile) []paragraph {
 	var paragraphs []paragraph
 	add := func(line int, text string) {
@@ -126,7 +131,7 @@ func splitParagraphs(f textFile) []paragraph {
 type proseChecker struct {
 	root     *cobra.Command
 	commands []*cobra.Command
-	settings []*cobra.Command // have the flags of the server, the agent and the connection
+	settings []*cobra.Command // the commands that define the server, agent and connection flags
 	makefile string
 }
 
@@ -145,22 +150,22 @@ func newProseChecker(t *testing.T) *proseChecker {
 }
 
 var (
-	// continuation joins the lines of one shell command.
+	// continuation matches a line continuation in a shell command.
 	continuation = regexp.MustCompile(`\\\n[\s>#]*`)
 	// phraseEnd matches the end of a command, in a shell and in a sentence.
 	phraseEnd = regexp.MustCompile("`|\n|</?code>|[|;]|&&|\\$\\(| -- | # |\\b[.,:)]( |$)")
 	longFlag  = regexp.MustCompile(`^["'(\[]*(--[a-z][a-z0-9]*(?:-[a-z0-9]+)*)(?:[^\w-]|$)`)
-	// programName matches the name of the program, and its path in a folder of programs.
+	// programName matches the program's name, optionally with a directory such as bin/.
 	programName = regexp.MustCompile(`^(\S*bin/|\.?/)?meshwright$`)
 	shortFlag   = regexp.MustCompile(`^-[a-zA-Z]$`)
 	plainWord   = regexp.MustCompile(`^[a-z][a-z0-9-]*$`)
-	// makeCall matches the arguments of make, where it can't be the English verb.
+	// makeCall matches a make command with its arguments, in contexts where "make" can't be the English verb.
 	makeCall = regexp.MustCompile("(?m)(?:`|\\$ |^  +|^\t)make((?: [\\w=./-]+)+)(?:`|$|  )|\\b(?:with|run) make ([\\w-]+)")
 )
 
-// check returns the mistakes in a paragraph. A flag that stands alone must belong to one of the
-// commands that are given or that the paragraph names, or be a setting, because these are
-// named everywhere. If no command is named, any command may have the flag.
+// check returns the mistakes in a paragraph. A flag that appears on its own must belong to one of commands or
+// to a command that the paragraph mentions. Settings are exempt, because they are mentioned everywhere. If
+// there is no such command, the flag may belong to any command.
 func (c *proseChecker) check(text string, commands ...*cobra.Command) []string {
 	text = continuation.ReplaceAllString(text, " ")
 	problems := c.checkTargets(text)
@@ -180,7 +185,7 @@ func (c *proseChecker) check(text string, commands ...*cobra.Command) []string {
 			if isOurs {
 				cmd, found := c.checkCall(words[i+1:])
 				if cmd == c.root && !isQuoted && !isShellCommand && !strings.Contains(phrase, " -") {
-					continue // The name is a word of a sentence.
+					continue // The name is used as an ordinary word here, not as a command.
 				}
 				if cmd != c.root {
 					commands = append(commands, cmd)
@@ -208,7 +213,7 @@ func (c *proseChecker) check(text string, commands ...*cobra.Command) []string {
 	return problems
 }
 
-// checkCall checks the words that follow the name of the program, and returns their command.
+// checkCall checks the words that follow the program's name, and returns the command that they invoke.
 func (c *proseChecker) checkCall(words []string) (cmd *cobra.Command, problems []string) {
 	for cmd = c.root; len(words) > 0 && findSubcommand(cmd, words[0]) != nil; words = words[1:] {
 		cmd = findSubcommand(cmd, words[0])

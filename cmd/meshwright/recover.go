@@ -13,14 +13,17 @@ import (
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 )
 
-const recoverLong = `Make a stopped node the only member of its store. This is the way back when more than half of the members are lost
-for good.
+const recoverLong = `Make a stopped node the only member of its store. Use this command to recover after a majority of the members are
+permanently lost.
 
-As long as more than half of them can be started with their data directories, start them: then nothing is lost.
-Otherwise stop the nodes that are left, recover the one with the highest revision, and start it. Then start the others,
-and new ones, with empty data directories and --join.
+If a majority of the members can still be started with their data directories, start them instead, so that no data is
+lost. Otherwise:
 
-Without --yes the command changes nothing, and prints the revision of the node and the possible data loss.`
+  1. Stop the remaining nodes.
+  2. Recover the node with the highest revision, and start it.
+  3. Start the other nodes, and any new nodes, with empty data directories and --join.
+
+Without --yes, the command changes nothing, and only prints the node's revision and the possible data loss.`
 
 func newRecover(env cli.Environment) *cobra.Command {
 	config := node.DefaultConfig()
@@ -29,7 +32,7 @@ func newRecover(env cli.Environment) *cobra.Command {
 	flags, fileFlag := serverFlags(&config), cli.ConfigFlag(&file)
 	cmd := &cobra.Command{
 		Use:   "recover",
-		Short: "Continue with one node after most members were lost",
+		Short: "Recover the store from one node after a majority of members are lost",
 		Long:  recoverLong,
 		Example: "  meshwright recover --data-dir ./data\n" +
 			"  meshwright recover --data-dir ./data --yes",
@@ -45,11 +48,11 @@ func newRecover(env cli.Environment) *cobra.Command {
 			return recoverNode(config, yes, cmd.OutOrStdout())
 		},
 	}
-	// The server's other settings may be given, but have no effect.
+	// The other flags of the server command are accepted, but have no effect.
 	flags.VisitAll(func(f *pflag.Flag) { f.Hidden = f.Name != "data-dir" && f.Name != "encryption-key-file" })
 	cmd.Flags().AddFlagSet(flags)
 	cmd.Flags().AddFlagSet(fileFlag)
-	cmd.Flags().BoolVar(&yes, "yes", false, "Make the change.")
+	cmd.Flags().BoolVar(&yes, "yes", false, "Perform the recovery. Without this flag, nothing is changed.")
 	return cmd
 }
 
@@ -62,13 +65,13 @@ func recoverNode(config node.Config, yes bool, w io.Writer) error {
 	if !r.LastChange.IsZero() {
 		changed = r.LastChange.Format(time.RFC3339)
 	}
-	fmt.Fprintf(w, "%s has store %s up to revision %d, last changed %s.\n", config.DataDir, r.StoreID, r.Revision, changed)
+	fmt.Fprintf(w, "%s contains store %s up to revision %d, last changed %s.\n", config.DataDir, r.StoreID, r.Revision, changed)
 	if len(r.LostMembers) > 0 {
-		fmt.Fprintf(w, "Writes that these members acknowledged later, without this node, are lost:\n  %s\n", strings.Join(r.LostMembers, "\n  "))
+		fmt.Fprintf(w, "Any later writes that reached only these other members are lost:\n  %s\n", strings.Join(r.LostMembers, "\n  "))
 	}
 	if !yes {
-		return cli.Usagef("nothing was changed: give --yes to make this node the only member")
+		return cli.Usagef("nothing was changed; specify --yes to make this node the only member")
 	}
-	fmt.Fprintf(w, "This node is now the only member of store %s. Start it, and then the others with empty data directories.\n", r.NewStoreID)
+	fmt.Fprintf(w, "This node is now the only member of store %s. Start it, and then start the other nodes with empty data directories.\n", r.NewStoreID)
 	return nil
 }

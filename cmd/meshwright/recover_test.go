@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
-// TestRecover loses two of three nodes, recovers the third, and lets a new one join.
+// TestRecover simulates the loss of two of three nodes, recovers the third, and joins a new node to it.
 func TestRecover(t *testing.T) {
 	t.Chdir(t.TempDir())
 	start := func(dir, raftAddr, join string) *node.Node {
@@ -37,7 +37,7 @@ func TestRecover(t *testing.T) {
 	for _, args := range [][]string{{"recover", "--data-dir", "./data"}, {"recover", "--data-dir", "./data", "--yes"}} {
 		got := meshwright("", nil, args...)
 		codes = append(codes, got.Code)
-		if !strings.Contains(got.Stdout, "./data has store ") || strings.Count(got.Stdout, "\n  ") != 2 {
+		if !strings.Contains(got.Stdout, "./data contains store ") || strings.Count(got.Stdout, "\n  ") != 2 {
 			t.Errorf("meshwright %v: %+v", args, got)
 		}
 	}

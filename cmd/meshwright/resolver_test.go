@@ -13,7 +13,8 @@ import (
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 )
 
-// catalogIn describes a group with the service catalog on shop-2, and some clients. The app frontend runs on shop-10.
+// catalogIn returns the documents for a group whose service "catalog" runs on shop-2 and has the given clients.
+// The app "frontend" runs on shop-10.
 func catalogIn(project, group, clients string) string {
 	return fmt.Sprintf(`---
 {apiVersion: meshwright.io/v1, kind: Group, metadata: {name: %[2]s, project: %[1]s}, spec: {namespace: %[1]s-%[2]s,
@@ -25,7 +26,8 @@ func catalogIn(project, group, clients string) string {
 
 const readingFrontend = "{name: frontend, allow: [GET /items]}"
 
-// shopClusters describes clusters that get only bundles, and whose order as text is not their natural one.
+// shopClusters returns the documents for clusters that receive only bundles, and whose names sort differently
+// in lexical and natural order.
 func shopClusters() (documents string) {
 	for _, n := range []int{10, 100, 2} {
 		documents += fmt.Sprintf("---\n{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: shop-%d, labels: {tier: shop}},"+
@@ -34,10 +36,11 @@ func shopClusters() (documents string) {
 	return documents
 }
 
-// varying matches the times and request ids of an output.
+// varying matches the timestamps and request IDs in a command's output.
 var varying = regexp.MustCompile(`\d{4}-\d\d-\d\dT\S+Z|\(request id \w+\)\n`)
 
-// checkLine runs a command line, and compares its exit code and its whole output: that of a failure is on standard error.
+// checkLine runs a command line, and compares its exit code and its entire output. If the command fails, the
+// output includes standard error.
 func checkLine(t *testing.T, env cli.Environment, line string, code int, want string) {
 	t.Helper()
 	args := strings.Split(line, " ")
@@ -51,7 +54,8 @@ func checkLine(t *testing.T, env cli.Environment, line string, code int, want st
 	}
 }
 
-// TestResolver names objects in each way, also ambiguously, wrongly, and after their deletion.
+// TestResolver refers to objects in every supported way, including by ambiguous names, wrong names and the
+// names of deleted objects.
 func TestResolver(t *testing.T) {
 	env := cli.Environment{"MESHWRIGHT_SERVER": "http://" + mustStart(t).RESTAddr()}
 	mustRun(t, shopClusters()+catalogIn("shop", "prod", readingFrontend)+catalogIn("shop", "test", "")+catalogIn("bank", "prod", ""), env, "apply", "-f", "-")
@@ -82,21 +86,21 @@ func TestResolver(t *testing.T) {
 		want string
 	}{
 		{"delete service catalog", 2, fmt.Sprintf(several, "service catalog") + "  service bank/prod/catalog\n  service shop/prod/catalog\n  service shop/test/catalog\n"},
-		{"delete service catalog -g prod", 2, fmt.Sprintf(several, "service catalog in the group prod") + "  service bank/prod/catalog\n  service shop/prod/catalog\n"},
-		{"delete service shop/prod/catalog -p bank", 2, "there can be no service shop/prod/catalog in the project bank: the name says otherwise\n"},
-		{"delete servce catalog", 2, "\"servce\" is no kind: did you mean service?\n"},
-		{"delete service", 2, "the name of the service is missing: `meshwright get services` lists them\n"},
-		{"delete client catalog/fronted", 1, "404 Not Found: client catalog/fronted not found: did you mean client shop/prod/catalog/frontend?\n`meshwright get clients` lists the names\n"},
-		{"delete route canary", 1, "404 Not Found: route canary not found\n`meshwright get routes` lists the names\n"},
+		{"delete service catalog -g prod", 2, fmt.Sprintf(several, "service catalog in group prod") + "  service bank/prod/catalog\n  service shop/prod/catalog\n"},
+		{"delete service shop/prod/catalog -p bank", 2, "invalid reference to service shop/prod/catalog in project bank: the name specifies a different project or group\n"},
+		{"delete servce catalog", 2, "unknown kind \"servce\": did you mean service?\n"},
+		{"delete service", 2, "missing service name; run `meshwright get services` to list the names\n"},
+		{"delete client catalog/fronted", 1, "404 Not Found: client catalog/fronted not found: did you mean client shop/prod/catalog/frontend?\nRun `meshwright get clients` to list the names\n"},
+		{"delete route canary", 1, "404 Not Found: route canary not found\nRun `meshwright get routes` to list the names\n"},
 		{"delete route canary --ignore-absent", 0, ""},
-		{"doctor shop2", 1, "404 Not Found: cluster edge/shop2 not found: did you mean cluster edge/shop-2?\n"},
-		{"cluster token shop2", 1, "404 Not Found: cluster edge/shop2 not found: did you mean cluster edge/shop-2?\n"},
-		{"delete shop2", 1, "404 Not Found: cluster edge/shop2: the cluster does not exist: did you mean cluster edge/shop-2?\n"},
-		{"status group shop/tset", 1, "404 Not Found: group shop/tset does not exist, and the history has no deletion of it: did you mean group shop/test?\n"},
-		{"status frontend", 1, "404 Not Found: cluster edge/frontend not found: did you mean client shop/prod/catalog/frontend?\n"},
-		{"export project shoq", 1, "404 Not Found: project shoq not found\n`meshwright get projects` lists the names\n"},
-		{"audit group shop/tset", 1, "404 Not Found: group shop/tset not found: did you mean group shop/test?\n`meshwright get groups` lists the names\n"},
-		{"graph -g tset", 1, "404 Not Found: group tset not found: did you mean group shop/test?\n`meshwright get groups` lists the names\n"},
+		{"doctor shop2", 1, "404 Not Found: cluster shop2 not found: did you mean cluster shop-2?\n"},
+		{"cluster token shop2", 1, "404 Not Found: cluster shop2 not found: did you mean cluster shop-2?\n"},
+		{"delete shop2", 1, "404 Not Found: cluster shop2: the cluster does not exist: did you mean cluster shop-2?\n"},
+		{"status group shop/tset", 1, "404 Not Found: group shop/tset does not exist, and the history has no record of its deletion: did you mean group shop/test?\n"},
+		{"status frontend", 1, "404 Not Found: cluster frontend not found: did you mean client shop/prod/catalog/frontend?\n"},
+		{"export project shoq", 1, "404 Not Found: project shoq not found\nRun `meshwright get projects` to list the names\n"},
+		{"audit group shop/tset", 1, "404 Not Found: group shop/tset not found: did you mean group shop/test?\nRun `meshwright get groups` to list the names\n"},
+		{"graph -g tset", 1, "404 Not Found: group tset not found: did you mean group shop/test?\nRun `meshwright get groups` to list the names\n"},
 
 		{"__complete wait se", 0, "service\n:36\n"},
 		{"__complete wait sh", 0, "shop-2\nshop-10\nshop-100\n:36\n"},
@@ -107,21 +111,22 @@ func TestResolver(t *testing.T) {
 		{"__complete graph --cluster shop-2", 0, "shop-2\n:36\n"},
 		{"__complete wait -p ", 0, "bank\nshop\n:36\n"},
 
-		// A service covers its clients and their access points.
+		// A service's history includes its clients and their access points.
 		{"delete client catalog/frontend", 0, "deleted   client shop/prod/catalog/frontend\n"},
-		{"history service catalog -p shop -g prod", 0, `VERSION   AT                     BY   EFFECT    OBJECT                                             CHANGE
-2            -    deleted   client shop/prod/catalog/frontend                  -
-2            -    deleted   accesspoint shop/prod/catalog/frontend/allow-get   -
-1            -    created   accesspoint shop/prod/catalog/frontend/allow-get   -
-1            -    created   client shop/prod/catalog/frontend                  -
-1            -    created   service shop/prod/catalog                          -
+		{"history service catalog -p shop -g prod", 0, `VERSION   AT                     BY   EFFECT    OBJECT                                      CHANGE
+2            -    deleted   client shop/prod/catalog/frontend           -
+2            -    deleted   rule shop/prod/catalog/frontend/allow-get   -
+1            -    created   rule shop/prod/catalog/frontend/allow-get   -
+1            -    created   client shop/prod/catalog/frontend           -
+1            -    created   service shop/prod/catalog                   -
 `},
-		{"rollback service shop/prod/catalog 1", 0, "created   client shop/prod/catalog/frontend\ncreated   accesspoint shop/prod/catalog/frontend/allow-get\n"},
+		{"rollback service shop/prod/catalog 1", 0, "created   client shop/prod/catalog/frontend\ncreated   rule shop/prod/catalog/frontend/allow-get\n"},
 		{"delete service shop/prod/catalog test/catalog", 0, "deleted   service shop/test/catalog\ndeleted   service shop/prod/catalog\n"},
 
-		// The name of a deleted object does not pass to its namesake, where that would be a guess.
+		// A deleted object's name does not resolve to another object with the same name if that would be a
+		// guess.
 		{"wait --for=deleted service catalog", 2, fmt.Sprintf(several, "service catalog") + "  service bank/prod/catalog\n  service shop/prod/catalog (deleted)\n  service shop/test/catalog (deleted)\n"},
-		{"delete service catalog -p shop", 1, "404 Not Found: service catalog in the project shop not found: did you mean service bank/prod/catalog?\n`meshwright get services` lists the names\n"},
+		{"delete service catalog -p shop", 1, "404 Not Found: service catalog in project shop not found: did you mean service bank/prod/catalog?\nRun `meshwright get services` to list the names\n"},
 		{"rollback service test/catalog 1", 0, "created   service shop/test/catalog\n"},
 		{"rollback service test/catalog 5", 0, "unchanged service shop/test/catalog\n"},
 	} {
@@ -129,7 +134,8 @@ func TestResolver(t *testing.T) {
 	}
 }
 
-// TestResolverOfTenant checks that another project's objects neither make a name ambiguous, nor are suggested or completed.
+// TestResolverOfTenant checks that another project's objects don't make a name ambiguous, and don't appear in
+// suggestions or completions.
 func TestResolverOfTenant(t *testing.T) {
 	issuer := accesstest.NewIssuer(t)
 	n := mustStart(t, func(c *node.Config) {
@@ -144,7 +150,7 @@ func TestResolverOfTenant(t *testing.T) {
 
 	checkLine(t, as("ann"), "__complete history service ", 0, "catalog\n:36\n")
 	checkLine(t, as("ann"), "__complete history -p ", 0, "bank\n:36\n")
-	checkLine(t, as("ann"), "history client frontend", 1, "404 Not Found: client frontend not found\n`meshwright get clients` lists the names\n")
-	checkLine(t, as("ann"), "history service catalog -p shop", 1, "404 Not Found: service catalog in the project shop not found: did you mean service bank/prod/catalog?\n`meshwright get services` lists the names\n")
+	checkLine(t, as("ann"), "history client frontend", 1, "404 Not Found: client frontend not found\nRun `meshwright get clients` to list the names\n")
+	checkLine(t, as("ann"), "history service catalog -p shop", 1, "404 Not Found: service catalog in project shop not found: did you mean service bank/prod/catalog?\nRun `meshwright get services` to list the names\n")
 	checkLine(t, as("ann"), "history service catalog", 0, varying.ReplaceAllString(mustRun(t, "", as("ann"), "history", "service", "bank/prod/catalog"), ""))
 }

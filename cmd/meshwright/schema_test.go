@@ -21,7 +21,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/repository"
 )
 
-// readSchema returns the output of the command schema, as a value and compiled.
+// readSchema returns the output of the schema command, both as a JSON value and as a compiled schema.
 func readSchema(t *testing.T) (map[string]any, *jsonschema.Schema) {
 	t.Helper()
 	tree, err := jsonschema.UnmarshalJSON(strings.NewReader(mustRun(t, "", nil, "schema")))
@@ -91,7 +91,8 @@ func TestSchemaAcceptsExamples(t *testing.T) {
 	}
 }
 
-// TestSchemaFindsMistakes checks that the schema points at typical mistakes, and that validate refuses them too.
+// TestSchemaFindsMistakes checks that the schema locates typical mistakes, and that the validate command
+// rejects them too.
 func TestSchemaFindsMistakes(t *testing.T) {
 	_, schema := readSchema(t)
 	const service = "kind: Service, metadata: {name: a}, "
@@ -133,10 +134,11 @@ func TestSchemaFindsMistakes(t *testing.T) {
 	}
 }
 
-// TestSchemaDescribesFields checks that each field of each kind has a sentence of its own, in the words of the short form.
+// TestSchemaDescribesFields checks that every field of every kind has its own description, which uses the
+// terminology of the short form.
 func TestSchemaDescribesFields(t *testing.T) {
 	tree, _ := readSchema(t)
-	// These are the descriptions of types, which say nothing about a field, and the words of REST.
+	// This matches generic type descriptions, which say nothing about the field, and REST API terminology.
 	unfit := regexp.MustCompile(`^(Letters, digits|From 1ms to 24h|Kubernetes labels, at most 64\.$|Default: )|\b(409|InboundSpec|appName)\b|inbound\s+intent`)
 	var check func(place string, schema map[string]any)
 	check = func(place string, schema map[string]any) {

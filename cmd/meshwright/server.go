@@ -8,16 +8,20 @@ import (
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 )
 
-const serverLong = `Run a node. It serves the REST API, through which intents come in, and xDS, from which each cluster's istiod gets its
-configuration. The defaults suit a first look on one machine.
+const serverLong = `Run a node of the hub.
 
-Each flag can also be set by the environment variable in brackets, or in the YAML file that --config names:
+The node serves the REST API, which receives intents, and xDS, which delivers configuration to the clusters. The
+defaults are suitable for trying out Meshwright on one machine.
+
+Each flag can also be set with the environment variable shown in brackets, or in the YAML file given with --config:
 
   data-dir: /var/lib/meshwright
   rest-addr: 127.0.0.1:9018
 
-A flag wins over the environment, and the environment over the file. SIGINT and SIGTERM stop the node gracefully, a
-second one stops it at once. Its log goes to standard output, one JSON object a line.`
+Flags take precedence over environment variables, which take precedence over the file.
+
+The node logs to standard output, one JSON object per line. SIGINT or SIGTERM stops it gracefully, and a second signal
+stops it immediately.`
 
 func newServer(env cli.Environment) *cobra.Command {
 	config := node.DefaultConfig()
@@ -25,7 +29,7 @@ func newServer(env cli.Environment) *cobra.Command {
 	flags, fileFlag := serverFlags(&config), cli.ConfigFlag(&file)
 	cmd := &cobra.Command{
 		Use:   "server",
-		Short: "Run a node",
+		Short: "Run a node of the hub",
 		Long:  serverLong,
 		Example: "  meshwright server\n" +
 			"  meshwright server --data-dir /var/lib/meshwright --log-level warn",
@@ -50,81 +54,81 @@ func newServer(env cli.Environment) *cobra.Command {
 	return cmd
 }
 
-// serverFlags makes a flag for each field of a node's configuration. The field's
-// value is the flag's default. Help shows them in this order.
+// serverFlags creates a flag for each field of c, with the field's current value as the default. Help lists the
+// flags in this order.
 func serverFlags(c *node.Config) *pflag.FlagSet {
 	flags := pflag.NewFlagSet("server", pflag.ContinueOnError)
 	flags.SortFlags = false
 	text := func(value *string, name, usage string) { flags.StringVar(value, name, *value, usage) }
 
-	text(&c.DataDir, "data-dir", "The `directory` of the replicated log and its snapshots.")
-	text(&c.EncryptionKeyFile, "encryption-key-file", "The `file` of keys that encrypt the data directory and backups, one a line. The first key encrypts, all of them decrypt. Make a key with: openssl rand -base64 32")
-	text(&c.BackupDir, "backup-dir", "The `directory` for regular backups, which the leader makes. By default there are none.")
-	flags.DurationVar(&c.BackupInterval, "backup-interval", c.BackupInterval, "The time between two backups to --backup-dir.")
+	text(&c.DataDir, "data-dir", "The `directory` that stores the Raft log and its snapshots.")
+	text(&c.EncryptionKeyFile, "encryption-key-file", "The `file` with the keys that encrypt the data directory and backups, one per line. The first key encrypts, and any key can decrypt. Generate a key with: openssl rand -base64 32")
+	text(&c.BackupDir, "backup-dir", "The `directory` to which the leader writes scheduled backups. Disabled by default.")
+	flags.DurationVar(&c.BackupInterval, "backup-interval", c.BackupInterval, "The interval between backups to --backup-dir.")
 	flags.IntVar(&c.BackupKeep, "backup-keep", c.BackupKeep, "The `number` of backups to keep in --backup-dir.")
 
-	text(&c.RESTAddr, "rest-addr", "The `address` of the REST API.")
-	text(&c.RESTCert, "rest-cert", "PEM `file` of the REST API's certificate. With it the API speaks https.")
-	text(&c.RESTKey, "rest-key", "PEM `file` of the key of --rest-cert.")
-	text(&c.RESTClientCA, "rest-client-ca", "PEM `file` of the authority that issues certificates to REST clients.")
-	text(&c.SigningKeyFile, "signing-key-file", "PEM `file` of the Ed25519 key that signs bundles, the same on all members. Make one with: openssl genpkey -algorithm ed25519")
-	flags.IntVar(&c.RateLimit, "rate-limit", c.RateLimit, "The `number` of REST requests that one caller, or all callers of a project together, may send in a second. 0 sets no limit.")
+	text(&c.RESTAddr, "rest-addr", "The `address` on which to serve the REST API.")
+	text(&c.RESTCert, "rest-cert", "PEM `file` with the REST API's certificate. Enables HTTPS.")
+	text(&c.RESTKey, "rest-key", "PEM `file` with the private key for --rest-cert.")
+	text(&c.RESTClientCA, "rest-client-ca", "PEM `file` with the CA that issues the certificates of REST clients.")
+	text(&c.SigningKeyFile, "signing-key-file", "PEM `file` with the Ed25519 key that signs bundles. Must be the same on all members. Generate a key with: openssl genpkey -algorithm ed25519")
+	flags.IntVar(&c.RateLimit, "rate-limit", c.RateLimit, "The maximum `number` of REST requests per second from one caller, or from all callers of a project combined. 0 disables the limit.")
 
-	text(&c.XDSAddr, "xds-addr", "The `addresses` for istiods without TLS, separated by commas.")
-	text(&c.XDSTLSAddr, "xds-tls-addr", "The `address` for agents and istiods over TLS. It needs --xds-cert. Agents have a credential. An istiod has none, and needs allowUnauthenticated in its cluster's record.")
-	text(&c.XDSAdvertiseAddr, "xds-advertise-addr", "The `addresses` at which agents reach --xds-tls-addr of the nodes, separated by commas. The script for a new site has them. The default is --xds-tls-addr, if that names a host.")
-	text(&c.XDSCert, "xds-cert", "PEM `file` of the certificate of --xds-tls-addr. The node reads it again when it changes.")
-	text(&c.XDSKey, "xds-key", "PEM `file` of the key of --xds-cert.")
-	text(&c.XDSClientCA, "xds-client-ca", "PEM `file` of an authority that issues certificates to clusters. Agents get theirs from the server itself.")
-	flags.IntVar(&c.MaxStreams, "max-streams", c.MaxStreams, "The `number` of xDS streams that the node serves at most. Further ones are told to try another node.")
-	flags.DurationVar(&c.DebounceAfter, "debounce-after", c.DebounceAfter, "Push a change when no other has followed for this time.")
-	flags.DurationVar(&c.DebounceMax, "debounce-max", c.DebounceMax, "Push a change after this time, even if others keep following.")
-	text(&c.DefaultCluster, "default-cluster", "The `cluster` (PROVIDER/CLUSTER) of istiods that connect to a host name which belongs to no cluster.")
+	text(&c.XDSAddr, "xds-addr", "Comma-separated `addresses` on which to serve xDS to istiods without TLS.")
+	text(&c.XDSTLSAddr, "xds-tls-addr", "The `address` on which to serve xDS to agents and istiods over TLS. Requires --xds-cert. Agents authenticate with a credential. An istiod has no credential, so its cluster record must set allowUnauthenticated.")
+	text(&c.XDSAdvertiseAddr, "xds-advertise-addr", "Comma-separated `addresses` at which agents reach the nodes' --xds-tls-addr. They are written into join scripts. Defaults to --xds-tls-addr, unless that is a wildcard address.")
+	text(&c.XDSCert, "xds-cert", "PEM `file` with the certificate for --xds-tls-addr. It is reloaded when it changes.")
+	text(&c.XDSKey, "xds-key", "PEM `file` with the private key for --xds-cert.")
+	text(&c.XDSClientCA, "xds-client-ca", "PEM `file` with a CA that issues client certificates to clusters. Not needed for agents, whose certificates the hub issues.")
+	flags.IntVar(&c.MaxStreams, "max-streams", c.MaxStreams, "The maximum `number` of xDS streams that the node serves. Additional clients are told to try another node.")
+	flags.DurationVar(&c.DebounceAfter, "debounce-after", c.DebounceAfter, "Push changes once no further change has occurred for this long.")
+	flags.DurationVar(&c.DebounceMax, "debounce-max", c.DebounceMax, "The maximum time to delay a push while changes keep occurring.")
+	text(&c.DefaultCluster, "default-cluster", "The `cluster` (PROVIDER/CLUSTER) to assume for an istiod that connects to a host name that is not assigned to any cluster.")
 
-	text(&c.OIDCIssuer, "oidc-issuer", "The `URLs` of the OIDC issuers whose tokens are accepted, separated by commas.")
-	text(&c.OIDCAudience, "oidc-audience", "The `audiences` for which tokens must be issued, separated by commas.")
-	text(&c.OIDCKeys, "oidc-jwks", "The `URL` or file of the issuer's keys. By default the issuer says where they are.")
-	text(&c.OIDCClientID, "oidc-client-id", "The `ID` of the public client with which people sign in at the first issuer, on the command line and in the console. That issuer's tokens for this client are accepted.")
-	text(&c.OIDCNameClaim, "oidc-name-claim", "The `claim` with a caller's name in the first issuer's tokens. The default is sub. Choose one that users can't edit. An email counts only if email_verified is true.")
-	text(&c.OIDCGroupsClaim, "oidc-groups-claim", "The `claim` with a caller's groups in the first issuer's tokens. The default is groups.")
-	text(&c.Admin, "admin", "The `names` of callers that may do everything, separated by commas. They give others their roles.")
+	text(&c.OIDCIssuer, "oidc-issuer", "Comma-separated `URLs` of the OIDC issuers whose tokens are accepted.")
+	text(&c.OIDCAudience, "oidc-audience", "Comma-separated `audiences` that are accepted in tokens.")
+	text(&c.OIDCKeys, "oidc-jwks", "The `URL` or file of the issuer's JWKS. Defaults to the URL in the issuer's discovery document.")
+	text(&c.OIDCClientID, "oidc-client-id", "The `ID` of the public OIDC client that users sign in with at the first issuer, from the command line and the console. That issuer's tokens for this client are accepted.")
+	text(&c.OIDCNameClaim, "oidc-name-claim", "The `claim` that contains the caller's name in the first issuer's tokens. Defaults to sub. Choose a claim that users can't edit. An email is accepted only if email_verified is true.")
+	text(&c.OIDCGroupsClaim, "oidc-groups-claim", "The `claim` that contains the caller's groups in the first issuer's tokens. Defaults to groups.")
+	text(&c.Admin, "admin", "Comma-separated `names` of the callers that have full access. They can grant roles to other callers.")
 	text(&c.Insecure, "insecure", node.Risks.Usage())
 
-	text(&c.RaftAddr, "raft-addr", "The `address` for the other members of the store.")
-	text(&c.AdvertiseAddr, "advertise-addr", "The `address` at which the other members reach --raft-addr, if it is a different one.")
-	text(&c.Join, "join", "The `addresses` (--raft-addr) of members, separated by commas. A new node joins their store. Without --bootstrap-expect, one DNS name may stand for all of them.")
-	flags.IntVar(&c.BootstrapExpect, "bootstrap-expect", c.BootstrapExpect, "The `number` of nodes in --join, which must then list all nodes, including this one. They bootstrap a new store when all of them answer and none has one.")
-	flags.BoolVar(&c.Replace, "replace", c.Replace, "Take the place of the member that has this node's address, and remove that one for good, because its disk is lost. The data directory must be empty.")
-	flags.BoolVar(&c.ReadReplica, "read-replica", c.ReadReplica, "Serve requests, but never vote or lead.")
-	text(&c.RaftCert, "raft-cert", "PEM `file` of the certificate that this node shows to the other members. The node reads it again when it changes.")
-	text(&c.RaftKey, "raft-key", "PEM `file` of the key of --raft-cert.")
-	text(&c.RaftCA, "raft-ca", "PEM `file` of the authority that issues the members' certificates.")
+	text(&c.RaftAddr, "raft-addr", "The `address` on which to listen for the store's other members.")
+	text(&c.AdvertiseAddr, "advertise-addr", "The `address` at which the other members reach this node, if it differs from --raft-addr.")
+	text(&c.Join, "join", "Comma-separated `addresses` (--raft-addr) of members whose store a new node joins. Without --bootstrap-expect, one DNS name may resolve to all of them.")
+	flags.IntVar(&c.BootstrapExpect, "bootstrap-expect", c.BootstrapExpect, "The `number` of nodes that bootstrap a new store. --join must list all of them, including this node. The store is created once all of them respond and none has an existing store.")
+	flags.BoolVar(&c.Replace, "replace", c.Replace, "Replace the member that has this node's address, after its disk was lost. The old member is permanently removed. The data directory must be empty.")
+	flags.BoolVar(&c.ReadReplica, "read-replica", c.ReadReplica, "Run as a read replica, which serves requests but never votes or becomes the leader.")
+	text(&c.RaftCert, "raft-cert", "PEM `file` with the certificate that this node presents to the other members. It is reloaded when it changes.")
+	text(&c.RaftKey, "raft-key", "PEM `file` with the private key for --raft-cert.")
+	text(&c.RaftCA, "raft-ca", "PEM `file` with the CA that issues the members' certificates.")
 
-	text(&c.HostSuffix, "host-suffix", "The `suffix` of the global names of services that ask for no other name. A new store has mesh.internal.")
-	text(&c.VIPv4, "vip-v4", "The IPv4 `range` of the virtual addresses of global names and outside hosts. It must not overlap istiod's 240.240.0.0/16. A new store has 240.241.0.0/16.")
-	text(&c.VIPv6, "vip-v6", "The IPv6 `range` of the virtual addresses of global names and outside hosts. It must not overlap istiod's 2001:2::/48. A new store has fd6d:6573:6877::/64.")
+	text(&c.HostSuffix, "host-suffix", "The default DNS `suffix` of services' global names. A new store uses mesh.internal.")
+	text(&c.VIPv4, "vip-v4", "The IPv4 `range` for the virtual addresses of global names and external hosts. It must not overlap istiod's 240.240.0.0/16. A new store uses 240.241.0.0/16.")
+	text(&c.VIPv6, "vip-v6", "The IPv6 `range` for the virtual addresses of global names and external hosts. It must not overlap istiod's 2001:2::/48. A new store uses fd6d:6573:6877::/64.")
 
-	text(&c.OrchestratorURL, "orchestrator-url", "The `URLs` (http, https, grpc or grpcs) of orchestrators that are told when the node is ready and when it stops, separated by commas.")
-	text(&c.OrchestratorCA, "orchestrator-ca", "PEM `file` of the authorities of the orchestrators. By default the system's authorities count.")
-	text(&c.OrchestratorCert, "orchestrator-cert", "PEM `file` of the certificate that the node shows to orchestrators.")
-	text(&c.OrchestratorKey, "orchestrator-key", "PEM `file` of the key of --orchestrator-cert.")
-	text(&c.OrchestratorTokenFile, "orchestrator-token-file", "The `file` of the token that the node sends to orchestrators.")
-	text(&c.EMCOEtcd, "emco-etcd", "The `URLs` of the etcd of EMCO's orchestrator, separated by commas. With it, --rest-addr takes that orchestrator's gRPC calls.")
-	text(&c.EMCOEtcdUser, "emco-etcd-user", "The `name` of the user that reads --emco-etcd.")
-	text(&c.EMCOEtcdPasswordFile, "emco-etcd-password-file", "The `file` of the password of --emco-etcd-user.")
-	text(&c.EMCOURL, "emco-url", "The `URL` of EMCO's orchestrator, at which the node registers as a controller.")
-	text(&c.EMCOController, "emco-controller", "The `name` of the controller at --emco-url.")
+	text(&c.OrchestratorURL, "orchestrator-url", "Comma-separated `URLs` (http, https, grpc or grpcs) of orchestrators to notify when the node becomes ready and when it stops.")
+	text(&c.OrchestratorCA, "orchestrator-ca", "PEM `file` with the CA certificates used to verify orchestrators. Defaults to the system's CAs.")
+	text(&c.OrchestratorCert, "orchestrator-cert", "PEM `file` with the client certificate that the node presents to orchestrators.")
+	text(&c.OrchestratorKey, "orchestrator-key", "PEM `file` with the private key for --orchestrator-cert.")
+	text(&c.OrchestratorTokenFile, "orchestrator-token-file", "The `file` with the token that the node sends to orchestrators.")
+	text(&c.EMCOEtcd, "emco-etcd", "Comma-separated `URLs` of the EMCO orchestrator's etcd. If set, --rest-addr also serves that orchestrator's gRPC calls.")
+	text(&c.EMCOEtcdUser, "emco-etcd-user", "The user `name` for reading --emco-etcd.")
+	text(&c.EMCOEtcdPasswordFile, "emco-etcd-password-file", "The `file` with the password for --emco-etcd-user.")
+	text(&c.EMCOURL, "emco-url", "The `URL` of EMCO's orchestrator, with which the node registers as a controller.")
+	text(&c.EMCOController, "emco-controller", "The controller `name` to register at --emco-url.")
 	text(&c.EMCOControllerAddr, "emco-controller-addr", "The `address` at which EMCO's orchestrator reaches --rest-addr.")
-	flags.IntVar(&c.EMCOPriority, "emco-priority", c.EMCOPriority, "The `number` that orders the controllers at --emco-url. The lowest comes first.")
+	flags.IntVar(&c.EMCOPriority, "emco-priority", c.EMCOPriority, "The controller's priority `number` at --emco-url. Controllers with lower numbers are called first.")
 
-	text(&c.PrometheusURL, "prometheus-url", "The `URL` of the Prometheus that evaluates the metrics of rollouts. By default rollouts can have none.")
-	text(&c.DNSConfigFile, "dns-config", "YAML `file` of the name servers at which the leader publishes the external names of services. By default there are none.")
-	flags.DurationVar(&c.JWKSRefreshInterval, "jwks-refresh-interval", c.JWKSRefreshInterval, "The time after which the leader fetches the keys at the jwksUri of an intent again.")
-	text(&c.JWKSNetworks, "jwks-networks", "The private or loopback `CIDRs` from which the leader may fetch the jwksUri of an intent, separated by commas. By default it connects only to public addresses.")
+	text(&c.PrometheusURL, "prometheus-url", "The `URL` of the Prometheus server that evaluates rollout metrics. Without it, rollouts can't use metrics.")
+	text(&c.DNSConfigFile, "dns-config", "YAML `file` that lists the DNS servers on which the leader publishes services' external names. Disabled by default.")
+	flags.DurationVar(&c.JWKSRefreshInterval, "jwks-refresh-interval", c.JWKSRefreshInterval, "How often the leader refetches the keys at an intent's jwksUri.")
+	text(&c.JWKSNetworks, "jwks-networks", "Comma-separated private or loopback `CIDRs` from which the leader may fetch an intent's jwksUri. By default, it connects only to public addresses.")
 
 	text(&c.LogLevel, "log-level", "The lowest `level` to log: debug, info, warn or error.")
-	text(&c.OTLPEndpoint, "otlp-endpoint", "The `URL` of an OTLP/gRPC collector that gets traces. By default there are none.")
-	text(&c.PprofAddr, "pprof-addr", "The loopback `address` of Go's profiles, below /debug/pprof. By default there are none.")
+	text(&c.OTLPEndpoint, "otlp-endpoint", "The `URL` of an OTLP/gRPC collector to send traces to. Disabled by default.")
+	text(&c.PprofAddr, "pprof-addr", "The loopback `address` on which to serve Go profiles at /debug/pprof. Disabled by default.")
 	cli.AddVariables(flags)
 	return flags
 }

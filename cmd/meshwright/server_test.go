@@ -9,7 +9,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// serverArgs returns the command line of a server on free ports. Later flags win.
+// serverArgs returns the command line for a server that listens on free ports. Later flags override earlier
+// ones.
 func serverArgs(flags ...string) []string {
 	return append([]string{"server", "--rest-addr", "127.0.0.1:0", "--xds-addr", "127.0.0.1:0", "--xds-tls-addr", "127.0.0.1:0", "--raft-addr", "127.0.0.1:0"}, flags...)
 }
@@ -17,7 +18,7 @@ func serverArgs(flags ...string) []string {
 // serverProcess is a running server.
 type serverProcess struct {
 	*program
-	url     string // of its REST API, without TLS
+	url     string // base URL of the REST API, without TLS
 	xdsAddr string
 }
 
@@ -48,7 +49,7 @@ func (s serverProcess) apply(documents string) {
 	mustRun(s.t, documents, nil, "apply", "-f", "-", "--server", s.url)
 }
 
-// waitForOutput runs a command again and again, until a line of its output has all of some texts.
+// waitForOutput runs a command repeatedly until a line of its output contains all of texts.
 func (s serverProcess) waitForOutput(args []string, texts ...string) {
 	s.t.Helper()
 	waitForLine(s.t, func() string {
@@ -57,8 +58,8 @@ func (s serverProcess) waitForOutput(args []string, texts ...string) {
 	}, texts...)
 }
 
-// TestServerProcess starts the server as a process of its own, from a file of
-// settings, asks it for its status, and ends it with SIGTERM.
+// TestServerProcess starts the server in its own process with a settings file, queries its status, and stops it
+// with SIGTERM.
 func TestServerProcess(t *testing.T) {
 	settings := testfile.Temp(t, "data-dir: "+t.TempDir()+"\nrest-addr: 127.0.0.1:0\nxds-addr: 127.0.0.1:0\nxds-tls-addr: 127.0.0.1:0\nraft-addr: 127.0.0.1:0\n")
 	p := startProcess(t, t.TempDir(), nil, "server", "--config", settings)

@@ -43,8 +43,8 @@ func setFlags(flags *pflag.FlagSet, args []string, env cli.Environment) error {
 	return cli.ReadSettings(flags, fileFlag, env, &file)
 }
 
-// TestPrecedence gives settings in several ways: the flag wins over the environment,
-// that over the file, and that over the default.
+// TestPrecedence specifies settings in several ways. In order of precedence, these are flags, environment
+// variables, the settings file and the defaults.
 func TestPrecedence(t *testing.T) {
 	file := testfile.Temp(t, "data-dir: from-file\nrest-addr: 127.0.0.1:1\nxds-addr: [127.0.0.1:5, '[::1]:5']\nread-replica: true\nlog-level: warn\n")
 	got, err := configure(
@@ -65,8 +65,8 @@ func TestPrecedence(t *testing.T) {
 	}
 }
 
-// TestEverySetting gives each setting of the server and the agent as a flag, as a variable, and
-// in the file, with and without white space around it. The result is always the same.
+// TestEverySetting specifies each server and agent setting as a flag, as an environment variable and in the
+// settings file, with and without surrounding white space. The result must always be the same.
 func TestEverySetting(t *testing.T) {
 	server := node.DefaultConfig()
 	testEverySetting(t, serverFlags(&server), configure)
@@ -80,7 +80,7 @@ func TestEverySetting(t *testing.T) {
 func testEverySetting[Config comparable](t *testing.T, flags *pflag.FlagSet, configure func([]string, cli.Environment) (Config, error)) {
 	valuesByType := map[string][]string{
 		"bool": {"true"}, "int": {"7", "1000000"}, "duration": {"7m"}, "stringSlice": {"x", "x, y"},
-		"string": {"x", "no", "010", "1.10", "1e3", "2026-01-02"}, // YAML has other types for these
+		"string": {"x", "no", "010", "1.10", "1e3", "2026-01-02"}, // YAML would normally parse most of these as other types
 	}
 	unset, err := configure(nil, nil)
 	if err != nil {
@@ -115,11 +115,11 @@ func TestInvalidSettings(t *testing.T) {
 		env  cli.Environment
 		want string
 	}{
-		"unknown key":  {"data-dri: x\n", nil, "unknown setting data-dri; the settings are admin, advertise-addr, backup-dir,"},
+		"unknown key":  {"data-dri: x\n", nil, "unknown setting data-dri; valid settings are admin, advertise-addr, backup-dir,"},
 		"the file":     {"config: x\n", nil, "unknown setting config"},
 		"no YAML":      {"a: [\n", nil, "file.yaml: "},
 		"twice":        {"data-dir: a\ndata-dir: b\n", nil, "file.yaml: "},
-		"object":       {"data-dir: {a: b}\n", nil, "file.yaml: data-dir: must be text"},
+		"object":       {"data-dir: {a: b}\n", nil, "file.yaml: data-dir: must be a string, a number, a boolean, or a list of these"},
 		"bad boolean":  {"replace: maybe\n", nil, "file.yaml: replace: "},
 		"bad variable": {"", cli.Environment{"MESHWRIGHT_REPLACE": "maybe"}, "environment variable MESHWRIGHT_REPLACE: "},
 	} {
@@ -135,9 +135,8 @@ func TestInvalidSettings(t *testing.T) {
 	}
 }
 
-// TestUnknownVariables checks that commands which read settings refuse an unknown
-// variable, and name the one that was meant. Variables that Kubernetes sets for a
-// Service are ignored.
+// TestUnknownVariables checks that commands that read settings reject an unknown environment variable and
+// suggest the intended one. Variables that Kubernetes sets for a Service are ignored.
 func TestUnknownVariables(t *testing.T) {
 	ofKubernetes := cli.Environment{
 		"MESHWRIGHT_DATA_DIR":          t.TempDir(),
@@ -161,7 +160,7 @@ func TestUnknownVariables(t *testing.T) {
 		env := maps.Clone(ofKubernetes)
 		env[c.name] = "x"
 		got := meshwright("", env, c.command)
-		want := "meshwright: the environment variable " + c.name + " is unknown: " + c.want + "\n"
+		want := "meshwright: unknown environment variable " + c.name + ": " + c.want + "\n"
 		if diff := cmp.Diff(want, got.Stderr); diff != "" || got.Code != cli.ExitUsage {
 			t.Errorf("%s with %s: code %d (-want +got):\n%s", c.command, c.name, got.Code, diff)
 		}

@@ -17,7 +17,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// newStartDirectory returns a directory with the files that the command lines of these tests name.
+// newStartDirectory returns a directory that contains the files referenced by these tests' command lines.
 func newStartDirectory(t *testing.T) string {
 	t.Helper()
 	dir, authority := t.TempDir(), accesstest.NewCA(t)
@@ -34,12 +34,12 @@ func newStartDirectory(t *testing.T) string {
 	return dir
 }
 
-// TestUnusableFiles gives each flag of a long-running command that names a file a missing one,
-// and an empty one. The command exits with code 2, names the flag, and creates no data directory.
+// TestUnusableFiles passes a missing file and an empty file to every file flag of the long-running commands.
+// The command must exit with code 2, name the flag, and not create a data directory.
 func TestUnusableFiles(t *testing.T) {
 	t.Parallel()
 	dir := newStartDirectory(t)
-	// Each command line has valid values for the flags that others depend on.
+	// Each command line sets valid values for the flags that other flags depend on.
 	for _, args := range [][]string{
 		serverArgs(strings.Fields(`--rest-cert cert.pem --rest-key key.pem --xds-cert cert.pem --xds-key key.pem
 			--raft-cert cert.pem --raft-key key.pem --raft-ca ca.pem --orchestrator-cert cert.pem --orchestrator-key key.pem
@@ -52,12 +52,12 @@ func TestUnusableFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
-			// A missing or empty file of contexts has no contexts, which is no mistake.
+			// A missing or empty contexts file is valid, and defines no contexts.
 			if placeholder, _ := pflag.UnquoteUsage(f); placeholder != "file" || f.Name == "contexts-file" {
 				return
 			}
 			for _, file := range []string{"missing", "empty"} {
-				if f.Name == "config" && file == "empty" { // it has no settings, which is no mistake
+				if f.Name == "config" && file == "empty" { // an empty settings file is valid
 					continue
 				}
 				t.Run(args[0]+"/"+f.Name+"/"+file, func(t *testing.T) {
@@ -74,7 +74,7 @@ func TestUnusableFiles(t *testing.T) {
 	}
 }
 
-// createStore leaves the data directory of a stopped node.
+// createStore creates a data directory in dir by starting and stopping a node.
 func createStore(t *testing.T, dir string, change ...func(*node.Config)) {
 	t.Helper()
 	n, err := startNode(t.Context(), dir, change...)
@@ -86,11 +86,10 @@ func createStore(t *testing.T, dir string, change ...func(*node.Config)) {
 	}
 }
 
-// variableText matches the text that differs between two runs: times, and the ids of keys and stores.
+// variableText matches the text that differs between runs: timestamps, key IDs and store IDs.
 var variableText = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z|\b[0-9a-f]{8,}\b`)
 
-// TestFailedStart runs the program with each kind of cause that keeps a command from starting,
-// and compares the exit code and the whole message.
+// TestFailedStart triggers each kind of startup failure, and compares the exit code and the entire message.
 func TestFailedStart(t *testing.T) {
 	t.Parallel()
 	h, dir := startHub(t), newStartDirectory(t)
@@ -115,13 +114,13 @@ func TestFailedStart(t *testing.T) {
 	}{
 		{"server --no-such-flag", 2, "unknown flag: --no-such-flag\nSee `meshwright server --help`."},
 		{"server --max-streams many", 2, "invalid argument \"many\" for \"--max-streams\" flag: strconv.ParseInt: parsing \"many\": invalid syntax\nSee `meshwright server --help`."},
-		{"server --rest-addr 0.0.0.0:0 --log-level loud", 2, "--rest-addr: other machines could reach 0.0.0.0:0 without authentication: give --rest-cert and --rest-key, and --rest-client-ca or --oidc-issuer, or accept the risk with --insecure unauthenticated-rest\n--log-level: must be debug, info, warn or error, is \"loud\""},
+		{"server --rest-addr 0.0.0.0:0 --log-level loud", 2, "--rest-addr: other machines could reach 0.0.0.0:0 without authentication: specify --rest-cert and --rest-key, and --rest-client-ca or --oidc-issuer, or accept the risk with --insecure unauthenticated-rest\n--log-level: must be debug, info, warn or error, got \"loud\""},
 		{"server --rest-addr 127.0.0.1:99999", 2, `--rest-addr: "127.0.0.1:99999" is not a host:port`},
 		{"server --config text", 2, "text: yaml: line 1: did not find expected ',' or '}'"},
 		{"server --rest-cert cert.pem --rest-key other-key.pem", 2, "--rest-cert and --rest-key: tls: private key does not match public key"},
 		{"server --oidc-issuer https://login.example --oidc-audience a --oidc-jwks missing", 2, "--oidc-jwks: open missing: no such file or directory"},
-		{"server --xds-advertise-addr :15012", 2, `--xds-advertise-addr: must be the host:port that agents dial, is ":15012"`},
-		{"server --default-cluster shop-1", 2, `--default-cluster: must be PROVIDER/CLUSTER, is "shop-1"`},
+		{"server --xds-advertise-addr :15012", 2, `--xds-advertise-addr: must be the host:port that agents connect to, got ":15012"`},
+		{"server --default-cluster shop-1", 2, `--default-cluster: must be PROVIDER/CLUSTER, got "shop-1"`},
 		{"server --prometheus-url prometheus", 2, "--prometheus-url: must be a URL such as http://prometheus:9090"},
 		{"server --otlp-endpoint collector", 2, "--otlp-endpoint: must be a URL such as http://collector:4317"},
 		{"server --rest-addr BUSY", 1, "listen for REST: listen tcp BUSY: bind: address already in use"},
@@ -130,48 +129,48 @@ func TestFailedStart(t *testing.T) {
 		{"server --raft-addr BUSY", 1, "open store: listen for other nodes on BUSY: listen tcp BUSY: bind: address already in use"},
 		{"server --pprof-addr BUSY", 1, "--pprof-addr: listen tcp BUSY: bind: address already in use"},
 		{"server --data-dir text", 1, "open store: create data directory: mkdir text: not a directory"},
-		{"server --data-dir IN_USE", 1, "open store: the data directory IN_USE is in use by another process: stop that one, or name another directory"},
-		{"server --data-dir damaged", 1, "open store: open log: the log is damaged: damaged/raft.db is damaged: byte 0 is not the beginning of a meta page of bolt. This node serves nothing of it. If the store has other members, start this node with an empty data directory and --replace, and it gets everything from them; if not, restore a backup into an empty one. `bbolt check damaged/raft.db` shows more"},
-		{"server --data-dir encrypted", 1, "open store: encrypted can't be read: it is encrypted with key *: name the file that holds the key by --encryption-key-file"},
-		{"server --data-dir encrypted --encryption-key-file other-keys", 1, "open store: encrypted can't be read: it is encrypted with key *, which the file of --encryption-key-file does not hold: add it there, after the others"},
+		{"server --data-dir IN_USE", 1, "open store: the data directory IN_USE is in use by another process: stop that process, or specify another directory"},
+		{"server --data-dir damaged", 1, "open store: open log: the log is damaged: damaged/raft.db is damaged: no valid bolt meta page at offset 0. This node will not serve any of its data. If the store has other members, start this node with an empty data directory and --replace to copy the data from them; otherwise, restore a backup into an empty data directory. Run `bbolt check damaged/raft.db` for details"},
+		{"server --data-dir encrypted", 1, "open store: encrypted can't be read: the data is encrypted with key *: specify the file that contains the key with --encryption-key-file"},
+		{"server --data-dir encrypted --encryption-key-file other-keys", 1, "open store: encrypted can't be read: the data is encrypted with key *, which is not in the --encryption-key-file file: add the key to the end of that file"},
 
-		{"bare-agent", 2, "--hub must name at least one hub, host:port"},
+		{"bare-agent", 2, "--hub must specify at least one hub, as host:port"},
 		{"bare-agent --hub hub.example", 2, `--hub: "hub.example" must be host:port`},
 		{"bare-agent --hub hub.example:99999", 2, `--hub: "hub.example:99999" must be host:port`},
 		{"bare-agent --hub https://hub.example:15012", 2, `--hub: "https://hub.example:15012" must be host:port`},
-		{"bare-agent --hub 127.0.0.1:1 --http-addr 127.0.0.1:0", 1, "the agent has no certificate: get a join token from the hub by `meshwright cluster token PROVIDER/CLUSTER`, and start the agent with it"},
-		{"agent --join-token a --join-token-file text", 2, "--join-token and --join-token-file can't both be given"},
-		{"agent --http-addr :0", 2, "--http-addr: other machines could reach :0 without authentication: let only istiods and your monitoring reach it, and accept the risk with --insecure unauthenticated-http"},
-		{"agent --insecure plaintext-xds", 2, `--insecure: "plaintext-xds" is not a risk: name one or more of unauthenticated-xds, unauthenticated-http`},
-		{"agent --xds-cert cert.pem", 2, "--xds-cert and --xds-key go together"},
+		{"bare-agent --hub 127.0.0.1:1 --http-addr 127.0.0.1:0", 1, "the agent has no certificate: create a join token with `meshwright cluster token CLUSTER`, and start the agent with it"},
+		{"agent --join-token a --join-token-file text", 2, "--join-token and --join-token-file are mutually exclusive"},
+		{"agent --http-addr :0", 2, "--http-addr: other machines could reach :0 without authentication: restrict access to istiods and your monitoring, and accept the risk with --insecure unauthenticated-http"},
+		{"agent --insecure plaintext-xds", 2, `--insecure: unknown risk "plaintext-xds": specify one or more of unauthenticated-xds, unauthenticated-http`},
+		{"agent --xds-cert cert.pem", 2, "--xds-cert and --xds-key must be specified together"},
 		{"agent --xds-cert cert.pem --xds-key other-key.pem", 2, "--xds-cert and --xds-key: tls: private key does not match public key"},
 		{"agent --istiod istiod", 2, `--istiod: "istiod" is not the URL of a monitoring port, such as http://istiod.istio-system:15014`},
 		{"agent --log-level loud", 2, `--log-level "loud": must be debug, info, warn or error`},
 		{"agent --join-token text", 1, "the join token does not end with the fingerprint that identifies the hub: copy the whole token"},
-		{"agent --join-token text:PIN", 1, "the hub refuses the join token: this is not a join token: `meshwright cluster token PROVIDER/CLUSTER` makes one, and a shared token needs the cluster's name in the place of its *"},
-		{"agent --join-token edge/shop-1/UNKNOWN:PIN", 1, "the hub refuses the join token: the join token is not known: it is old, or it was revoked, or its cluster was deleted: make a new one"},
+		{"agent --join-token text:PIN", 1, "the hub rejected the join token: invalid join token: create one with `meshwright cluster token CLUSTER`; in a shared token, replace * with the cluster's name"},
+		{"agent --join-token edge/shop-1/UNKNOWN:PIN", 1, "the hub rejected the join token: unknown join token: it is old or was revoked, or its cluster was deleted: create a new token"},
 		{"agent --state-secret state", 1, "--state-secret requires access to Kubernetes: run the agent in a pod, or set --kubeconfig"},
 		{"agent --data-dir text", 1, "--data-dir: mkdir text: not a directory"},
-		{"agent --data-dir damaged-agent", 1, "damaged-agent/identity.pem can't be used: it is not complete: remove it, and start the agent with a new join token"},
+		{"agent --data-dir damaged-agent", 1, "damaged-agent/identity.pem can't be used: the file is incomplete: remove it, and start the agent with a new join token"},
 		{"agent --data-dir JOINED --http-addr BUSY", 1, "listen for HTTP: listen tcp BUSY: bind: address already in use"},
 		{"agent --data-dir JOINED --xds-addr BUSY", 1, "listen for xDS: listen tcp BUSY: bind: address already in use"},
 		{"agent --data-dir JOINED --xds-tls-addr BUSY --xds-cert cert.pem --xds-key key.pem", 1, "listen for xDS over TLS: listen tcp BUSY: bind: address already in use"},
 
 		{"install", 2, "accepts 1 arg(s), received 0\nSee `meshwright install --help`."},
-		{"install a/b/c", 2, `"a/b/c" is no cluster: give a name such as shop-1, or with its provider acme/shop-1`},
+		{"install a/b/c", 2, `invalid cluster name "a/b/c": specify a name such as shop-1, or acme/shop-1 to include the provider`},
 		{"install edge/shop-1 --channel some", 2, `--channel "some": must be bundle-only or all`},
-		{"install edge/shop-1 --interval 0s", 2, "--interval must be more than 0, is 0s"},
-		{"install edge/shop-1 --kube-context other", 2, `--kubeconfig and --kube-context name no Kubernetes cluster: context "other" does not exist`},
+		{"install edge/shop-1 --interval 0s", 2, "--interval must be greater than 0, got 0s"},
+		{"install edge/shop-1 --kube-context other", 2, `no Kubernetes cluster is configured; check --kubeconfig and --kube-context: context "other" does not exist`},
 		{"install edge/shop-1 --server hub.example", 2, `--server "hub.example": must be a URL such as http://127.0.0.1:9018`},
 		{"install edge/shop-1 --cluster-configuration text", 2, "--cluster-configuration text: yaml: line 1: did not find expected ',' or '}'"},
-		{"install edge/shop-1 --once --server http://127.0.0.1:1", 3, "no answer from http://127.0.0.1:1: dial tcp 127.0.0.1:1: connect: connection refused\nStart a server with `meshwright server`, or name another one with --server or MESHWRIGHT_SERVER."},
-		{"install edge/shop-1 --once", 3, "read the ConfigMap default/meshwright-installer, which lists the installed objects: no answer from the Kubernetes API server 127.0.0.1:1: dial tcp 127.0.0.1:1: connect: connection refused"},
-		{"install edge/unknown --once", 1, "404 Not Found: cluster edge/unknown not found\n(request id *)"},
+		{"install edge/shop-1 --once --server http://127.0.0.1:1", 3, "no response from http://127.0.0.1:1: dial tcp 127.0.0.1:1: connect: connection refused\nStart a hub with `meshwright server`, or specify another hub with --server or MESHWRIGHT_SERVER."},
+		{"install edge/shop-1 --once", 3, "read the ConfigMap default/meshwright-installer, which lists the installed objects: no response from the Kubernetes API server 127.0.0.1:1: dial tcp 127.0.0.1:1: connect: connection refused"},
+		{"install edge/unknown --once", 1, "404 Not Found: cluster unknown not found\n(request id *)"},
 
 		{"recover --data-dir missing", 1, "recover missing: stat missing/raft.db: no such file or directory"},
-		{"recover --data-dir IN_USE", 1, "recover IN_USE: the data directory IN_USE is in use by another process: stop that one, or name another directory"},
-		{"recover --data-dir damaged", 1, "recover damaged: open log: the log is damaged: damaged/raft.db is damaged: byte 0 is not the beginning of a meta page of bolt. This node serves nothing of it. If the store has other members, start this node with an empty data directory and --replace, and it gets everything from them; if not, restore a backup into an empty one. `bbolt check damaged/raft.db` shows more"},
-		{"recover --data-dir encrypted", 1, "recover encrypted: encrypted can't be read: it is encrypted with key *: name the file that holds the key by --encryption-key-file"},
+		{"recover --data-dir IN_USE", 1, "recover IN_USE: the data directory IN_USE is in use by another process: stop that process, or specify another directory"},
+		{"recover --data-dir damaged", 1, "recover damaged: open log: the log is damaged: damaged/raft.db is damaged: no valid bolt meta page at offset 0. This node will not serve any of its data. If the store has other members, start this node with an empty data directory and --replace to copy the data from them; otherwise, restore a backup into an empty data directory. Run `bbolt check damaged/raft.db` for details"},
+		{"recover --data-dir encrypted", 1, "recover encrypted: encrypted can't be read: the data is encrypted with key *: specify the file that contains the key with --encryption-key-file"},
 		{"recover --data-dir encrypted --encryption-key-file missing", 2, "--encryption-key-file: read encryption keys: open missing: no such file or directory"},
 	} {
 		t.Run(c.line, func(t *testing.T) {

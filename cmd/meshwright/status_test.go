@@ -11,8 +11,8 @@ import (
 // TestAgentStatus prints the objects that istiods do not use, for the fleet and for one cluster.
 func TestAgentStatus(t *testing.T) {
 	fleet := startServer(t, 200, "application/json", `{"revision":7,"builtRevision":7,"clusters":{"total":3,"connected":3,"needsAttention":3},"needsAttention":[
-		{"cluster":"edge/a","sync":{"state":"Rejected","message":"istiod does not use 3 of 40 objects"},"health":{"state":"Degraded","message":"DNS capture is off"}},{"cluster":"edge/b","sync":{"state":"Pending"},"health":{"state":"Unknown","message":"no agent reports on the cluster"},"lag":{"types":1,"oldestRevision":6}}]}`)
-	cluster := startServer(t, 200, "application/json", `{"cluster":"edge/a","sync":{"state":"Rejected","message":"istiod does not use 3 of 40 objects"},"health":{"state":"Degraded","message":"DNS capture is off"},"revision":7,"delivery":"xds","connectivity":"Connected","since":"2026-01-02T03:04:05Z","agent":{
+		{"cluster":"edge/a","sync":{"state":"Rejected","message":"istiod is not using 3 of 40 objects"},"health":{"state":"Degraded","message":"DNS capture is disabled"}},{"cluster":"edge/b","sync":{"state":"Pending"},"health":{"state":"Unknown","message":"no agent is reporting for the cluster"},"lag":{"types":1,"oldestRevision":6}}]}`)
+	cluster := startServer(t, 200, "application/json", `{"cluster":"edge/a","sync":{"state":"Rejected","message":"istiod is not using 3 of 40 objects"},"health":{"state":"Degraded","message":"DNS capture is disabled"},"revision":7,"delivery":"xds","connectivity":"Connected","since":"2026-01-02T03:04:05Z","agent":{
 		"version":"1.4.0","revision":7,"at":"2026-01-02T03:04:06Z","istiods":[{"name":"10.0.0.7:15014","version":"1.29.6","proxies":9,"syncedProxies":8}],"objects":40,"used":37,
 		"unused":[{"kind":"Gateway","namespace":"shop","name":"web","state":"Shadowed","message":"another one is there"}]}}`)
 	for url, want := range map[string]string{
@@ -21,15 +21,15 @@ CLUSTERS   CONNECTED   DISCONNECTED   NEVER SEEN   BEHIND   WITH PROBLEMS   REVI
 3          3           0              0            0        0               7          7
 
 NEEDS ATTENTION   SYNC       HEALTH     BEHIND SINCE REVISION   MESSAGE
-edge/a            Rejected   Degraded   -                       istiod does not use 3 of 40 objects; DNS capture is off
-edge/b            Pending    Unknown    6                       -
+a                 Rejected   Degraded   -                       istiod is not using 3 of 40 objects; DNS capture is disabled
+b                 Pending    Unknown    6                       -
 and 1 more
 `,
 		cluster: `
 CLUSTER   CONNECTIVITY   SINCE                  DELIVERY   REVISION   SYNC       HEALTH     MESSAGE
-edge/a    Connected      2026-01-02T03:04:05Z   xds        7          Rejected   Degraded   istiod does not use 3 of 40 objects; DNS capture is off
+a         Connected      2026-01-02T03:04:05Z   xds        7          Rejected   Degraded   istiod is not using 3 of 40 objects; DNS capture is disabled
 
-AGENT   REVISION   REPORTED               OBJECTS   USED   HELD BACK
+AGENT   REVISION   REPORTED               OBJECTS   USED   UPDATES PAUSED
 1.4.0   7          2026-01-02T03:04:06Z   40        37     -
 
 ISTIOD           RELEASE   PROXIES   UP TO DATE

@@ -41,8 +41,8 @@ func TestSystemdUnitResistsStranger(t *testing.T) {
 	attackXDS(t, config)
 }
 
-// startDeployed starts a node with the settings of a deployment, but alone, on loopback, and with
-// the files of an authority in the place of those that the settings name.
+// startDeployed starts a node with a deployment's settings, except that the node runs alone, listens on
+// loopback, and uses certificates from authority instead of the files that the settings name.
 func startDeployed(t *testing.T, c node.Config, authority *accesstest.CA) *node.Node {
 	t.Helper()
 	cert, key := authority.ServerFiles("shop-1.edge.example")
@@ -112,9 +112,10 @@ func attackXDS(t *testing.T, config node.Config) {
 	if got := protocols(); got != nil {
 		t.Errorf("the cluster has the connections %v", got)
 	}
-	wait.ForText(t, wait.Limit, "Progressing; it waits for edge/shop-1", func() string { return run("", "rollout", "status", "2") })
+	wait.ForText(t, wait.Limit, "Progressing; waiting for shop-1", func() string { return run("", "rollout", "status", "2") })
 
-	// The record alone opens the cluster, and then a rejection counts.
+	// Setting allowUnauthenticated in the cluster record is enough to admit unauthenticated clients, and their
+	// rejections then take effect.
 	run(strings.Replace(strings.Split(fleet, "\n---\n")[1], "\n  authorities:", "\n  allowUnauthenticated: true\n  authorities:", 1), "apply", "-f", "-")
 	reject := func(stranger *xdstest.Istiod) {
 		stranger.Send(&discovery.DiscoveryRequest{TypeUrl: routes, ResponseNonce: stranger.Next().Nonce, ErrorDetail: &rpcstatus.Status{Message: "no"}})
@@ -124,14 +125,14 @@ func attackXDS(t *testing.T, config node.Config) {
 	}
 	wait.True(t, "the rollout rolls back", func() bool {
 		for _, stranger := range strangers {
-			if len(stranger.Responses) > 0 { // the first response may have been from before the rollout
+			if len(stranger.Responses) > 0 { // the first response may predate the rollout
 				reject(stranger)
 			}
 		}
 		return strings.Contains(get("/v2/rollouts/2").Body, `"phase":"Roll`)
 	})
 
-	// The agent gets in, and ends that.
+	// The agent can still connect, and the unauthenticated streams are then closed.
 	startProcess(t, t.TempDir(), nil, "agent", "--hub", n.XDSTLSAddr(), "--xds-addr", "127.0.0.1:0", "--http-addr", "127.0.0.1:0",
 		"--join-token", run("", "cluster", "token", "edge/shop-1"))
 	for _, stranger := range strangers {

@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 )
 
-// notifySocket is a socket like the one at which systemd hears of its services.
+// notifySocket simulates the socket on which systemd receives notifications from its services.
 type notifySocket struct {
 	*net.UnixConn
 	path string
@@ -29,7 +29,7 @@ func listenForNotifications(t *testing.T) notifySocket {
 	return notifySocket{conn, path}
 }
 
-// next returns the next message, or "" if none comes in time.
+// next returns the next message, or "" if none arrives within timeout.
 func (s notifySocket) next(t *testing.T, timeout time.Duration) string {
 	t.Helper()
 	if err := s.SetReadDeadline(time.Now().Add(timeout)); err != nil {
@@ -43,8 +43,8 @@ func (s notifySocket) next(t *testing.T, timeout time.Duration) string {
 	return string(message[:n])
 }
 
-// startUnderSystemd starts a command of the program as a unit of Type=notify does, and
-// returns once it has logged a message.
+// startUnderSystemd starts a command as a systemd unit with Type=notify would, and waits until the command logs
+// message.
 func startUnderSystemd(t *testing.T, s notifySocket, message string, args ...string) *program {
 	t.Helper()
 	p := startProcess(t, t.TempDir(), cli.Environment{"NOTIFY_SOCKET": s.path, "WATCHDOG_USEC": "400000"}, args...)
@@ -52,8 +52,8 @@ func startUnderSystemd(t *testing.T, s notifySocket, message string, args ...str
 	return p
 }
 
-// followProcess checks that systemd hears that a process is ready, again and again that it
-// is alive, and that it stops.
+// followProcess checks that p notifies systemd when it is ready, sends repeated watchdog notifications, and
+// notifies systemd when it stops.
 func followProcess(t *testing.T, socket notifySocket, p *program) {
 	t.Helper()
 	for _, want := range []string{"READY=1", "WATCHDOG=1", "WATCHDOG=1"} {
@@ -70,7 +70,7 @@ func followProcess(t *testing.T, socket notifySocket, p *program) {
 	}
 }
 
-// TestNotifySystemd checks the notifications of a server whose callers need certificates.
+// TestNotifySystemd checks the notifications of a server that requires client certificates.
 func TestNotifySystemd(t *testing.T) {
 	socket, authority := listenForNotifications(t), accesstest.NewCA(t)
 	cert, key := authority.ServerFiles("hub-1.example")
@@ -83,8 +83,8 @@ func TestNotifySystemdAgent(t *testing.T) {
 	followProcess(t, socket, startUnderSystemd(t, socket, "the agent has joined", h.agentArgs("--join-token", h.newToken("edge/shop-1"))...))
 }
 
-// TestNotifySystemdNotReady checks that a server does not call itself ready, or alive,
-// while it waits for a store that it can join.
+// TestNotifySystemdNotReady checks that a server sends no readiness or watchdog notifications while it is
+// waiting to join a store.
 func TestNotifySystemdNotReady(t *testing.T) {
 	socket := listenForNotifications(t)
 	server := startUnderSystemd(t, socket, "node started", serverArgs("--join", "127.0.0.1:1")...)

@@ -35,13 +35,13 @@ var symptoms = []symptom{
 	{section: "A cluster stays `Pending`", provoke: provokePendingType},
 
 	{section: "A cluster is `Unverified`", row: "no istiod is connected to the agent", provoke: provokeMissingIstiod},
-	{section: "A cluster is `Unverified`", row: "the istiod has not acknowledged, or has rejected, its objects", provokedBy: "test TestAgentWithoutReadBack"},
+	{section: "A cluster is `Unverified`", row: "the istiod at … has not acknowledged (or has rejected) its … objects", provokedBy: "test TestAgentWithoutReadBack"},
 	{section: "A cluster is `Unverified`", row: "the agent can't read istiod's configuration", provokedBy: "test TestAgentWithFailingReadBack"},
-	{section: "A cluster is `Unverified`", row: "the agent serves only some of the istiods", provokedBy: "test TestReplicasBehindAgent"},
-	{section: "A cluster is `Unverified`", row: "`--istiod` leads to only some of the istiods", provokedBy: "test TestReplicasBehindAgent"},
-	{section: "A cluster is `Unverified`", row: "istiod has surplus objects", provokedBy: "test TestReplicasBehindAgent"},
-	{section: "A cluster is `Unverified`", row: "the cluster's agent has never reported, or not since a time", provokedBy: "clusters/delivery TestClusterStates"},
-	{section: "A cluster is `Unverified`", row: "the agent only relays", provokedBy: "test/kubernetes TestAgent"},
+	{section: "A cluster is `Unverified`", row: "the cluster has N istiods, but the agent serves only M", provokedBy: "test TestReplicasBehindAgent"},
+	{section: "A cluster is `Unverified`", row: "`--istiod` resolves to only M", provokedBy: "test TestReplicasBehindAgent"},
+	{section: "A cluster is `Unverified`", row: "istiod has N extraneous objects", provokedBy: "test TestReplicasBehindAgent"},
+	{section: "A cluster is `Unverified`", row: "the cluster's agent has never reported istiod's status", provokedBy: "clusters/delivery TestClusterStates"},
+	{section: "A cluster is `Unverified`", row: "the agent only relays xDS", provokedBy: "test/kubernetes TestAgent"},
 	{section: "A cluster is `Unverified`", row: "no installer has reported", provokedBy: "clusters/delivery TestClusterStates"},
 
 	{section: "A cluster is `Degraded`", provokedBy: "test/pods TestPods"},
@@ -66,52 +66,52 @@ var symptoms = []symptom{
 	{section: "A cluster is `Degraded`", row: "`Release`, `Revision`, `RootNamespace`, `ClusterDomain`, `TrustDomain`, `DualStack`, `Network`, `Locality`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`Clock`", provokedBy: "clusters/health TestFindings"},
 
-	{section: "It is acknowledged, and the call still fails", provoke: provokeUnplacedClient},
-	{section: "It is acknowledged, and the call still fails", row: "`403 RBAC: access denied`", provokedBy: "test/traffic TestSymptoms"},
-	{section: "It is acknowledged, and the call still fails", row: "`503 UH`", provokedBy: "test/traffic TestSymptoms"},
-	{section: "It is acknowledged, and the call still fails", row: "`503 UF`", provokedBy: "test/traffic TestSymptoms"},
-	{section: "It is acknowledged, and the call still fails", row: "the host can't be resolved", provokedBy: "test/traffic TestSymptoms"},
+	{section: "A call fails although the clusters are in sync", provoke: provokeUnplacedClient},
+	{section: "A call fails although the clusters are in sync", row: "`403 RBAC: access denied`", provokedBy: "test/traffic TestSymptoms"},
+	{section: "A call fails although the clusters are in sync", row: "`503 UH`", provokedBy: "test/traffic TestSymptoms"},
+	{section: "A call fails although the clusters are in sync", row: "`503 UF`", provokedBy: "test/traffic TestSymptoms"},
+	{section: "A call fails although the clusters are in sync", row: "The host name can't be resolved", provokedBy: "test/traffic TestSymptoms"},
 
 	{section: "An agent does not become ready", row: "the agent has no certificate", provoke: provokeMissingCertificate},
-	{section: "An agent does not become ready", row: "the hub refuses the join token", provoke: provokeRevokedToken},
-	{section: "An agent does not become ready", row: "the agent waits for `meshwright cluster approve`", provokedBy: "cmd/meshwright TestRefusedAgent"},
+	{section: "An agent does not become ready", row: "the hub rejected the join token", provoke: provokeRevokedToken},
+	{section: "An agent does not become ready", row: "the agent is waiting for `meshwright cluster approve`", provokedBy: "cmd/meshwright TestRefusedAgent"},
 	{section: "An agent does not become ready", row: "the agent can't join yet", provoke: provokeFailingJoin},
-	{section: "An agent does not become ready", row: "no hub serves the agent", provoke: provokeDamagedConfiguration},
-	{section: "An agent reaches no hub", provoke: provokeLostHub},
-	{section: "An agent holds an update back", provoke: provokeHeldBackUpdate},
+	{section: "An agent does not become ready", row: "not connected to a hub", provoke: provokeDamagedConfiguration},
+	{section: "An agent can't reach the hub", provoke: provokeLostHub},
+	{section: "An agent has paused updates", provoke: provokePausedUpdate},
 	{section: "An agent can't use its stored configuration", provoke: provokeDamagedConfiguration},
 
-	{section: "A write is refused", row: "404", provoke: provokeMissingParent},
-	{section: "A write is refused", row: "409", provoke: provokeConflict},
-	{section: "A write is refused", row: "409 that asks for `--confirm`", provokedBy: "intentapi TestGuardedWrites"},
-	{section: "A write is refused", row: "412", provoke: provokeStaleWrite},
-	{section: "A write is refused", row: "422", provoke: provokeInvalidResource},
-	{section: "A write is refused", row: "503 with `\"outcome\": \"unknown\"`", provokedBy: "intentapi TestStoreErrors"},
-	{section: "Writes answer 503 on all nodes", provoke: provokeLostMajority},
+	{section: "A write is rejected", row: "404", provoke: provokeMissingParent},
+	{section: "A write is rejected", row: "409", provoke: provokeConflict},
+	{section: "A write is rejected", row: "409 that asks for `--confirm`", provokedBy: "intentapi TestGuardedWrites"},
+	{section: "A write is rejected", row: "412", provoke: provokeStaleWrite},
+	{section: "A write is rejected", row: "422", provoke: provokeInvalidResource},
+	{section: "A write is rejected", row: "503 with `\"outcome\": \"unknown\"`", provokedBy: "intentapi TestStoreErrors"},
+	{section: "Writes fail with 503 on all nodes", provoke: provokeLostMajority},
 	{section: "A node does not start", provokedBy: "cmd/meshwright TestFailedStart"},
 	{section: "A member is missing", provoke: provokeMissingMember},
 	{section: "Members have diverged", provokedBy: "raftstore TestDivergedMembers"},
-	{section: "Another store answers", provoke: provokeOtherStore},
+	{section: "The nodes belong to different stores", provoke: provokeOtherStore},
 	{section: "The store may have been replaced", provokedBy: "cmd/meshwright/simulation TestSimulation"},
 
-	{section: "An istiod refuses a configuration", provoke: provokeRejection},
-	{section: "An istiod does not use an object", row: "`Dropped`, its release does not know the kind or the field", provokedBy: "clusters/istiod TestReasons"},
+	{section: "An istiod rejects a configuration", provoke: provokeRejection},
+	{section: "An istiod does not use an object", row: "`Dropped`, because istiod doesn't support the kind or a field", provokedBy: "clusters/istiod TestReasons"},
 	{section: "An istiod does not use an object", row: "`Dropped`, for another reason", provokedBy: "test TestUnusedObjects"},
-	{section: "An istiod does not use an object", row: "`Dropped`, the istiod has none of the objects", provokedBy: "clusters/istiod TestReasons"},
+	{section: "An istiod does not use an object", row: "`Dropped`, because the istiod has none of the objects", provokedBy: "clusters/istiod TestReasons"},
 	{section: "An istiod does not use an object", row: "`Shadowed`", provokedBy: "test TestUnusedObjects"},
 
 	{section: "An object was repaired", provokedBy: "test/kubernetes TestAgent"},
-	{section: "An installer fails", row: "the cluster does not have this kind", provoke: provokeInstallerFailure("PeerAuthentication", "the cluster does not have this kind")},
-	{section: "An installer fails", row: "a tool has other values in a field", provokedBy: "test/kubernetes TestInstaller"},
-	{section: "An installer fails", row: "the object has fields that change its effect", provokedBy: "test/kubernetes TestAgent"},
+	{section: "An installer fails", row: "the cluster does not support this kind", provoke: provokeInstallerFailure("PeerAuthentication", "the cluster does not support this kind")},
+	{section: "An installer fails", row: "conflict with TOOL on FIELDS", provokedBy: "test/kubernetes TestInstaller"},
+	{section: "An installer fails", row: "the object has fields from TOOL that change its effect", provokedBy: "test/kubernetes TestAgent"},
 	{section: "An installer fails", row: "`forbidden`", provoke: provokeInstallerFailure("Namespace", "forbidden")},
-	{section: "An installer fails", row: "the object stays, although the bundle lacks it", provokedBy: "test/kubernetes TestInstallOnce"},
+	{section: "An installer fails", row: "the object is no longer in the bundle, but is kept", provokedBy: "test/kubernetes TestInstallOnce"},
 
-	{section: "An intent is not given to a cluster", provoke: provokeGenerationProblem},
+	{section: "A cluster is `Incomplete`", provoke: provokeGenerationProblem},
 	{section: "An external name is not published", provoke: provokeUnreachableNameServer},
 	{section: "An external generator fails", provoke: provokeUnreachableGenerator},
 	{section: "A node's clock is wrong", provokedBy: "raftstore TestLeaderWithWrongClock"},
-	{section: "An orchestrator does not know of a node", provoke: provokeUnreachableOrchestrator},
+	{section: "An orchestrator has not received a node's event", provoke: provokeUnreachableOrchestrator},
 	{section: "A disk is full or slow", provokedBy: "test/faults TestFullDisk"},
 	{section: "Backups fail", provoke: provokeFailingBackup},
 	{section: "A certificate is about to expire", provoke: provokeCertificateRenewal},
@@ -233,7 +233,7 @@ func provokeUnreadyNode(t *testing.T) {
 
 	own := process.FreeAddr(t)
 	s = launchServer(t, "--raft-addr", own, "--bootstrap-expect", "3", "--join", own+",127.0.0.1:1,127.0.0.1:2")
-	waitForPage(t, s.url+"/readyz", "only 1 of the 3 nodes that --join names answer")
+	waitForPage(t, s.url+"/readyz", "only 1 of the 3 nodes listed in --join responded")
 	s.waitForLog("127.0.0.1:2", "connection refused")
 }
 
@@ -259,7 +259,7 @@ func provokeOtherStore(t *testing.T) {
 	first, dir := startReadyServer(t), t.TempDir()
 	_, addr, _ := strings.Cut(first.waitForLog("store opened")["addr"].(string), "@")
 	createStore(t, dir)
-	launchServer(t, "--data-dir", dir, "--join", addr).waitForLog("another store answers", `"store":`, `"other":`, addr)
+	launchServer(t, "--data-dir", dir, "--join", addr).waitForLog("found another store", `"store":`, `"other":`, addr)
 }
 
 const gatewayType = "networking.istio.io/v1/Gateway"
@@ -276,15 +276,15 @@ func provokeUnknownAuthority(t *testing.T) {
 	s := startExample(t)
 	subscribeToGateways(t, s, "misspelled.edge.example")
 	s.waitForLog("stream not served", "misspelled.edge.example")
-	s.waitForOutput(shopStatus, "edge/shop-1", "NeverSeen")
+	s.waitForOutput(shopStatus, "shop-1", "NeverSeen")
 }
 
 func provokePendingType(t *testing.T) {
 	s := startExample(t)
 	subscribeToGateways(t, s, "shop-1.edge.example")
-	s.waitForOutput(shopStatus, "edge/shop-1", " Connected")
+	s.waitForOutput(shopStatus, "shop-1", " Connected")
 	s.waitForOutput(shopStatus, "AuthorizationPolicy", "Pending")
-	s.waitForOutput([]string{"status", exampleService}, "edge/shop-1", "Pending")
+	s.waitForOutput([]string{"status", exampleService}, "shop-1", "Pending")
 }
 
 func provokeRejection(t *testing.T) {
@@ -297,13 +297,13 @@ func provokeRejection(t *testing.T) {
 func provokeMissingIstiod(t *testing.T) {
 	h := startHub(t)
 	h.startAgent(t.TempDir(), nil, "--join-token", h.newToken("edge/shop-1"))
-	waitForLine(t, func() string { return h.mustRun("", "status") }, "edge/shop-1", "Unverified", "no istiod is connected to the agent")
+	waitForLine(t, func() string { return h.mustRun("", "status") }, "shop-1", "Unverified", "no istiod is connected to the agent")
 }
 
 func provokeUnplacedClient(t *testing.T) {
 	s := startExample(t)
 	s.apply("anchor: " + exampleService + "/clients/cart\nspec: {app: cart, appLabel: app=cart, serviceName: cart, serviceAccount: cart, namespaces: [], cidrs: []}\n")
-	s.waitForOutput([]string{"status", exampleService}, "its app cart is placed on no registered cluster")
+	s.waitForOutput([]string{"status", exampleService}, "app cart is not placed on any registered cluster")
 	for _, text := range []string{"catalog.shop.mesh.internal", "192.0.2.10", "15443"} {
 		s.waitForOutput([]string{"bundle", "edge/shop-2", "--kinds", "ServiceEntry"}, text)
 	}
@@ -318,19 +318,19 @@ func provokeRevokedToken(t *testing.T) {
 	h := startHub(t)
 	token := h.newToken("edge/shop-1")
 	h.revoke("edge/shop-1")
-	checkFailure(t, h.startAgent(t.TempDir(), nil, "--join-token", token).wait(), cli.ExitRefused, "the hub refuses the join token", "it was revoked")
+	checkFailure(t, h.startAgent(t.TempDir(), nil, "--join-token", token).wait(), cli.ExitRefused, "the hub rejected the join token", "was revoked")
 }
 
 func provokeFailingJoin(t *testing.T) {
 	h := startHub(t)
 	for reason, flags := range map[string][]string{
-		"connection refused":                        {"--hub", "127.0.0.1:1"},
-		"does not look like a TLS handshake":        {"--hub", h.node.XDSAddr()},
-		"the hub does not have the agent authority": {"--hub", startHub(t).addr},
+		"connection refused":                 {"--hub", "127.0.0.1:1"},
+		"does not look like a TLS handshake": {"--hub", h.node.XDSAddr()},
+		"the hub does not have the agent CA": {"--hub", startHub(t).addr},
 	} {
 		p := startProcess(t, t.TempDir(), nil, append([]string{"agent", "--http-addr", "127.0.0.1:0", "--join-token", h.newToken("edge/shop-1")}, flags...)...)
 		p.waitForLog("the agent can't join yet", reason)
-		waitForPage(t, "http://"+p.waitForLog("HTTP is served")["addr"].(string)+"/readyz", "the agent can't join yet", reason)
+		waitForPage(t, "http://"+p.waitForLog("serving HTTP")["addr"].(string)+"/readyz", "the agent can't join yet", reason)
 	}
 }
 
@@ -340,8 +340,8 @@ func provokeDamagedConfiguration(t *testing.T) {
 	h.stop()
 	replaceFile(t, filepath.Join(dir, "agent-data/edge/shop-1/last-known-good"), "damaged")
 	r := h.startAgent(dir, nil)
-	r.waitForLog("no hub serves the agent", "connection refused")
-	waitForPage(t, r.url+"/readyz", "not ready", "the stored configuration can't be used: the file is damaged", "no hub serves the agent")
+	r.waitForLog("not connected to a hub", "connection refused")
+	waitForPage(t, r.url+"/readyz", "not ready", "the stored configuration can't be used: the file is damaged", "not connected to a hub")
 	h.start()
 	r.waitUntilReady()
 }
@@ -356,7 +356,7 @@ func provokeLostHub(t *testing.T) {
 	r.waitUntilReady()
 }
 
-func provokeHeldBackUpdate(t *testing.T) {
+func provokePausedUpdate(t *testing.T) {
 	h := startHub(t)
 	r := h.startAgent(h.joinAgent(), nil)
 	waitForPage(t, r.url+"/status", `"connected":true`)
@@ -372,14 +372,14 @@ func provokeHeldBackUpdate(t *testing.T) {
 		t.Fatal(err)
 	}
 	restored := h.mustRun("", "restore", "--store", store, backup)
-	if !strings.Contains(restored, "warning: an agent that has later changes keeps them") {
+	if !strings.Contains(restored, "warning: an agent that received changes after the backup was taken keeps those changes") {
 		t.Errorf("restore prints\n%s", restored)
 	}
 	const remedy = "meshwright cluster accept"
-	waitForPage(t, r.url+"/status", "is held back", remedy, `"resources":0`)
-	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "is held back", remedy)
+	waitForPage(t, r.url+"/status", "an update needs approval", remedy, `"resources":0`)
+	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "an update needs approval", remedy)
 	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "created", "Gateway")
-	h.mustRun("", "cluster", "accept", "--held")
+	h.mustRun("", "cluster", "accept", "--paused")
 	waitForPage(t, r.url+"/status", `"resources":7`)
 }
 
@@ -415,7 +415,7 @@ func provokeInstallerFailure(kind, reason string) func(*testing.T) {
 		s := startReadyServer(t)
 		s.apply(bundledService)
 		got := s.run("", "install", "edge/a", "--once", "--kubeconfig", startRestrictedAPIServer(t))
-		checkFailure(t, got, cli.ExitRefused, "objects failed")
+		checkFailure(t, got, cli.ExitRefused, "failed to install")
 		s.waitForOutput([]string{"status", "edge/a"}, kind, reason)
 	}
 }
@@ -437,14 +437,14 @@ spec: {dns: {provider: rfc2136, zone: example.com}, gateways: [{name: ingressgat
 anchor: ` + exampleService + `
 spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, protocol: HTTP, externalSupport: true, externalName: catalog.example.com}
 `)
-	s.waitForOutput([]string{"status", exampleService}, "catalog.example.com", "Pending", "can't be reached")
+	s.waitForOutput([]string{"status", exampleService}, "catalog.example.com", "Pending", "is unreachable")
 }
 
 func provokeUnreachableGenerator(t *testing.T) {
 	s := startExample(t)
 	s.apply("anchor: /v2/generators/logs\nspec: {host: 127.0.0.1, port: 1}\n")
-	s.waitForOutput([]string{"status", "/v2/generators/logs"}, "edge/shop-1", "Incomplete")
-	s.waitForOutput([]string{"status", "/v2/generators/logs"}, "it can't be reached")
+	s.waitForOutput([]string{"status", "/v2/generators/logs"}, "shop-1", "Incomplete")
+	s.waitForOutput([]string{"status", "/v2/generators/logs"}, "the generator is unreachable")
 }
 
 func provokeUnreachableOrchestrator(t *testing.T) {
@@ -477,7 +477,7 @@ func provokeCertificateRenewal(t *testing.T) {
 	}
 	newCert, newKey := authority.ServerFiles()
 	replaceFile(t, cert, testfile.Read(t, newCert))
-	waitForEach("the changed certificate files can't be used: the old ones stay in use")
+	waitForEach("failed to load the changed certificate files; still using the previous ones")
 	replaceFile(t, key, testfile.Read(t, newKey))
 	waitForEach("certificate files reloaded")
 }

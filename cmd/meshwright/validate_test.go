@@ -35,8 +35,9 @@ func extractYAML(t *testing.T, file string) (paths []string) {
 	return paths
 }
 
-// TestValidateAgreesWithServer gives the same files to validate and to a dry run on an empty node. Both must accept or refuse
-// them. Validate must report each error of the server at the same line, and the same warnings.
+// TestValidateAgreesWithServer passes the same files to the validate command and to a dry run on an empty node.
+// Both must agree on whether the files are accepted. The validate command must report each of the node's errors
+// at the same line, and the same warnings.
 func TestValidateAgreesWithServer(t *testing.T) {
 	server := "http://" + mustStart(t).RESTAddr()
 	example := repository.Path(t, "deploy/example/fleet.yaml")
@@ -56,8 +57,8 @@ func TestValidateAgreesWithServer(t *testing.T) {
 		if want.Code != cli.ExitOK {
 			refused++
 			for _, m := range located.FindAllStringSubmatch(want.Stderr, -1) {
-				lacksParent := strings.Contains(m[2], " does not exist: ") || strings.HasSuffix(m[2], "add a document of the kind Group")
-				isOrphan := lacksParent && strings.Contains(got.Stdout, " is in none of the files")
+				lacksParent := strings.Contains(m[2], " does not exist: ") || strings.HasSuffix(m[2], " not found: create it first") || strings.HasSuffix(m[2], "add a Group document")
+				isOrphan := lacksParent && strings.Contains(got.Stdout, " is not described in any file")
 				if !isOrphan && !regexp.MustCompile(regexp.QuoteMeta(m[1])+".*"+regexp.QuoteMeta(m[2])).MatchString(got.Stdout+got.Stderr) {
 					fail("validate lacks " + m[0])
 				}
@@ -76,7 +77,8 @@ func TestValidateAgreesWithServer(t *testing.T) {
 		}
 	}
 
-	// The example has a cluster, a group and a service, so validate assumes none.
+	// The example defines a cluster, a group and a service, so validate does not have to assume that any of
+	// them exist.
 	for _, archive := range []string{"testdata/script/refusals.txtar", "testdata/conflicts.txtar"} {
 		for _, file := range extractYAML(t, archive) {
 			compare("", "-f", file, "-f", example)
@@ -112,7 +114,7 @@ func TestValidateAgreesWithServer(t *testing.T) {
 	}
 }
 
-// TestValidateExport checks an export, in which a fingerprint stands for a private key.
+// TestValidateExport validates an export, in which private keys are replaced by fingerprints.
 func TestValidateExport(t *testing.T) {
 	server, keys := "--server=http://"+mustStart(t).RESTAddr(), fleettest.KeyPair()
 	mustRun(t, fmt.Sprintf(`
@@ -124,9 +126,9 @@ func TestValidateExport(t *testing.T) {
   spec: {port: 80, protocol: HTTP, externalSupport: true, external: {externalCerts: {serviceCertificate: %s, servicePrivateKey: %s}}}
 `, keys.ServiceCertificate, keys.ServicePrivateKey), nil, "apply", server, "-f", "-")
 	got := mustRun(t, mustRun(t, "", nil, "export", server), nil, "validate", "--strict", "-f", "-")
-	want := "not checked: PLACE: the certificates, because only the server has the key of this fingerprint\n" +
-		"The 4 objects could be checked only in part, with no error and 0 warnings.\n"
-	got, _, _ = strings.Cut(regexp.MustCompile(`\(stdin\):\d+ \(document \d+\)`).ReplaceAllString(got, "PLACE"), "Only a server")
+	want := "not checked: PLACE: the certificates, because the private key is given as a fingerprint and only the hub has the key\n" +
+		"Partially validated 4 objects: no errors, 0 warnings.\n"
+	got, _, _ = strings.Cut(regexp.MustCompile(`\(stdin\):\d+ \(document \d+\)`).ReplaceAllString(got, "PLACE"), "Only the hub")
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
@@ -143,7 +145,7 @@ func TestValidateManyObjects(t *testing.T) {
 		files.WriteString("]}}\n")
 	}
 	got := mustRun(t, files.String(), nil, "validate", "--strict", "-f", "-")
-	if !strings.Contains(got, "\nThe 1067 objects could be checked only in part, with no error and 0 warnings.\n") {
+	if !strings.Contains(got, "\nPartially validated 1067 objects: no errors, 0 warnings.\n") {
 		t.Errorf("the output is:\n%s", got)
 	}
 }

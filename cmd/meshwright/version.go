@@ -15,7 +15,7 @@ func newVersion() *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
 		Short: "Print the version",
-		Long:  "Print the version of this binary, the commit that it was built from, and the version of Go.",
+		Long:  "Print this binary's version, the commit that it was built from, and the Go version.",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			_, err := fmt.Fprintln(cmd.OutOrStdout(), describeVersion())
@@ -24,8 +24,7 @@ func newVersion() *cobra.Command {
 	}
 }
 
-// describeVersion names the release, the commit if the build recorded it, and the
-// version of Go.
+// describeVersion returns the release, the commit if the build recorded it, and the Go version.
 func describeVersion() string {
 	release, commit, goVersion := version, "", ""
 	if info, ok := debug.ReadBuildInfo(); ok {

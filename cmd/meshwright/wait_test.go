@@ -29,7 +29,8 @@ anchor: ` + group + `/traffic-group-intents/tg/inbound-intents/web
 spec: {app: web, appLabel: app=web, serviceName: web, port: 80, protocol: HTTP}
 `
 
-// reportBundle says as the installer of a cluster that it has applied the bundle, all of it or but one object.
+// reportBundle acts as the named cluster's installer and reports that it has applied the bundle. If isWhole is
+// false, it reports that one object failed.
 func reportBundle(t *testing.T, c *client.Client, name string, isWhole bool) {
 	t.Helper()
 	cluster := "/v2/cluster-providers/edge/clusters/" + name
@@ -68,7 +69,7 @@ func TestWait(t *testing.T) {
 	}
 
 	got := meshwright("", env, "wait", group, "--timeout", "10ms")
-	if got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is not ready after 10ms: edge/a: sync is Pending: the cluster gets only bundles, and its installer has not reported\n") {
+	if got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is not ready after 10ms: a: sync is NeverSeen: the cluster receives only bundles, and its installer has not reported\n") {
 		t.Errorf("before the report: %+v", got)
 	}
 	inSync := start("--for=in-sync", group)
@@ -76,11 +77,11 @@ func TestWait(t *testing.T) {
 	if diff := cmp.Diff(result{cli.ExitOK, "in-sync   group p/ca/v1/g\n", ""}, <-inSync); diff != "" {
 		t.Errorf("in sync (-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff(result{cli.ExitOK, "ready     group p/ca/v1/g\n", "health is Unknown on edge/a: no agent reports on the cluster\n"}, <-start(group)); diff != "" {
+	if diff := cmp.Diff(result{cli.ExitOK, "ready     group p/ca/v1/g\n", "health is Unknown on a: no agent is reporting for the cluster\n"}, <-start(group)); diff != "" {
 		t.Errorf("ready (-want +got):\n%s", diff)
 	}
 	got = meshwright("", env, "wait", "--for=healthy", group, "--timeout", "10ms")
-	if got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "is not healthy after 10ms: edge/a: health is Unknown: no agent reports on the cluster\n") {
+	if got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "is not healthy after 10ms: a: health is Unknown: no agent is reporting for the cluster\n") {
 		t.Errorf("healthy: %+v", got)
 	}
 	report(false)
@@ -92,13 +93,13 @@ func TestWait(t *testing.T) {
 		t.Fatalf("delete: %+v", got)
 	}
 	got = meshwright("", env, "wait", "--for=deleted", group, "--timeout", "10ms")
-	if got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "STILL IN FORCE ON") || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is not deleted after 10ms: edge/a: sync is Pending: still in force: its installer has not applied the bundle\n") {
+	if got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "STILL IN EFFECT ON") || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is not deleted after 10ms: a: sync is Pending: still in effect: the cluster's installer has not applied the bundle\n") {
 		t.Errorf("before the installer has deleted it: %+v", got)
 	}
-	if got := <-start(group); got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is deleted: wait for it with --for=deleted\n") {
+	if got := <-start(group); got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g has been deleted; to wait for the deletion, use --for=deleted\n") {
 		t.Errorf("in sync after the deletion: %+v", got)
 	}
-	for typo, want := range map[string]string{group + "x": "group p/ca/v1/gx does not exist", "/v2/cluster-providers/edge/clusters/x": "cluster edge/x not found"} {
+	for typo, want := range map[string]string{group + "x": "group p/ca/v1/gx does not exist", "/v2/cluster-providers/edge/clusters/x": "cluster x not found"} {
 		if got := <-start("--for=deleted", typo); got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, want) {
 			t.Errorf("%s: %+v", typo, got)
 		}
@@ -117,8 +118,8 @@ func TestWait(t *testing.T) {
 	checkLine(t, env, "wait --for=deleted service web", cli.ExitOK, "deleted   service p/ca/v1/g/tg/web\n")
 	for want, args := range map[string][]string{
 		"must be ready, in-sync, healthy or deleted": {"wait", "--for=done", group},
-		"delivered to no cluster":                    {"wait", "/v2/role-bindings/a"},
-		"is not the path":                            {"wait", "/v2/nothing"},
+		"not delivered to clusters":                  {"wait", "/v2/role-bindings/a"},
+		"is not an object path":                      {"wait", "/v2/nothing"},
 	} {
 		if got := meshwright("", env, args...); got.Code != cli.ExitUsage || !strings.Contains(got.Stderr, want) {
 			t.Errorf("%v: %+v", args, got)
@@ -126,24 +127,24 @@ func TestWait(t *testing.T) {
 	}
 }
 
-// TestWaitForService checks that a service is in sync only when the clusters have all changes of its document.
-// The cluster of a deleted client enforces nothing, so it need not confirm the deletion.
+// TestWaitForService checks that a service is in sync only when the clusters have all the changes to its
+// document. A deleted client's cluster enforces nothing, so it does not have to acknowledge the deletion.
 func TestWaitForService(t *testing.T) {
 	n := mustStart(t)
 	env, c := cli.Environment{"MESHWRIGHT_SERVER": "http://" + n.RESTAddr()}, newClient(t, n)
 	const route = "{apiVersion: meshwright.io/v1, kind: Route, metadata: {name: slow, project: shop, group: prod, service: catalog}, spec: {timeout: 9s}}"
 	for _, step := range []struct {
-		stdin, line, last string
+		stdin, line, last, state string
 	}{
-		{shopClusters() + catalogIn("shop", "prod", readingFrontend), "apply -f -", "shop-10"},
-		{route, "apply -f -", "shop-10"},
-		{"", "delete accesspoint allow-get", "shop-2"},
+		{shopClusters() + catalogIn("shop", "prod", readingFrontend), "apply -f -", "shop-10", "NeverSeen"},
+		{route, "apply -f -", "shop-10", "Pending"},
+		{"", "delete accesspoint allow-get", "shop-2", "Pending"},
 	} {
 		mustRun(t, step.stdin, env, strings.Fields(step.line)...)
 		reportBundle(t, c, map[string]string{"shop-2": "shop-10", "shop-10": "shop-2"}[step.last], true)
 		status := mustRun(t, "", env, "status", "service", "catalog")
-		if !regexp.MustCompile(`edge/` + step.last + ` +Pending `).MatchString(status) {
-			t.Errorf("after %s, %s is not pending:\n%s", step.line, step.last, status)
+		if !regexp.MustCompile(`(?m)^` + step.last + ` +` + step.state + ` `).MatchString(status) {
+			t.Errorf("after %s, %s is not %s:\n%s", step.line, step.last, step.state, status)
 		}
 		reportBundle(t, c, step.last, true)
 		checkLine(t, env, "wait --for=in-sync service catalog", cli.ExitOK, "in-sync   service shop/prod/catalog\n")
@@ -160,12 +161,12 @@ func TestWaitSkipOffline(t *testing.T) {
 	wait := func(timeout string) result {
 		return meshwright("", env, "wait", "--for=in-sync", "--skip-offline", "service", "catalog", "--timeout", timeout)
 	}
-	const cause = " (offline): sync is Pending: the cluster gets only bundles, and its installer has not reported\n"
-	if got := wait("100ms"); got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "is not in sync after 100ms: edge/shop-2"+cause) {
+	const cause = " (offline): sync is NeverSeen: the cluster receives only bundles, and its installer has not reported\n"
+	if got := wait("100ms"); got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "is not in sync after 100ms: shop-2"+cause) {
 		t.Errorf("all clusters are offline: %+v", got)
 	}
 	reportBundle(t, newClient(t, n), "shop-2", true)
-	if diff := cmp.Diff(result{cli.ExitOK, "in-sync   service shop/prod/catalog\n", "warning: skipped edge/shop-10" + cause}, wait("1m")); diff != "" {
+	if diff := cmp.Diff(result{cli.ExitOK, "in-sync   service shop/prod/catalog\n", "warning: skipped shop-10" + cause}, wait("1m")); diff != "" {
 		t.Errorf("one cluster is offline (-want +got):\n%s", diff)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,6 +14,8 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/testing/repository"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // whyFleet has a data center and two shops. Only the second shop lacks a gateway.
@@ -23,20 +26,21 @@ Cluster shop-2: {region: south, zone: a, trustDomain: shop-2.example}
 Group prod: {placements: [{apps: [catalog, admin], clusters: [center]}, {apps: [frontend, till], clusters: [shop-1]}, {apps: [stock], clusters: [shop-2]}]}
 Service catalog: {port: 8080, targetPort: 8080, clients: [{name: frontend, allow: [GET /items/*]}]}`
 
-// whyApps are the apps of the group prod, unless a test describes them itself.
+// whyApps describes the apps of the group "prod", unless a test specifies its own.
 const whyApps = "apps: {catalog: {labels: {app: catalog}}, admin: {labels: {app: admin}}, frontend: {labels: {app: frontend}}, stock: {labels: {app: stock}}}"
 
 var varyingNumbers = regexp.MustCompile(`(request id|revision) [[:xdigit:]]+\b`)
 
-// whySession asks a node of its own about calls. It compares all answers with a file when the test ends.
+// whySession runs the why command against a dedicated node. When the test ends, it compares the transcript with
+// a golden file.
 type whySession struct {
 	t          *testing.T
 	env        cli.Environment
 	client     *client.Client
 	transcript strings.Builder
 
-	confirmed []string // the clusters that have confirmed the test's last write
-	revision  string   // of the store when they did
+	confirmed []string // the clusters that have acknowledged the test's last write
+	revision  string   // the store's revision when they acknowledged it
 }
 
 func newWhySession(t *testing.T) *whySession {
@@ -86,7 +90,8 @@ func (s *whySession) run(line string) {
 	mustRun(s.t, "", s.env, strings.Fields(line)...)
 }
 
-// confirm reports the bundles of some clusters as installed, or those of all three.
+// confirm reports the bundles of the given clusters as installed. Without arguments, it does so for all three
+// clusters.
 func (s *whySession) confirm(clusters ...string) {
 	s.t.Helper()
 	if len(clusters) == 0 {
@@ -113,7 +118,8 @@ func (s *whySession) get(path string) http.Header {
 	return resp.Header
 }
 
-// why runs the command. The node ends draining routes at any time, so the clusters that were up to date confirm that first.
+// why runs the why command. The node may remove draining routes at any time, which creates a new revision. In
+// that case, the clusters that were up to date acknowledge the new revision, and the command runs again.
 func (s *whySession) why(arguments string) result {
 	s.t.Helper()
 	for {
@@ -125,7 +131,7 @@ func (s *whySession) why(arguments string) result {
 	}
 }
 
-// deliver writes some documents, and has all clusters confirm them.
+// deliver writes documents and acknowledges them for all clusters.
 func (s *whySession) deliver(lines string) {
 	s.t.Helper()
 	s.write(lines)
@@ -148,7 +154,8 @@ func (s *whySession) decode(question string, answer any) result {
 	return got
 }
 
-// check compares the verdict, the cause and the exit code of a question with "VERDICT CAUSE".
+// check runs a question and compares the verdict and cause with want, which has the form "VERDICT CAUSE". It
+// also checks the exit code.
 func (s *whySession) check(question, want string) (e response.Explanation) {
 	s.t.Helper()
 	code := s.decode(question, &e).Code
@@ -166,18 +173,37 @@ func (s *whySession) ask(question, want string) response.Explanation {
 	return s.check(question, want)
 }
 
-// follow applies the document of an answer, which must create objects and do nothing else, and asks again.
-func (s *whySession) follow(question, want string) {
+// follow applies the document that the answer to question suggests, and checks that the call is then allowed.
+// The document must only create objects. follow returns the document.
+func (s *whySession) follow(question, want string) string {
 	s.t.Helper()
-	output := mustRun(s.t, s.ask(question, want).Document, s.env, "apply", "-f", "-")
+	suggested := s.ask(question, want).Document
+	output := mustRun(s.t, suggested, s.env, "apply", "-f", "-")
 	if !strings.Contains(output, "created") || strings.Contains(output, "updated") || strings.Contains(output, "deleted") {
+		s.t.Errorf("the document for %s has this effect:\n%s", question, output)
+	}
+	s.confirm()
+	s.check(question, "allowed Client")
+	return suggested
+}
+
+// extendAllowList is like follow for a client that already has an allow list. The suggestion must be a Client
+// document whose list is wantList, and applying it must not delete anything.
+func (s *whySession) extendAllowList(question, wantList string) {
+	s.t.Helper()
+	suggested := s.ask(question, "refused NoMatchingRule").Document
+	if !strings.Contains(suggested, "\nkind: Client\n") || !strings.Contains(suggested, " allow: "+wantList+"\n") {
+		s.t.Errorf("the document for %s is not a Client with the allow list %s:\n%s", question, wantList, suggested)
+	}
+	if output := mustRun(s.t, suggested, s.env, "apply", "-f", "-"); strings.Contains(output, "deleted") {
 		s.t.Errorf("the document for %s has this effect:\n%s", question, output)
 	}
 	s.confirm()
 	s.check(question, "allowed Client")
 }
 
-// callers prints the table of a service's callers, and compares each row with the answer about its call.
+// callers prints the table of a service's callers, and checks that each row agrees with the why command's
+// answer for that call.
 func (s *whySession) callers(service string) {
 	s.t.Helper()
 	s.print("--callers " + service)
@@ -201,7 +227,7 @@ func (s *whySession) callers(service string) {
 	}
 }
 
-// raw returns the line of an Istio resource.
+// raw returns the input line for an IstioResource, in the format that write expects.
 func raw(name, apiVersion, kind, spec string) string {
 	return fmt.Sprintf("IstioResource %s: {clusters: [center, shop-1], resource: {apiVersion: %s, kind: %s, metadata: {name: %[1]s}, spec: %[4]s}}", name, apiVersion, kind, spec)
 }
@@ -210,11 +236,11 @@ func rawPolicy(spec string) string {
 	return raw("extra", "security.istio.io/v1", "AuthorizationPolicy", spec)
 }
 
-// TestWhyNewcomer asks a node to which no cluster has connected.
+// TestWhyNewcomer queries a node to which no cluster has ever connected.
 func TestWhyNewcomer(t *testing.T) {
 	s := newWhySession(t)
-	s.ask("frontend catalog GET /items/7", "unknown NotConfirmed")
-	s.ask("frontend catalog DELETE /items/7", "unknown NotConfirmed")
+	s.ask("frontend catalog GET /items/7", "unknown NotAcknowledged")
+	s.ask("frontend catalog DELETE /items/7", "unknown NotAcknowledged")
 	s.callers("catalog")
 	for _, mistake := range []string{
 		"frontend", "frontend catalog GET", "--callers frontend catalog", "frontend catalgo", "fronted catalog", "frontend catalog --on shop-9",
@@ -225,7 +251,7 @@ func TestWhyNewcomer(t *testing.T) {
 		}
 	}
 	s.confirm("shop-1")
-	s.ask("frontend catalog GET /items/7", "unknown NotConfirmed")
+	s.ask("frontend catalog GET /items/7", "unknown NotAcknowledged")
 	s.write("Group test: {namespace: test, placements: [{apps: [probe, tool], clusters: [center, shop-1]}]}\nGroup lab: {namespace: lab, placements: [{apps: [tool], clusters: [center]}]}")
 	s.print("probe catalog")
 	s.print("tool catalog")
@@ -238,21 +264,21 @@ func TestWhyAccess(t *testing.T) {
 	s.confirm()
 	s.ask("frontend catalog GET /items/7?full=1", "allowed Client")
 	s.ask("frontend catalog.shop.mesh.internal", "unknown DependsOnRequest")
-	s.follow("frontend catalog GET /orders", "refused NoAccessPoint")
+	s.extendAllowList("frontend catalog GET /orders", "[GET /items/*, GET /orders]") // a second path for a listed method
 	s.follow("till catalog POST /sales", "refused NotAClient")
 	s.follow("admin catalog", "refused NotAClient")
 	s.follow("stock catalog GET /", "refused NotAClient")
 	s.check("frontend catalog GET /items/7", "allowed Client")
-	s.check("till catalog POST /refunds", "refused NoAccessPoint")
-	s.ask("till catalog POST /*", "refused NoAccessPoint")
+	s.check("till catalog POST /refunds", "refused NoMatchingRule")
+	s.ask("till catalog POST /*", "refused NoMatchingRule")
 	s.ask("cart catalog --on shop-1", "refused ClientNotPlaced")
 	s.callers("catalog")
 
 	s.deliver(`Client catalog/frontend: {allow: [GET /items/*, "GET *.png", "PUT /carts/{*}/lines/{**}", POST /pay], accessPoints: [{name: secret, action: DENY, url: [/items/secret], access: [GET]}]}`)
 	for request, want := range map[string]string{
-		"GET /items": "refused NoAccessPoint", "GET /items/": "allowed Client", "GET /a/b.png": "allowed Client", "get /a.png": "allowed Client",
-		"PUT /carts/7/lines/1/2": "allowed Client", "PUT /carts/7/8/lines/1": "refused NoAccessPoint", "PUT /carts/7/lines": "refused NoAccessPoint",
-		"POST /pay/": "refused NoAccessPoint", "POST /Pay": "refused NoAccessPoint", "GET /items/../admin": "refused NoAccessPoint",
+		"GET /items": "refused NoMatchingRule", "GET /items/": "allowed Client", "GET /a/b.png": "allowed Client", "get /a.png": "allowed Client",
+		"PUT /carts/7/lines/1/2": "allowed Client", "PUT /carts/7/8/lines/1": "refused NoMatchingRule", "PUT /carts/7/lines": "refused NoMatchingRule",
+		"POST /pay/": "refused NoMatchingRule", "POST /Pay": "refused NoMatchingRule", "GET /items/../admin": "refused NoMatchingRule",
 		"GET /items/secret/1": "refused Denied", "GET /items/secret;x": "refused Denied", "GET /items//%73ecret": "refused Denied", "GET /items/a%2F..%2Fsecret": "refused Denied",
 	} {
 		s.check("frontend catalog "+request, want)
@@ -265,6 +291,54 @@ Service catalog: {port: 8080, jwt: [{issuer: staff, jwks: '{"keys":[{"kty":"EC",
 	s.ask("frontend catalog GET /staff", "unknown NeedsToken")
 	s.ask("frontend catalog GET /beta", "unknown Condition")
 	s.callers("catalog")
+}
+
+// TestWhySuggestions checks that a suggested document has the form in which the client was written, and that
+// applying it leaves the client's other rules in effect.
+// TestSuggestionKeepsOtherWriters checks that a suggested document stays in its client's apply set, and does not repeat
+// rules that a rollout is changing.
+func TestSuggestionKeepsOtherWriters(t *testing.T) {
+	t.Parallel()
+	env := cli.NewEnvironment([]string{"MESHWRIGHT_SERVER=http://" + mustStart(t).RESTAddr()})
+	fleet := testfile.Read(t, repository.Path(t, "deploy/example/fleet.yaml"))
+	mustRun(t, fleet, env, "apply", "--set", "shop", "-f", "-")
+	suggest := func(method string) string {
+		var e response.Explanation
+		got := meshwright("", env, "why", "frontend", "catalog", method, "/orders", "-o", "json")
+		if err := json.Unmarshal([]byte(got.Stdout), &e); err != nil {
+			t.Fatalf("%v: %+v", err, got)
+		}
+		return e.Document
+	}
+
+	if got := suggest("POST"); strings.Contains(got, "AccessPoint") || !strings.Contains(got, "allow: [GET /items, GET /items/*, POST /orders]") {
+		t.Errorf("want one Client document with the extended allow list, got:\n%s", got)
+	}
+
+	strategy := testfile.Write(t, filepath.Join(t.TempDir(), "waves.yaml"), "waves: [{clusters: [shop-1]}]")
+	mustRun(t, strings.Replace(fleet, "GET /items, ", "", 1), env, "apply", "--set", "shop", "--rollout", strategy, "-f", "-")
+	if got := suggest("GET"); !strings.Contains(got, "url: [/orders]") || strings.Contains(got, "/items") {
+		t.Errorf("want a document with only the new call, got:\n%s", got)
+	}
+}
+
+func TestWhySuggestions(t *testing.T) {
+	s := newWhySession(t)
+	s.confirm()
+	s.extendAllowList("frontend catalog POST /orders", "[GET /items/*, POST /orders]")
+	s.check("frontend catalog GET /items/7", "allowed Client")
+	s.check("frontend catalog POST /items/7", "refused NoMatchingRule")
+
+	// A client with hand-written access points gets an AccessPoint document, even if it also has an allow list.
+	s.deliver(`Client catalog/till: {accessPoints: [{name: read-items, action: ALLOW, url: [/items/*], access: [GET]}]}
+Client catalog/admin: {allow: [GET /items/*], accessPoints: [{name: secret, action: DENY, url: [/items/secret], access: [GET]}]}`)
+	for _, app := range []string{"till", "admin"} {
+		if suggested := s.follow(app+" catalog GET /orders", "refused NoMatchingRule"); !strings.Contains(suggested, "\nkind: AccessPoint\n") {
+			t.Errorf("the document for %s is not an AccessPoint:\n%s", app, suggested)
+		}
+		s.check(app+" catalog GET /items/7", "allowed Client")
+	}
+	s.check("admin catalog GET /items/secret", "refused Denied")
 }
 
 func TestWhyModes(t *testing.T) {
@@ -280,8 +354,8 @@ func TestWhyModes(t *testing.T) {
 	s.check("admin catalog", "allowed Open")
 
 	s.deliver("Service catalog: {port: 8080, protocol: HTTP, ports: [{port: 5432, protocol: TCP}], clients: [{name: frontend, allow: [GET /items/*]}]}")
-	s.follow("frontend catalog --port 5432 GET /items/7", "refused NoAccessPoint")
-	s.check("frontend catalog DELETE /items/7", "refused NoAccessPoint")
+	s.follow("frontend catalog --port 5432 GET /items/7", "refused NoMatchingRule")
+	s.check("frontend catalog DELETE /items/7", "refused NoMatchingRule")
 	s.callers("catalog")
 	s.deliver("Service catalog: {port: 8080, protocol: HTTP, management: {tlsType: NONE}, clients: [admin]}")
 	s.ask("admin catalog", "refused TLSMode")
@@ -307,7 +381,7 @@ func TestWhyAmbient(t *testing.T) {
 
 	s.deliver("Group prod: {dataPlane: ambient, placements: [{apps: [catalog], clusters: [center, shop-1]}, {apps: [admin], clusters: [center]}, {apps: [frontend, till], clusters: [shop-1]}]}")
 	s.ask("frontend catalog GET /items/7", "allowed Client")
-	s.check("frontend catalog PUT /items/7", "refused NoAccessPoint")
+	s.check("frontend catalog PUT /items/7", "refused NoMatchingRule")
 	s.follow("till catalog GET /items/7", "refused NotAClient")
 	s.follow("admin catalog GET /items/7", "refused NotAClient")
 }
@@ -317,7 +391,7 @@ func TestWhySidecarCallsAmbient(t *testing.T) {
 	s.deliver("Group prod: {placements: [{apps: [catalog], clusters: [shop-1], dataPlane: ambient}, {apps: [frontend, till], clusters: [shop-1]}]}")
 	s.deliver("Service catalog: {port: 8080, targetPort: 8080, clients: [till, {name: frontend, allow: [GET /items/*]}]}")
 	s.ask("frontend catalog GET /items/7", "refused BypassesWaypoint")
-	s.check("frontend catalog PUT /items/7", "refused NoAccessPoint")
+	s.check("frontend catalog PUT /items/7", "refused NoMatchingRule")
 	s.check("till catalog PUT /items/7", "allowed Client")
 }
 
@@ -360,7 +434,7 @@ Route catalog/canary: {match: [{path: {exact: /items/6}}], split: [{weight: 90, 
 	s.ask("frontend catalog GET /items/2", "refused Redirected")
 	s.ask("frontend catalog GET /v1/7", "allowed Client")
 	s.ask("frontend catalog GET /items/4", "refused NoEndpoints")
-	s.ask("frontend catalog GET /items/5", "unknown NoAccessPoint")
+	s.ask("frontend catalog GET /items/5", "unknown NoMatchingRule")
 	s.ask("frontend catalog GET /items/6", "allowed Client")
 
 	s.deliver("Service stock: {port: 80, protocol: HTTP, clients: [frontend]}\nService nowhere: {appLabel: app=nowhere, port: 80, protocol: HTTP, clients: [frontend]}\nService admin: {port: 80, protocol: HTTP, scope: region, clients: [frontend, stock]}")
@@ -386,7 +460,7 @@ func TestWhyExternalServices(t *testing.T) {
 	s.follow("till maps", "refused NotAClient")
 }
 
-// TestWhyOutdatedClusters has one end of a call lack a change.
+// TestWhyOutdatedClusters covers calls where one of the two clusters has not received a change yet.
 func TestWhyOutdatedClusters(t *testing.T) {
 	s := newWhySession(t)
 	const read, write = "frontend catalog GET /items/7", "frontend catalog PUT /items/7"
@@ -396,7 +470,7 @@ func TestWhyOutdatedClusters(t *testing.T) {
 	s.ask(read, "allowed Outdated")
 	s.ask(write, "refused Outdated")
 	s.confirm("center")
-	s.check(read, "refused NoAccessPoint")
+	s.check(read, "refused NoMatchingRule")
 	s.check(write, "allowed Client")
 	s.ask("stock catalog", "refused Outdated")
 	s.confirm()
@@ -419,13 +493,13 @@ func TestWhyOutdatedClusters(t *testing.T) {
 	s.ask(write, "unknown Outdated")
 	s.confirm()
 
-	// A draining route keeps the service on the cluster that it has left.
+	// A draining route keeps the service reachable on the cluster that it was moved from.
 	s.write("Group prod: {placements: [{apps: [catalog], clusters: [shop-1]}, {apps: [frontend], clusters: [shop-1]}, {apps: [stock], clusters: [shop-2]}]}")
 	s.confirm("center", "shop-1")
 	s.ask("stock catalog", "allowed Client")
 	s.write("Client catalog/stock: {allow: [GET /]}")
 	s.confirm("center", "shop-1")
-	s.check("stock catalog PUT /", "refused NoAccessPoint")
+	s.check("stock catalog PUT /", "refused NoMatchingRule")
 	s.confirm()
 
 	s.run("delete service catalog --cascade")

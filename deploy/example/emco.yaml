@@ -2,8 +2,8 @@
 #
 #   meshwright apply -f deploy/example/emco.yaml
 #
-# Documents for which Meshwright has no resource, such as the last one, are reported
-# and skipped.
+# Documents of a kind that Meshwright doesn't support, such as the last document here, are reported and
+# skipped.
 ---
 version: emco/v2
 resourceContext:

@@ -1,5 +1,5 @@
 # A change to fleet.yaml: the catalog runs in both clusters. The frontend calls the
-# one in its own cluster, and fails over to the other.
+# instance in its own cluster, and fails over to the other instance.
 apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: prod, project: shop}
@@ -17,12 +17,8 @@ metadata: {name: catalog, project: shop, group: prod}
 spec:
   port: 8080
   targetPort: 8080
-  scope: fleet # without it, the frontend would call only the catalog in its own cluster
+  scope: fleet # by default, the frontend would call only the catalog in its own cluster
   clients:
   - name: frontend
     serviceAccount: frontend
-    accessPoints:
-    - name: read-items
-      action: ALLOW
-      access: [GET, HEAD]
-      url: ["/items", "/items/*"]
+    allow: [GET /items, GET /items/*]

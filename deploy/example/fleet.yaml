@@ -1,17 +1,17 @@
-# An example with two clusters: the catalog runs on the first, and the frontend
-# on the second calls it.
+# An example with two clusters. The catalog runs in shop-1, and the frontend in
+# shop-2 calls it.
 #
 #   meshwright server                              # in one terminal
 #   meshwright apply -f deploy/example/fleet.yaml  # in another
 #   meshwright status                              # both clusters
-#   meshwright bundle edge/shop-2                  # the configuration of the frontend's cluster
+#   meshwright bundle shop-2                       # the objects for the frontend's cluster
 #
-# The gateways' addresses are reserved for documentation (RFC 5737): replace them
-# with those of your east-west gateways.
+# The gateway addresses are reserved for documentation (RFC 5737). Replace them
+# with the addresses of your east-west gateways.
 ---
-# The cluster of the catalog. Its istiod connects to Meshwright at one of the
-# authorities, and that name identifies the cluster. A name is no credential: on a
-# real network, run an agent in the cluster, or set allowUnauthenticated.
+# The catalog's cluster. An istiod that connects directly to the hub is identified by
+# the host that it dials, which must be one of the authorities. A host name is not a
+# credential, so on a real network, run an agent, or set allowUnauthenticated.
 apiVersion: meshwright.io/v1
 kind: Cluster
 metadata:
@@ -27,7 +27,7 @@ spec:
   gateways:
   - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
 ---
-# The cluster of the frontend.
+# The frontend's cluster.
 apiVersion: meshwright.io/v1
 kind: Cluster
 metadata:
@@ -43,8 +43,8 @@ spec:
   gateways:
   - {name: eastwestgateway, role: eastwest, addresses: [198.51.100.10]}
 ---
-# The labels of each app's pods, and the clusters that run them. The namespace has the
-# name of the project, and each app runs with the service account of its own name.
+# The labels of each app's pods, and the clusters that run them. By default, the namespace
+# is named after the project, and each app's service account is named after the app.
 apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: prod, project: shop}
@@ -56,8 +56,8 @@ spec:
   - {apps: [catalog], clusters: [shop-1]}
   - {apps: [frontend], clusters: [shop-2]}
 ---
-# Others call the catalog as catalog.shop.mesh.internal. Only its clients may:
-# the frontend may read items, and nothing else. These rules make the port HTTP.
+# Clients call the catalog as catalog.shop.mesh.internal. The frontend may read items, and
+# all other calls are refused. Because the rules name paths, the port is treated as HTTP.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: catalog, project: shop, group: prod}
@@ -67,8 +67,4 @@ spec:
   clients:
   - name: frontend
     serviceAccount: frontend
-    accessPoints:
-    - name: read-items
-      action: ALLOW
-      access: [GET, HEAD]
-      url: ["/items", "/items/*"]
+    allow: [GET /items, GET /items/*]

@@ -1,55 +1,76 @@
 #!/bin/sh
-# Starts a node with the example fleet, and prints next steps. Ctrl-C stops the node.
+# Starts a hub with the example fleet, and an agent for each of its two clusters. `make run` calls this
+# script. Ctrl-C stops everything, and the next run starts from scratch.
 set -eu
 here=$(dirname "$0")
-binary=${BINARY:-bin/meshwright}
-data=${DATA_DIR:-./data}
-log=$data/log.json
-# The example must not go to the server of the user's current context.
-export MESHWRIGHT_CONTEXT= MESHWRIGHT_CONTEXTS_FILE=
+data=data/example
+rest_addr=${MESHWRIGHT_REST_ADDR:-127.0.0.1:9018}
 
-mkdir -p "$data"
-"$binary" server --data-dir "$data" >"$log" 2>&1 &
-node=$!
-trap 'kill "$node" 2>/dev/null || true; wait "$node" 2>/dev/null || true' EXIT
-trap 'exit 0' INT TERM
+# The example must not write to the hub of the user's current context.
+export MESHWRIGHT_SERVER="http://$rest_addr" MESHWRIGHT_CONTEXT= MESHWRIGHT_CONTEXTS_FILE=
 
-tries=0
-until grep -qs '"node started"' "$log" && "$binary" status >/dev/null 2>&1; do
-  tries=$((tries + 1))
-  if ! kill -0 "$node" 2>/dev/null || [ "$tries" -gt 150 ]; then
-    echo "The node did not start. Its log, $log, ends with:" >&2
-    tail -n 5 "$log" >&2
+if meshwright status >/dev/null 2>&1; then
+  echo "A hub is already running at $rest_addr. Stop it, and try again." >&2
+  exit 1
+fi
+rm -rf $data
+mkdir -p $data
+
+# Agents connect over TLS, so the hub needs a certificate. Go's own generator saves a dependency on OpenSSL.
+generator=$(go env GOROOT)/src/crypto/tls/generate_cert.go
+(cd $data && go run "$generator" --host 127.0.0.1 --ecdsa-curve P256 2>generate_cert.log) || {
+  cat $data/generate_cert.log >&2
+  exit 1
+}
+
+# `meshwright ca init` requires an encrypted store.
+(umask 077 && head -c 32 /dev/urandom | base64 >$data/keys)
+
+meshwright server --data-dir $data/hub --encryption-key-file $data/keys --xds-cert $data/cert.pem --xds-key $data/key.pem \
+  >$data/hub.log 2>&1 &
+hub=$!
+
+stop() {
+  for cluster in shop-1 shop-2; do
+    "$here/agent.sh" stop $cluster >/dev/null || true
+  done
+  kill $hub 2>/dev/null || true
+  wait $hub || true
+}
+trap stop EXIT
+trap 'exit 0' HUP INT TERM
+
+until grep -qs '"node started"' $data/hub.log && meshwright status >/dev/null 2>&1; do
+  if ! kill -0 $hub 2>/dev/null; then
+    echo "The hub did not start. Its log, $data/hub.log, ends with:" >&2
+    tail -n 5 $data/hub.log >&2
     exit 1
   fi
   sleep 0.2
 done
 
-"$binary" apply -f "$here/fleet.yaml"
-command=${binary#"$PWD"/}
+meshwright apply -f "$here/fleet.yaml"
+for cluster in shop-1 shop-2; do
+  meshwright cluster token $cluster >$data/$cluster.token 2>$data/$cluster.log || {
+    cat $data/$cluster.log >&2
+    exit 1
+  }
+  "$here/agent.sh" start $cluster
+done
+
 cat <<EOT
 
-Meshwright is running with an example: the frontend on cluster edge/shop-2 may read
-items from the catalog on cluster edge/shop-1. See both in a browser:
+The example is running: the frontend in cluster shop-2 may read items from the catalog in cluster shop-1.
+No istiod is attached to the agents yet, so both clusters are Unverified.
 
-  http://127.0.0.1:9018/ui/
+In another terminal, in this directory:
 
-In another terminal, inspect the cluster configuration. If you have signed in to
-another server, first run: export MESHWRIGHT_SERVER=http://127.0.0.1:9018
+  export PATH="\$PWD/bin:\$PATH" MESHWRIGHT_SERVER=$MESHWRIGHT_SERVER
+  meshwright status                    # see the connected clusters
+  deploy/example/agent.sh stop shop-1  # take a cluster offline; "start" brings it back
+  make run-istiod                      # attach a real istiod to each agent
 
-  $command status
-  $command bundle edge/shop-2 -o table
-  $command bundle edge/shop-1
-
-Change the port in $here/fleet.yaml, preview the change, and apply it:
-
-  $command apply -f $here/fleet.yaml --dry-run
-  $command apply -f $here/fleet.yaml
-
-Send real calls through both clusters (on Linux, as root):
-
-  make demo
-
-docs/tutorial/quickstart.md explains each step. The log is in $log. Ctrl-C stops the node.
+The README continues from here. The web console is at $MESHWRIGHT_SERVER/ui/, and the logs are in $data.
+Press Ctrl-C to stop the example.
 EOT
-wait "$node"
+wait $hub

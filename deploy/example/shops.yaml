@@ -1,4 +1,4 @@
-# An example with a data center and three shops, which docs/tutorial/sites.md explains. shop-3
+# An example with a data center and three shops, which docs/tutorial/shops.md explains. shop-3
 # is behind NAT, and has no gateway.
 ---
 apiVersion: meshwright.io/v1
@@ -47,7 +47,7 @@ spec:
   region: south
   trustDomain: shop-3.shops.example
 ---
-# A new cluster with the label tier=shop gets the apps of a shop.
+# A new cluster with the label tier=shop automatically receives the configuration for the shop apps.
 apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: prod, project: retail}
@@ -63,19 +63,19 @@ spec:
   - {apps: [till, printer, stock], selector: {tier: shop}}
   - {apps: [prices, office], selector: {tier: dc}}
 ---
-# Each till calls the printer of its own shop.
+# Each till calls the printer in its own shop.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: printer, project: retail, group: prod}
 spec: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [till]}
 ---
-# It also calls the stock of its own shop.
+# Each till also calls the stock service in its own shop.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: stock, project: retail, group: prod}
 spec: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [till]}
 ---
-# No shop runs this service, so tills call the data center.
+# This service doesn't run in the shops, so tills call the instance in the data center.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: prices, project: retail, group: prod}

@@ -1,4 +1,4 @@
-// Package istiod holds the settings that Meshwright needs in the Istio of every cluster.
+// Package istiod holds the Istio settings that Meshwright requires on every cluster.
 package istiod
 
 import _ "embed"

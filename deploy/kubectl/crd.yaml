@@ -1,5 +1,5 @@
-# A kind for ApplySet parents, which let kubectl prune objects that leave a bundle:
-# see docs/integrations/gitops.md. The parents themselves have no content.
+# A CRD for ApplySet parents, which let kubectl prune objects that were removed from a bundle. See
+# docs/integrations/gitops.md. The parent objects have no content.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -8,7 +8,7 @@ metadata:
     applyset.kubernetes.io/is-parent-type: "true"
 spec:
   group: meshwright.io
-  scope: Cluster # kubectl restricts those in a namespace to objects of that namespace
+  scope: Cluster # kubectl limits a namespaced parent to objects in its own namespace
   names: { kind: Bundle, listKind: BundleList, plural: bundles, singular: bundle }
   versions:
     - name: v1

@@ -1,5 +1,5 @@
-# A Prometheus configuration for the node that `make run` starts. For real nodes,
-# list the --rest-addr of each, or the DNS name that resolves to all of them.
+# A Prometheus configuration for the node that `make run` starts. In production, list each node's
+# --rest-addr, or a DNS name that resolves to all nodes.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

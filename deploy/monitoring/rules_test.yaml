@@ -1,4 +1,4 @@
-# Tests of the alert rules: make test-alerts.
+# Tests for the alert rules. Run them with `make test-alerts`.
 rule_files: [rules.yaml]
 evaluation_interval: 1m
 tests:
@@ -15,7 +15,7 @@ tests:
       - { series: 'meshwright_raftstore_clock_offset_seconds{job="meshwright", instance="a"}', values: -0.2x60 }
       - { series: 'meshwright_orchestrator_pending_reports{job="meshwright", instance="a"}', values: 1x5 0x55 }
       - { series: 'meshwright_raftstore_disk_full{job="meshwright", instance="a"}', values: 0x60 }
-      - { series: 'meshwright_raftstore_backup_timestamp_seconds{job="meshwright", instance="a"}', values: 0x60 } # there are no scheduled backups
+      - { series: 'meshwright_raftstore_backup_timestamp_seconds{job="meshwright", instance="a"}', values: 0x60 } # scheduled backups are disabled
       - { series: 'meshwright_raftstore_backup_failures_total{job="meshwright", instance="a"}', values: 3x60 }
       - { series: 'meshwright_fleet_clusters{job="meshwright", instance="a", connectivity="Connected"}', values: 95x60 }
       - { series: 'meshwright_fleet_clusters{job="meshwright", instance="a", connectivity="Disconnected"}', values: 5x60 }
@@ -31,7 +31,7 @@ tests:
       - { series: 'meshwright_xds_waiting_streams{job="meshwright", instance="a"}', values: 0x60 }
       - { series: 'meshwright_fleet_installers{job="meshwright", instance="a", state="Rejected"}', values: 0x60 }
       - { series: 'meshwright_fleet_unused_objects{job="meshwright", instance="a"}', values: 0x60 }
-      - { series: 'meshwright_fleet_held_back_clusters{job="meshwright", instance="a"}', values: 0x60 }
+      - { series: 'meshwright_fleet_paused_clusters{job="meshwright", instance="a"}', values: 0x60 }
       - { series: 'meshwright_snapshot_problems{job="meshwright", instance="a"}', values: 0x60 }
       - { series: 'meshwright_dnsupdate_names{job="meshwright", instance="a", zone="example.com", state="published"}', values: 40x60 }
       - { series: 'meshwright_dnsupdate_names{job="meshwright", instance="a", zone="example.com", state="pending"}', values: 0x10 5x5 0x45 }
@@ -46,7 +46,7 @@ tests:
       - { expr: 'ALERTS', eval_time: 25m, exp_samples: [] }
       - { expr: 'ALERTS{alertstate="firing"}', eval_time: 50m, exp_samples: [] }
 
-  - name: everything that can be wrong is reported
+  - name: each failure raises its alert
     interval: 1m
     input_series:
       - { series: 'meshwright_node_ready{job="meshwright", instance="a"}', values: 0x60 }
@@ -71,7 +71,7 @@ tests:
       - { series: 'meshwright_xds_waiting_streams{job="meshwright", instance="a"}', values: 1x60 }
       - { series: 'meshwright_fleet_installers{job="meshwright", instance="a", state="Rejected"}', values: 2x60 }
       - { series: 'meshwright_fleet_unused_objects{job="meshwright", instance="a"}', values: 2x60 }
-      - { series: 'meshwright_fleet_held_back_clusters{job="meshwright", instance="a"}', values: 2x60 }
+      - { series: 'meshwright_fleet_paused_clusters{job="meshwright", instance="a"}', values: 2x60 }
       - { series: 'meshwright_snapshot_problems{job="meshwright", instance="a"}', values: 1x60 }
       - { series: 'meshwright_dnsupdate_names{job="meshwright", instance="a", zone="example.com", state="pending"}', values: 1x60 }
       - { series: 'meshwright_dnsupdate_names{job="meshwright", instance="a", zone="example.com", state="failed"}', values: 2x60 }
@@ -110,28 +110,28 @@ tests:
           - { labels: '{alertname="MeshwrightOtherStore"}', value: 1 }
           - { labels: '{alertname="MeshwrightRESTErrors"}', value: 1 }
           - { labels: '{alertname="MeshwrightUnknownCluster"}', value: 1 }
-          - { labels: '{alertname="MeshwrightUpdateHeldBack"}', value: 1 }
+          - { labels: '{alertname="MeshwrightUpdatesPaused"}', value: 1 }
     alert_rule_test:
       - alertname: MeshwrightClusterBehind
-        eval_time: 6m # 60 s a minute: not yet behind for more than 5 minutes and 1 minute more
+        eval_time: 6m # the lag grows by 60 s per minute, so it has not yet exceeded 5 minutes for a full minute
       - alertname: MeshwrightConfigurationRejected
         eval_time: 50m
         exp_alerts:
           - exp_labels: { severity: warning, job: meshwright, type: networking.istio.io/Gateway, result: nack }
             exp_annotations:
-              summary: An istiod has refused objects of the type networking.istio.io/Gateway.
-              description: It still uses the previous ones.
-              runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-istiod-refuses-a-configuration
+              summary: An istiod has rejected objects of type networking.istio.io/Gateway.
+              description: The istiod is still using the previous objects.
+              runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-istiod-rejects-a-configuration
       - alertname: MeshwrightCertificateExpires
         eval_time: 1h
         exp_alerts:
           - exp_labels: { severity: warning, job: meshwright, instance: a, listener: rest }
             exp_annotations:
               summary: The rest certificate of a expires in 3d 0h 0m 0s.
-              description: After that, callers refuse the connection.
+              description: After the certificate expires, clients will refuse to connect.
               runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-certificate-is-about-to-expire
 
-  - name: one node hears of a successor for ten minutes
+  - name: an agent reports a successor store to one node for ten minutes
     interval: 1m
     input_series:
       - { series: 'meshwright_xds_successor_reported{instance="a"}', values: 0x4 1x9 0x10 }
@@ -156,7 +156,7 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="MeshwrightMembersDiverged", alertstate="firing", severity="critical"}', value: 1 }
 
-  - name: no node is reached
+  - name: no node is reachable
     interval: 1m
     promql_expr_test:
       - expr: ALERTS

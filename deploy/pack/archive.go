@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// file is a file or a directory in an archive. It has no time, so that an archive depends on its content alone.
+// file is a file or directory in an archive. It has no modification time, so that archives are reproducible.
 type file struct {
 	tar.Header
 	content []byte
@@ -20,7 +20,7 @@ func newFile(name string, content []byte) file {
 	return file{tar.Header{Name: name, Mode: 0o644}, content}
 }
 
-// in returns the same file within a directory.
+// in returns a copy of f whose name is prefixed with directory.
 func (f file) in(directory string) file {
 	f.Name = path.Join(directory, f.Name)
 	return f
@@ -58,7 +58,7 @@ func encodeZip(files []file) ([]byte, error) {
 	var out bytes.Buffer
 	w := zip.NewWriter(&out)
 	for _, f := range files {
-		// The format has no date before 1980.
+		// The zip format cannot represent dates before 1980.
 		header := &zip.FileHeader{Name: f.Name, Method: zip.Deflate, Modified: time.Date(1980, 1, 1, 0, 0, 0, 0, time.UTC)}
 		header.SetMode(f.FileInfo().Mode())
 		entry, err := w.CreateHeader(header)

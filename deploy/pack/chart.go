@@ -9,13 +9,14 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// The charts name the image of `make image`, which a release replaces with its own.
+// The charts refer to the image that `make image` builds. A release replaces that repository with the release's
+// repository.
 const (
 	chartsDir         = "deploy/helm"
-	defaultRepository = "repository: localhost/meshwright # the name that `make image` gives it"
+	defaultRepository = "repository: localhost/meshwright # the name of the image that `make image` builds"
 )
 
-// packCharts returns an archive of each chart, as `helm package` writes it, but without times.
+// packCharts returns one archive per chart, in the format of `helm package` but without timestamps.
 func packCharts(image reference) (archives []file, err error) {
 	charts, err := os.ReadDir(chartsDir)
 	if err != nil {
@@ -52,11 +53,11 @@ func readChart(name string, image reference) (files []file, err error) {
 				return err
 			}
 			if metadata["version"] != image.tag || metadata["appVersion"] != image.tag {
-				return fmt.Errorf("the chart is of another release: set its version and appVersion to %s", image.tag)
+				return fmt.Errorf("the chart version does not match the release: set version and appVersion in Chart.yaml to %s", image.tag)
 			}
 		case name + "/values.yaml":
 			if !bytes.Contains(content, []byte(defaultRepository)) {
-				return fmt.Errorf("values.yaml must have the line %q, which a release replaces", defaultRepository)
+				return fmt.Errorf("values.yaml must contain the line %q, so that it can be replaced with the release's image repository", defaultRepository)
 			}
 			content = bytes.ReplaceAll(content, []byte(defaultRepository), []byte("repository: "+image.repository))
 		}

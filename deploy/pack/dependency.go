@@ -17,14 +17,14 @@ import (
 	"github.com/google/licensecheck"
 )
 
-// dependency is a module whose code is in a program, or Go's standard library.
+// dependency is a module that is linked into a program, or Go's standard library.
 type dependency struct {
 	path, version string
-	notices       []file   // its licenses and notices, by their names within it
+	notices       []file   // license and notice files, named relative to the module root
 	licenses      []string // the SPDX identifiers of the licenses in the notices
 }
 
-const standardLibrary = "stdlib" // its name in the Go vulnerability database
+const standardLibrary = "stdlib" // the standard library's name in the Go vulnerability database
 
 // listDependencies returns the dependencies of a program, ordered by path. It reads their
 // licenses from the module cache, so the working directory must be in the program's module.
@@ -33,7 +33,8 @@ func listDependencies(p *program) ([]dependency, error) {
 	if err != nil {
 		return nil, err
 	}
-	// A license applies to the packages below it, so that of an unused package is left out.
+	// A license file applies to the packages below its directory, so skip directories that contain only unused
+	// packages.
 	roots, directories := map[string]string{}, map[string]map[string]bool{}
 	for _, pkg := range packages {
 		id, root := standardLibrary+"@"+p.build.GoVersion, pkg.Root
@@ -50,7 +51,7 @@ func listDependencies(p *program) ([]dependency, error) {
 	dependencies := []dependency{{path: standardLibrary, version: p.build.GoVersion}}
 	for _, m := range p.build.Deps {
 		if m.Replace != nil {
-			return nil, fmt.Errorf("%s has a replacement for %s, which nobody else could reproduce: remove it from go.mod", p.path, m.Path)
+			return nil, fmt.Errorf("%s was built with a replace directive for %s, so others cannot reproduce the build: remove the directive from go.mod", p.path, m.Path)
 		}
 		dependencies = append(dependencies, dependency{path: m.Path, version: m.Version})
 	}
@@ -59,7 +60,7 @@ func listDependencies(p *program) ([]dependency, error) {
 		d := &dependencies[i]
 		id := d.path + "@" + d.version
 		if roots[id] == "" {
-			return nil, fmt.Errorf("%s has %s, and the source has not: build the program again", p.path, id)
+			return nil, fmt.Errorf("%s was built with %s, which the current source does not use: rebuild the program", p.path, id)
 		}
 		if err := d.readNotices(roots[id], slices.Sorted(maps.Keys(directories[id]))); err != nil {
 			return nil, err
@@ -74,7 +75,7 @@ type listedPackage struct {
 	Module    *struct{ Path, Version, Dir string }
 }
 
-// listPackages returns the packages that a program is made of.
+// listPackages returns the packages that are linked into p.
 func listPackages(p *program) (packages []listedPackage, err error) {
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(context.Background(), "go", "list", "-deps", "-json=Dir,Root,Module", "-tags="+p.setting("-tags"), p.build.Path)
@@ -115,7 +116,7 @@ func (d *dependency) readNotices(root string, directories []string) error {
 		}
 	}
 	if d.licenses = slices.Compact(slices.Sorted(slices.Values(d.licenses))); len(d.licenses) == 0 {
-		return fmt.Errorf("%s %s has no known license, so a release may not contain it: replace the module", d.path, d.version)
+		return fmt.Errorf("%s %s has no recognized license and cannot be included in a release: use a different module", d.path, d.version)
 	}
 	return nil
 }
@@ -130,10 +131,10 @@ func findLicenses(text []byte) (ids []string) {
 	return ids
 }
 
-// encodeNotices returns the text that must accompany a program.
+// encodeNotices returns the third-party notices that must be distributed with a program.
 func encodeNotices(dependencies []dependency) []byte {
-	out := []byte("This program contains the following software of third parties, without changes.\n" +
-		"`go mod download MODULE@VERSION` gets the source of a module. " + standardLibrary + " is Go's standard library.\n")
+	out := []byte("This program contains the following third-party software, unmodified.\n" +
+		"`go mod download MODULE@VERSION` downloads a module's source code. " + standardLibrary + " is Go's standard library.\n")
 	for _, d := range dependencies {
 		out = fmt.Appendf(out, "\n======== %s@%s (%s)\n", d.path, d.version, strings.Join(d.licenses, ", "))
 		for _, notice := range d.notices {

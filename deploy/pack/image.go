@@ -15,13 +15,14 @@ import (
 )
 
 const (
-	// userID is the usual one of images without a user database. The charts have it, too.
+	// userID is the conventional non-root user ID for images without a user database. The charts use the same
+	// ID.
 	userID  = 65532
 	dataDir = "/var/lib/meshwright"
 )
 
-// newImage returns the image of a program, with some documents. Meshwright's working directory is the
-// data directory, so the default of --data-dir is on a volume that is mounted there.
+// newImage returns an image that contains the program p and documents. The working directory is the data
+// directory, so that the default --data-dir is on the volume mounted there.
 func newImage(p *program, documents ...file) (v1.Image, error) {
 	if p.goos != "linux" || !p.isStatic {
 		return nil, fmt.Errorf("%s is not a static Linux program: build it with GOOS=linux and CGO_ENABLED=0", p.path)

@@ -20,7 +20,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// buildProgram builds a program that does nothing, with a value for CGO_ENABLED.
+// buildProgram builds an empty program with CGO_ENABLED set to cgo.
 func buildProgram(t *testing.T, cgo string) string {
 	t.Helper()
 	dir := t.TempDir()

@@ -19,21 +19,22 @@ import (
 // reference is the name of an image.
 type reference struct{ repository, tag string }
 
-// fullName matches a name with its registry. A container runtime adds a registry to any other
-// name, and would not find the image that it has imported.
+// fullName matches an image name that includes a registry. Container runtimes prepend a default registry to any
+// other name, and would then fail to find the imported image.
 var fullName = regexp.MustCompile(`^((?:localhost|[\w-]+(?:\.[\w-]+)+|[\w.-]+:\d+)(?:/[a-z0-9._-]+)+):(\w[\w.-]{0,127})$`)
 
 func parseReference(name string) (reference, error) {
 	parts := fullName.FindStringSubmatch(name)
 	if parts == nil {
-		return reference{}, fmt.Errorf("the name %q must be REGISTRY/REPOSITORY:TAG, such as registry.example/meshwright:1", name)
+		return reference{}, fmt.Errorf("image name %q must be REGISTRY/REPOSITORY:TAG, such as registry.example/meshwright:1", name)
 	}
 	return reference{repository: parts[1], tag: parts[2]}, nil
 }
 
-// encodeLayout returns images as a tar in the OCI image layout, with the manifest.json that
-// `docker load` reads, and their digest. Several images become one index of their platforms. The
-// layout has two names for them, so that a runtime finds them by the tag and by the digest.
+// encodeLayout returns a tar archive of images in the OCI image layout, and the digest of the result. The
+// archive includes the manifest.json that `docker load` reads. Multiple images are combined into one
+// multi-platform index. The layout lists the result under two names, so that a runtime can find it by tag and
+// by digest.
 //
 // See https://github.com/opencontainers/image-spec/blob/v1.1.1/image-layout.md.
 func encodeLayout(ref reference, images ...v1.Image) (archive []byte, digest v1.Hash, err error) {

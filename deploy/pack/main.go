@@ -4,8 +4,8 @@
 //	pack image -name registry.example/meshwright:1 -o bin/image.tar bin/meshwright
 //	pack release -name registry.example/meshwright:0.1.0 -o bin/release bin/*-*/meshwright*
 //
-// An image has the program and an empty data directory. A release has the version of the name's tag.
-// The same programs always give the same bytes.
+// An image contains the program and an empty data directory. The tag in -name is the release's version.
+// The output is reproducible: the same programs always produce the same bytes.
 package main
 
 import (
@@ -23,7 +23,7 @@ func main() {
 	var command string
 	if len(os.Args) > 1 {
 		command = os.Args[1]
-		_ = flag.CommandLine.Parse(os.Args[2:]) // It exits after an error.
+		_ = flag.CommandLine.Parse(os.Args[2:]) // Parse exits on error.
 	}
 	var digest string
 	var err error

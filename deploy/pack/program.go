@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 )
 
-// program is a Go program, with what the linker has recorded about it.
+// program is a Go binary and its embedded build information.
 type program struct {
 	file
 	path         string
@@ -32,7 +32,7 @@ func readProgram(path string) (*program, error) {
 	return p, nil
 }
 
-// setting returns the value of a variable or flag of the program's build, or "".
+// setting returns the value of a build variable or flag, or "" if key is not set.
 func (p *program) setting(key string) string {
 	for _, s := range p.build.Settings {
 		if s.Key == key {

@@ -26,7 +26,7 @@ func packRelease(paths []string, name, directory string) (string, error) {
 		return "", err
 	}
 	if !bytes.Contains(changelog, []byte("\n## "+ref.tag+"\n")) {
-		return "", fmt.Errorf("CHANGELOG.md does not describe the release: add the heading \"## %s\"", ref.tag)
+		return "", fmt.Errorf("CHANGELOG.md has no section for this release: add the heading \"## %s\"", ref.tag)
 	}
 	files, err := packCharts(ref)
 	if err != nil {
@@ -44,7 +44,7 @@ func packRelease(paths []string, name, directory string) (string, error) {
 		}
 	}
 	if len(images) == 0 {
-		return "", fmt.Errorf("none of %s is for Linux, which the image needs", strings.Join(paths, ", "))
+		return "", fmt.Errorf("the image requires a Linux program, but none was specified (got %s)", strings.Join(paths, ", "))
 	}
 	layout, digest, err := encodeLayout(ref, images...)
 	if err != nil {
@@ -83,8 +83,8 @@ func packPlatform(path, version string, changelog []byte) (files []file, image v
 	return []file{newFile(name+extension, archive), newFile(name+".cdx.json", sbom)}, image, err
 }
 
-// writeWithChecksums writes files into a new directory. The last one is SHA256SUMS, in the format
-// of sha256sum, so a directory without it is incomplete.
+// writeWithChecksums writes files into a new directory. It writes SHA256SUMS, in sha256sum format, last, so a
+// directory without that file is incomplete.
 func writeWithChecksums(directory string, files []file) error {
 	slices.SortFunc(files, func(a, b file) int { return strings.Compare(a.Name, b.Name) })
 	var sums []byte

@@ -25,7 +25,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// buildSample builds testdata/sample for some platforms. Each needs its own build of the standard library.
+// buildSample builds testdata/sample for the given platforms. Each platform needs its own build of the standard
+// library.
 func buildSample(t *testing.T, platforms ...string) (paths []string) {
 	t.Helper()
 	if testing.Short() {
@@ -44,7 +45,7 @@ func buildSample(t *testing.T, platforms ...string) (paths []string) {
 	return paths
 }
 
-// enterRepository goes to the repository's root, and returns the version of its charts.
+// enterRepository changes to the repository's root directory, and returns the charts' version.
 func enterRepository(t *testing.T) (version string) {
 	t.Helper()
 	t.Chdir("../..")
@@ -52,7 +53,7 @@ func enterRepository(t *testing.T) (version string) {
 	return strings.Fields(rest)[0]
 }
 
-// unpack returns the files of an archive by their names.
+// unpack returns an archive's files, keyed by name.
 func unpack(t *testing.T, path string) map[string]string {
 	t.Helper()
 	files, content := map[string]string{}, []byte(testfile.Read(t, path))
@@ -191,17 +192,17 @@ func TestReleaseRejections(t *testing.T) {
 	programs := buildSample(t, "windows/amd64")
 	version := enterRepository(t)
 	for tag, want := range map[string]string{
-		"99.0.0": `CHANGELOG.md does not describe the release: add the heading "## 99.0.0"`,
-		version:  "none of " + programs[0] + " is for Linux, which the image needs",
+		"99.0.0": `CHANGELOG.md has no section for this release: add the heading "## 99.0.0"`,
+		version:  "the image requires a Linux program, but none was specified (got " + programs[0] + ")",
 	} {
 		_, err := packRelease(programs, "localhost/meshwright:"+tag, filepath.Join(t.TempDir(), "release"))
 		checkEqual(t, "the error", want, fmt.Sprint(err))
 	}
 	_, err := packCharts(reference{"localhost/meshwright", "99.0.0"})
-	checkEqual(t, "the error", "deploy/helm/meshwright: the chart is of another release: set its version and appVersion to 99.0.0", fmt.Sprint(err))
+	checkEqual(t, "the error", "deploy/helm/meshwright: the chart version does not match the release: set version and appVersion in Chart.yaml to 99.0.0", fmt.Sprint(err))
 
 	dir := t.TempDir()
 	testfile.Write(t, filepath.Join(dir, "LICENSE"), "All rights are reserved.")
 	err = (&dependency{path: "example.com/closed", version: "v1.0.0"}).readNotices(dir, []string{dir})
-	checkEqual(t, "the error", "example.com/closed v1.0.0 has no known license, so a release may not contain it: replace the module", fmt.Sprint(err))
+	checkEqual(t, "the error", "example.com/closed v1.0.0 has no recognized license and cannot be included in a release: use a different module", fmt.Sprint(err))
 }

@@ -10,8 +10,9 @@ import (
 	cdx "github.com/CycloneDX/cyclonedx-go"
 )
 
-// encodeSBOM returns the software bill of materials of a program, in CycloneDX 1.6
-// (https://cyclonedx.org/docs/1.6/json/). It has no time and no serial number, so it can be reproduced.
+// encodeSBOM returns a program's software bill of materials in CycloneDX 1.6 format
+// (https://cyclonedx.org/docs/1.6/json/). It omits the timestamp and serial number so that the output is
+// reproducible.
 func encodeSBOM(p *program, version string, dependencies []dependency) ([]byte, error) {
 	application := newComponent(cdx.ComponentTypeApplication, p.build.Main.Path, "v"+version)
 	application.Hashes = &[]cdx.Hash{{Algorithm: cdx.HashAlgoSHA256, Value: fmt.Sprintf("%x", sha256.Sum256(p.content))}}

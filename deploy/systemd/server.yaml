@@ -1,4 +1,5 @@
-# /etc/meshwright/server.yaml on one of three machines. Only advertise-addr differs on the others.
+# Install this file as /etc/meshwright/server.yaml on each of three machines. Only advertise-addr differs
+# between them.
 data-dir: /var/lib/meshwright
 
 raft-addr: :9019
@@ -15,8 +16,8 @@ rest-key: /etc/meshwright/server.key
 rest-client-ca: /etc/meshwright/people.pem
 admin: alice
 
-# Clients need a credential, which an agent has. A stock istiod has none: an admin allows it with
-# allowUnauthenticated in its cluster's record.
+# xDS clients must authenticate. Agents do, but an unmodified istiod can't. To let istiod connect
+# directly, an admin sets allowUnauthenticated in the cluster record.
 xds-tls-addr: :15012
 xds-cert: /etc/meshwright/server.pem
 xds-key: /etc/meshwright/server.key

@@ -1,3 +1,3 @@
-// Package charts derives from a cluster's record the values for Istio's Helm charts, and the
-// script that installs those charts and the agent at a site.
+// Package charts derives the values for Istio's Helm charts from a cluster record, and generates the join
+// script that installs those charts and the agent in a cluster.
 package charts

@@ -18,8 +18,8 @@ var scriptText string
 
 var scriptTemplate = template.Must(template.New("script").Parse(scriptText))
 
-// siteName is the shell variable with the name of a site that has a shared token.
-const siteName = "${CLUSTER}"
+// clusterPlaceholder is the shell variable that holds the cluster's name in a shared token's script.
+const clusterPlaceholder = "${CLUSTER}"
 
 // agentService is where istiod reaches the agent that the script installs.
 const agentService = "agent.istio-system.svc:15010"
@@ -33,15 +33,15 @@ type Invitation struct {
 	MeshRoots string
 }
 
-// script has the fields of the template. Those that it does not quote are validated names.
+// script holds the template's data. The fields that the template does not quote are validated names.
 type script struct {
 	Name, Network, Token, ExpiresAt string
-	Revision                        string // of Istio
+	Revision                        string // Istio's revision
 	MeshRoots                       string
 	IsShared, IsAmbient             bool
 	Locality                        map[string]string
 	AgentValues, IstiodValues       string   // YAML
-	SiteValues                      []string // of istiod, which identify the cluster and override the release's current values
+	ClusterValues                   []string // istiod values that identify the cluster and override the Helm release's current values
 	Gateways                        []gateway
 }
 
@@ -54,7 +54,7 @@ func Script(cluster *intent.Object, in Invitation) (string, error) {
 		Name: cluster.Path.ClusterName(), Network: record.Network, Token: in.Token,
 		Locality: map[string]string{"region": record.Region, "zone": record.Zone},
 		// The mesh CA is valid only for the record's trust domain.
-		SiteValues: []string{"meshConfig.trustDomain=" + record.TrustDomain},
+		ClusterValues: []string{"meshConfig.trustDomain=" + record.TrustDomain},
 	}
 	if record.Istio != nil {
 		s.Revision = record.Istio.Revision
@@ -69,15 +69,16 @@ func Script(cluster *intent.Object, in Invitation) (string, error) {
 	return s.render(cluster.Metadata.Name, record, in)
 }
 
-// SharedScript returns the script for all sites of a shared token. Each gives it its name.
+// SharedScript returns the join script for all clusters that use a shared token. The script reads the cluster's
+// name from $CLUSTER.
 func SharedScript(token *intent.SharedTokenSpec, in Invitation) (string, error) {
-	site := token.Cluster(siteName).ClusterSpec()
+	record := token.Cluster(clusterPlaceholder).ClusterSpec()
 	s := script{
-		Name: token.Provider + "/" + siteName, Network: site.Network, Token: strings.Replace(in.Token, access.AnyCluster, siteName, 1), IsShared: true,
-		SiteValues: []string{"global.multiCluster.clusterName=" + siteName, "global.network=" + site.Network, "meshConfig.trustDomain=" + site.TrustDomain},
+		Name: token.Provider + "/" + clusterPlaceholder, Network: record.Network, Token: strings.Replace(in.Token, access.AnyCluster, clusterPlaceholder, 1), IsShared: true,
+		ClusterValues: []string{"global.multiCluster.clusterName=" + clusterPlaceholder, "global.network=" + record.Network, "meshConfig.trustDomain=" + record.TrustDomain},
 	}
-	site.Network, site.TrustDomain = "", ""
-	return s.render("", site, in)
+	record.Network, record.TrustDomain = "", ""
+	return s.render("", record, in)
 }
 
 func (s script) render(name string, record *intent.ClusterSpec, in Invitation) (string, error) {
@@ -89,7 +90,7 @@ func (s script) render(name string, record *intent.ClusterSpec, in Invitation) (
 	s.MeshRoots, s.IsAmbient = in.MeshRoots, record.DataPlane.HasZtunnel()
 	var text strings.Builder
 	if err := scriptTemplate.Execute(&text, s); err != nil {
-		return "", fmt.Errorf("write the script: %w", err)
+		return "", fmt.Errorf("render the join script: %w", err)
 	}
 	return text.String(), nil
 }
@@ -108,6 +109,6 @@ func agentValues(record *intent.ClusterSpec, hubs []string) Values {
 }
 
 func (v Values) yaml() string {
-	text, _ := yaml.Marshal(v) // it has only strings, numbers, lists and maps
+	text, _ := yaml.Marshal(v) // can't fail: v contains only strings, numbers, lists and maps
 	return string(text)
 }

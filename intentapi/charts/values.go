@@ -16,8 +16,8 @@ import (
 // Values are the values for a Helm chart.
 type Values map[string]any
 
-// set stores a value under a key in Helm's notation, such as global.network. It leaves out the
-// empty string, so that the default applies.
+// set stores value under a key in Helm's dotted notation, such as global.network. It skips an empty string, so
+// that the chart's default applies.
 func (v Values) set(key string, value any) {
 	if value == "" {
 		return
@@ -35,15 +35,15 @@ func (v Values) set(key string, value any) {
 	parent[names[len(names)-1]] = value
 }
 
-// IstiodValues returns the values for the istiod chart: the shared settings, and over them the
-// facts of a cluster's record.
+// IstiodValues returns the values for the istiod chart: the shared settings, overridden by the values from the
+// cluster record.
 func IstiodValues(name string, record *intent.ClusterSpec, source ConfigSource) (Values, error) {
 	values := Values{}
 	if err := yaml.Unmarshal([]byte(istiod.MeshValues), &values); err != nil {
 		return nil, fmt.Errorf("read the shared settings: %w", err)
 	}
 	if record.Delivery != intent.DeliverBundle {
-		// Of two copies of an object, istiod uses that of the first source.
+		// If two sources have the same object, istiod uses the first source's copy.
 		values.set("meshConfig.configSources", []any{source.entry(), Values{"address": "k8s://"}})
 	}
 	values.set("global.multiCluster.clusterName", name)
@@ -56,7 +56,7 @@ func IstiodValues(name string, record *intent.ClusterSpec, source ConfigSource) 
 		values.set("meshConfig.rootNamespace", istio.RootNamespace)
 	}
 	if isDualStack(record) {
-		// Without it, sidecars capture no call to the IPv6 address of a global name.
+		// Without this setting, sidecars don't capture calls to a global name's IPv6 address.
 		values.set("env.ISTIO_DUAL_STACK", "true")
 		values.set("meshConfig.defaultConfig.proxyMetadata.ISTIO_DUAL_STACK", "true")
 	}
@@ -74,7 +74,7 @@ func isDualStack(record *intent.ClusterSpec) bool { return len(record.IPFamilies
 // ConfigSource is the hub or the agent from which istiod pulls its configuration.
 type ConfigSource struct {
 	Address string // host:port
-	CA      string // PEM; with it istiod uses TLS
+	CA      string // PEM; if set, istiod uses TLS
 }
 
 // entry returns the source as an entry of meshConfig.configSources.
@@ -94,7 +94,7 @@ func GatewayValues(record *intent.ClusterSpec, name string) (Values, error) {
 		names = append(names, g.Name)
 	}
 	if !slices.Contains(names, name) {
-		return nil, fmt.Errorf("its record has no gateway %q: its gateways are %q", name, names)
+		return nil, fmt.Errorf("the cluster record has no gateway %q; its gateways are %q", name, names)
 	}
 	g := record.Gateways[slices.Index(names, name)]
 	labels := maps.Clone(g.Selector)
@@ -113,8 +113,8 @@ func GatewayValues(record *intent.ClusterSpec, name string) (Values, error) {
 	case intent.EastWest:
 		tls := newServicePort("tls", g.Ports.TLS, 15443)
 		ports = append(ports, tls)
-		// The chart's networkGateway sets the same label and variable. But it also opens
-		// istiod's ports to other networks, and has no node ports.
+		// The chart's networkGateway value would set the same label and variable, but it also exposes istiod's
+		// ports to other networks, and does not support node ports.
 		if record.Network != "" {
 			labels["topology.istio.io/network"] = record.Network
 			labels["networking.istio.io/gatewayPort"] = strconv.Itoa(tls.Port)
@@ -144,8 +144,8 @@ type servicePort struct {
 	NodePort   int    `json:"nodePort,omitempty"`
 }
 
-// newServicePort returns the Service port for a port of a gateway's addresses. A node port leads
-// to the usual port, as the generated Gateways assume.
+// newServicePort returns the Service port for a gateway's external port. If port is a node port, it forwards to
+// the port usual, as the generated Gateways expect.
 func newServicePort(name string, port, usual int) servicePort {
 	if slices.Contains(intent.ListenerPorts(port, usual), usual) && port != usual {
 		return servicePort{Name: name, Port: usual, TargetPort: usual, NodePort: port}

@@ -20,39 +20,40 @@ func (c *Client) CreateJoinToken(ctx context.Context, cluster intent.Path, valid
 	return token, err
 }
 
-// Quarantine shuts a cluster out, unless it is already, and returns the private keys that it had.
+// Quarantine quarantines a cluster, unless it is already quarantined, and returns the private keys that the
+// cluster received.
 func (c *Client) Quarantine(ctx context.Context, cluster intent.Path) (done response.Quarantine, err error) {
 	err = c.doJSON(ctx, Request{Method: http.MethodPut, Path: string(cluster) + "/quarantine"}, &done)
 	return done, err
 }
 
-// Retire shuts out a cluster that has closed.
+// Retire retires a cluster that has been permanently shut down.
 func (c *Client) Retire(ctx context.Context, cluster intent.Path, force bool) (done response.LifecycleChange, err error) {
 	err = c.doJSON(ctx, Request{Method: http.MethodPut, Path: string(cluster) + "/retirement", Query: url.Values{"force": {strconv.FormatBool(force)}}}, &done)
 	return done, err
 }
 
-// Release ends the quarantine or the retirement of a cluster.
+// Release returns a quarantined or retired cluster to service.
 func (c *Client) Release(ctx context.Context, cluster intent.Path, needsNewTrustDomain bool) (done response.LifecycleChange, err error) {
 	query := url.Values{"newTrustDomain": {strconv.FormatBool(needsNewTrustDomain)}}
 	err = c.doJSON(ctx, Request{Method: http.MethodDelete, Path: string(cluster) + "/quarantine", Query: query}, &done)
 	return done, err
 }
 
-// AcceptOptions name the clusters to accept, or else select them.
+// AcceptOptions specifies the clusters for [Client.Accept], either by name or by selection.
 type AcceptOptions struct {
-	Clusters []intent.Path
-	Selector string // of their labels
-	OnlyHeld bool   // select those whose agents have reported a held update
+	Clusters   []intent.Path
+	Selector   string // label selector
+	OnlyPaused bool   // select the clusters whose agents have reported a paused update
 }
 
-// Accept lets the agents of some clusters take the store's configuration, whatever they lose by it.
+// Accept lets the specified clusters' agents resume paused updates, even if that deletes or reverts objects.
 func (c *Client) Accept(ctx context.Context, o AcceptOptions) (done response.Acceptance, err error) {
 	var names []string
 	for _, cluster := range o.Clusters {
 		names = append(names, cluster.ClusterName())
 	}
-	query := newQuery(map[string]string{"cluster": strings.Join(names, ","), "labelSelector": o.Selector, "held": strconv.FormatBool(o.OnlyHeld)})
+	query := newQuery(map[string]string{"cluster": strings.Join(names, ","), "labelSelector": o.Selector, "paused": strconv.FormatBool(o.OnlyPaused)})
 	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: "/v2/accept", Query: query}, &done)
 	return done, err
 }

@@ -14,8 +14,8 @@ func (c *Client) Analysis(ctx context.Context, cluster intent.Path) (analysis re
 	return analysis, err
 }
 
-// Traffic returns the call graph of the groups at or below a path, on a provider/cluster. Each
-// may be "" for all.
+// Traffic returns the call graph of the groups at or below path, on cluster (provider/cluster). Either argument
+// may be "" to select all.
 func (c *Client) Traffic(ctx context.Context, path, cluster string) (graph response.Traffic, err error) {
 	err = c.Get(ctx, "/v2/traffic", newQuery(map[string]string{"path": path, "cluster": cluster}), &graph)
 	return graph, err

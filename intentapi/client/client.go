@@ -15,28 +15,28 @@ import (
 	"syscall"
 )
 
-// Client talks to one server.
+// Client is a client for one hub.
 type Client struct {
 	base  *url.URL
 	http  *http.Client
 	token string // "" for none
 
-	tokenSource func(context.Context) (string, error) // nil: token is sent
+	tokenSource func(context.Context) (string, error) // if nil, token is sent
 	onWrite     func()                                // may be nil
 }
 
-// New makes a client. It sends nothing yet. Its errors name the flags of the
-// meshwright command.
+// New creates a client. It does not send a request. Its errors refer to the flags of the meshwright command.
 func New(c Config) (*Client, error) {
 	if c.Timeout <= 0 {
-		return nil, fmt.Errorf("--timeout must be more than 0, is %s", c.Timeout)
+		return nil, fmt.Errorf("--timeout must be greater than 0, got %s", c.Timeout)
 	}
 	base, err := url.Parse(strings.TrimSuffix(c.Server, "/"))
-	if err != nil || base.Host == "" || base.Scheme != "http" && base.Scheme != "https" {
+	isHTTP := err == nil && (base.Scheme == "http" || base.Scheme == "https")
+	if !isHTTP || base.Host == "" {
 		return nil, fmt.Errorf("--server %q: must be a URL such as http://127.0.0.1:9018", c.Server)
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
-	transport.TLSHandshakeTimeout = c.Timeout // the default would be a limit that no flag can raise
+	transport.TLSHandshakeTimeout = c.Timeout // otherwise --timeout could not raise the default limit
 	if transport.TLSClientConfig, err = c.tlsConfig(base); err != nil {
 		return nil, err
 	}
@@ -55,13 +55,13 @@ func New(c Config) (*Client, error) {
 // Close closes the connections that are not in use.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
-// URL is the server's URL.
+// URL returns the hub's URL.
 func (c *Client) URL() string { return c.base.String() }
 
 // Request is one HTTP request.
 type Request struct {
 	Method  string
-	Path    string // REST path, from /v2
+	Path    string // REST path, starting with /v2
 	Query   url.Values
 	Accept  string  // media type; "" for JSON
 	Body    []byte  // JSON; nil for none
@@ -74,15 +74,15 @@ func (r Request) isWrite() bool {
 	return r.Method != http.MethodGet && r.Method != http.MethodHead && r.Query.Get("dryRun") != "true"
 }
 
-// Upload is a body that is read while it is sent.
+// Upload is a request body that is streamed.
 type Upload struct {
 	Body      io.Reader
 	Size      int64
 	MediaType string
 }
 
-// Do sends a request and returns the body of a 2xx answer. For any other answer
-// the error is a *[Problem], and without an answer an *[UnreachableError].
+// Do sends a request and returns the body of a 2xx response. For any other status, the error is a *[Problem].
+// If there is no response, the error is an *[UnreachableError].
 func (c *Client) Do(ctx context.Context, r Request) ([]byte, error) {
 	resp, err := c.Send(ctx, r)
 	if err != nil {
@@ -96,7 +96,7 @@ func (c *Client) Do(ctx context.Context, r Request) ([]byte, error) {
 	return body, nil
 }
 
-// Send is [Client.Do] for callers that read the body themselves. They close it.
+// Send is like [Client.Do], but returns the response. The caller must close its body.
 func (c *Client) Send(ctx context.Context, r Request) (*http.Response, error) {
 	target := *c.base
 	target.Path += r.Path
@@ -155,7 +155,7 @@ func (c *Client) doJSON(ctx context.Context, r Request, answer any) error {
 		return err
 	}
 	if err := json.Unmarshal(body, answer); err != nil {
-		return fmt.Errorf("read the server's answer: %w", err)
+		return fmt.Errorf("read the hub's response: %w", err)
 	}
 	return nil
 }
@@ -171,29 +171,29 @@ func newQuery(parameters map[string]string) url.Values {
 	return query
 }
 
-// UnreachableError says that no server answered.
+// UnreachableError indicates that the hub did not respond.
 type UnreachableError struct{ err error }
 
 func (e *UnreachableError) Error() string { return e.err.Error() }
 func (e *UnreachableError) Unwrap() error { return e.err }
 
-// unreachable explains why a request has no answer, and suggests a remedy.
+// unreachable returns the error for a request that received no response, with a hint for common causes.
 func (c *Client) unreachable(ctx context.Context, err error) error {
 	if cause := context.Cause(ctx); errors.Is(cause, errStalled) {
 		err = cause
 	} else if cause != nil {
 		return fmt.Errorf("interrupted: %w", ctx.Err())
 	}
-	if wrapped, ok := errors.AsType[*url.Error](err); ok { // it repeats method and URL
+	if wrapped, ok := errors.AsType[*url.Error](err); ok { // url.Error would repeat the method and URL
 		err = wrapped.Err
 	}
 	hint := ""
 	var untrusted *tls.CertificateVerificationError
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
-		hint = "\nStart a server with `meshwright server`, or name another one with --server or MESHWRIGHT_SERVER."
+		hint = "\nStart a hub with `meshwright server`, or specify another hub with --server or MESHWRIGHT_SERVER."
 	case errors.As(err, &untrusted):
-		hint = "\nName the authority that issued the server's certificate with --ca-file or MESHWRIGHT_CA_FILE."
+		hint = "\nSpecify the CA that issued the hub's certificate with --ca-file or MESHWRIGHT_CA_FILE."
 	}
-	return &UnreachableError{fmt.Errorf("no answer from %s: %w%s", c.base, err, hint)}
+	return &UnreachableError{fmt.Errorf("no response from %s: %w%s", c.base, err, hint)}
 }

@@ -11,16 +11,16 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-// Config says which server a client talks to, and as whom. Each field but the
-// functions is a flag of the client commands.
+// Config specifies the hub that a client connects to, and the client's credentials. Each field except the
+// functions corresponds to a flag of the client commands.
 type Config struct {
-	Server    string // URL of the REST address
-	CAFile    string // PEM file; "" trusts the system's authorities
+	Server    string // URL of the REST API
+	CAFile    string // PEM file; "" uses the system's CAs
 	CertFile  string
 	KeyFile   string
 	Token     string
 	TokenFile string
-	Timeout   time.Duration // of one request
+	Timeout   time.Duration // per request
 
 	// TokenSource, if it is set, replaces Token and TokenFile. It is called for each request, so
 	// it can renew the token.
@@ -29,13 +29,13 @@ type Config struct {
 	OnWrite func()
 }
 
-// readToken returns the token to send, "" for none. Nobody may read it on its
-// way: it goes over TLS, or stays within this machine.
+// readToken returns the token to send, or "". To prevent eavesdropping, it returns an error unless the
+// connection uses TLS or stays on this machine.
 func (c *Config) readToken(base *url.URL) (string, error) {
 	token := c.Token
 	if c.TokenFile != "" {
 		if token != "" {
-			return "", errors.New("--token and --token-file both give a token: give only one of them")
+			return "", errors.New("--token and --token-file cannot be used together")
 		}
 		var err error
 		if token, err = access.ReadSecret(c.TokenFile); err != nil {
@@ -43,17 +43,17 @@ func (c *Config) readToken(base *url.URL) (string, error) {
 		}
 	}
 	if (token != "" || c.TokenSource != nil) && base.Scheme != "https" && !access.IsLocalHost(base.Hostname()) {
-		return "", fmt.Errorf("a token is sent only over https or within this machine, and --server is %s", c.Server)
+		return "", fmt.Errorf("a token can be sent only over https or to this machine, but --server is %s", c.Server)
 	}
 	return token, nil
 }
 
-// tlsConfig says which servers the client trusts, and which certificate it shows.
+// tlsConfig returns the TLS configuration with the trusted CAs and the client certificate.
 func (c *Config) tlsConfig(base *url.URL) (*tls.Config, error) {
 	if base.Scheme != "https" {
 		for _, flag := range []struct{ name, value string }{{"ca-file", c.CAFile}, {"cert-file", c.CertFile}, {"key-file", c.KeyFile}} {
 			if flag.value != "" {
-				return nil, fmt.Errorf("--%s needs an https --server, and --server is %s", flag.name, c.Server)
+				return nil, fmt.Errorf("--%s requires an https URL, but --server is %s", flag.name, c.Server)
 			}
 		}
 	}

@@ -1,10 +1,9 @@
-// Package client is the Go client of Meshwright's REST API. The meshwright command uses it,
-// and other programs may too.
+// Package client is the Go client for Meshwright's REST API. The meshwright command uses it, and other programs
+// may too.
 //
-// The methods of [Client] take the types of package intent, and return those of package
-// response. [Client.Apply] writes documents.
-// [Client.Do] and [Client.Get] reach the paths that have no method.
+// The methods of [Client] take types from package intent, and return types from package response.
+// [Client.Apply] writes documents. Use [Client.Do] and [Client.Get] for paths that have no dedicated method.
 //
-// If the server refuses a request, the error is a *[Problem]. If no server answers, it is an
+// If the hub rejects a request, the error is a *[Problem]. If the hub does not respond, the error is an
 // *[UnreachableError].
 package client

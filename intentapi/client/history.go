@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// History returns the latest changes of a document, at most limit, the newest first.
+// History returns up to limit changes to a document, newest first.
 func (c *Client) History(ctx context.Context, path intent.Path, limit int) ([]response.HistoryEntry, error) {
 	return getPages[response.HistoryEntry](ctx, c, document.URLPath("history", path), url.Values{}, limit)
 }
@@ -25,7 +25,7 @@ type AuditOptions struct {
 	Since intent.Revision // only later changes
 }
 
-// Audit returns the latest changes of all objects, at most limit, the newest first.
+// Audit returns up to limit changes to the objects that o selects, newest first.
 func (c *Client) Audit(ctx context.Context, o AuditOptions, limit int) ([]response.HistoryEntry, error) {
 	query := newQuery(map[string]string{"path": o.Path, "sinceRevision": o.Since.String()})
 	if o.By != nil {
@@ -34,19 +34,19 @@ func (c *Client) Audit(ctx context.Context, o AuditOptions, limit int) ([]respon
 	return getPages[response.HistoryEntry](ctx, c, "/v2/audit", query, limit)
 }
 
-// BundleRevisions returns the latest changes of a cluster's bundle, at most limit, the newest first.
+// BundleRevisions returns up to limit changes to a cluster's bundle, newest first.
 func (c *Client) BundleRevisions(ctx context.Context, cluster intent.Path, limit int) ([]response.BundleRevision, error) {
 	return getPages[response.BundleRevision](ctx, c, string(cluster)+"/bundle/revisions", url.Values{}, limit)
 }
 
-// Diff compares two moments, each a revision or a time (RFC 3339). An empty to is now. Cluster
-// limits the comparison to one provider/cluster, unless it is "".
+// Diff compares the store at from and to, each of which is a revision or an RFC 3339 time. An empty to means
+// now. If cluster (provider/cluster) is not empty, the comparison is limited to that cluster.
 func (c *Client) Diff(ctx context.Context, from, to, cluster string) (diff response.Preview, err error) {
 	err = c.Get(ctx, "/v2/diff", newQuery(map[string]string{"from": from, "to": to, "cluster": cluster}), &diff)
 	return diff, err
 }
 
-// getPages returns the first items of a list, following its Link headers.
+// getPages returns up to limit items of a list, following its Link headers.
 func getPages[E any](ctx context.Context, c *Client, path string, query url.Values, limit int) ([]E, error) {
 	all := []E{}
 	for len(all) < limit {
@@ -56,14 +56,15 @@ func getPages[E any](ctx context.Context, c *Client, path string, query url.Valu
 		if err != nil {
 			return nil, err
 		}
-		if all = append(all, page...); !hasNext {
+		all = append(all, page...)
+		if !hasNext {
 			break
 		}
 	}
 	return all, nil
 }
 
-// getPage decodes one page of a list. If another one follows, it changes the query to ask for that.
+// getPage decodes one page of a list into page. If there is a next page, it updates query to request that page.
 func (c *Client) getPage(ctx context.Context, path string, query url.Values, page any) (hasNext bool, err error) {
 	resp, err := c.Send(ctx, Request{Method: http.MethodGet, Path: path, Query: query})
 	if err != nil {
@@ -79,7 +80,7 @@ func (c *Client) getPage(ctx context.Context, path string, query url.Values, pag
 	}
 	next, err := url.Parse(link)
 	if err != nil {
-		return false, fmt.Errorf("read the server's answer: header Link: %w", err)
+		return false, fmt.Errorf("parse the Link header of the hub's response: %w", err)
 	}
 	query.Set("continue", next.Query().Get("continue"))
 	return true, nil

@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// AddCluster returns the script for a cluster's site, with a new join token. It registers the
-// cluster with a record. Without one it keeps the cluster's record, or registers the default one.
+// AddCluster returns a cluster's join script, with a new join token. If record is not nil, it registers the
+// cluster with that record. Otherwise it keeps the existing record, or registers a default record.
 func (c *Client) AddCluster(ctx context.Context, cluster intent.Path, record *intent.Object, validFor time.Duration, replace bool, confirm string) (response.JoinToken, error) {
 	body := map[string]any{"spec": map[string]any{"validFor": validFor.String(), "replace": replace}}
 	if record != nil {
@@ -23,7 +23,7 @@ func (c *Client) AddCluster(ctx context.Context, cluster intent.Path, record *in
 	return c.postForToken(ctx, string(cluster)+"/add", url.Values{"confirm": {confirm}}, body)
 }
 
-// CreateSharedToken returns a token for many sites, and their script.
+// CreateSharedToken creates a join token that many clusters can use, and returns it with the join script.
 func (c *Client) CreateSharedToken(ctx context.Context, provider string, labels map[string]string, trustDomainSuffix string, validFor time.Duration) (response.JoinToken, error) {
 	spec := map[string]any{"provider": provider, "trustDomainSuffix": trustDomainSuffix, "validFor": validFor.String()}
 	if len(labels) > 0 {
@@ -47,27 +47,27 @@ func (c *Client) SharedTokens(ctx context.Context) (tokens []response.SharedToke
 	return tokens, err
 }
 
-// RevokeSharedToken revokes a shared token, and with it the join requests of its sites.
+// RevokeSharedToken revokes a shared token and the join requests that use it.
 func (c *Client) RevokeSharedToken(ctx context.Context, id string) error {
 	_, err := c.Do(ctx, Request{Method: http.MethodDelete, Path: string(intent.SharedTokenPath(id))})
 	return err
 }
 
-// JoinRequests returns the agents that wait for approval, and those that were denied.
+// JoinRequests returns the pending and the denied join requests.
 func (c *Client) JoinRequests(ctx context.Context) (requests response.JoinRequests, err error) {
 	err = c.Get(ctx, string(intent.JoinRequestsPath), nil, &requests)
 	return requests, err
 }
 
-// ApproveAgent approves the agent whose key has a fingerprint. With replace, a site that has a
-// shared token may take a registered cluster's name.
+// ApproveAgent approves the agent whose key fingerprint is key. With replace, an agent that uses a shared token
+// may take the name of a registered cluster.
 func (c *Client) ApproveAgent(ctx context.Context, cluster intent.Path, key string, replace bool, confirm string) error {
 	query := url.Values{"replace": {strconv.FormatBool(replace)}, "confirm": {confirm}}
 	_, err := c.Do(ctx, Request{Method: http.MethodPost, Path: string(intent.JoinRequestPath(cluster, key)) + "/approve", Query: query})
 	return err
 }
 
-// DenyAgent denies the agent whose key has a fingerprint.
+// DenyAgent denies the agent whose key fingerprint is key.
 func (c *Client) DenyAgent(ctx context.Context, cluster intent.Path, key string) error {
 	_, err := c.Do(ctx, Request{Method: http.MethodPost, Path: string(intent.JoinRequestPath(cluster, key)) + "/deny"})
 	return err

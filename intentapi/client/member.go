@@ -13,7 +13,7 @@ func (c *Client) Members(ctx context.Context) (members []intent.Member, err erro
 	return members, err
 }
 
-// PromoteMember makes a voter of a read replica.
+// PromoteMember promotes a read replica to a voter.
 func (c *Client) PromoteMember(ctx context.Context, id string) error {
 	_, err := c.Do(ctx, Request{Method: http.MethodPost, Path: "/v2/members/" + id + "/promote"})
 	return err

@@ -39,7 +39,7 @@ func (c *Client) Document(ctx context.Context, p intent.Path) (doc map[string]an
 	return doc, resp.Header.Get("ETag"), err
 }
 
-// Documents returns the documents of the kind, the project and the group of scope that match a label selector.
+// Documents returns the documents that have scope's kind, project and group, and match the label selector.
 func (c *Client) Documents(ctx context.Context, scope document.Reference, selector string) (_ []map[string]any, warnings []string, err error) {
 	all, query := []map[string]any{}, newQuery(map[string]string{"project": scope.Project, "group": scope.Group, "labelSelector": selector})
 	for hasNext := true; hasNext && err == nil; {
@@ -57,8 +57,8 @@ type ExportOptions struct {
 	SealTo   string // the age recipient for whom private keys are encrypted
 }
 
-// Export returns objects of one revision. It may take longer than the client's timeout, as long
-// as data arrives.
+// Export returns the selected objects at a single revision. It may take longer than the client's timeout, as
+// long as data keeps arriving.
 func (c *Client) Export(ctx context.Context, o ExportOptions) (export response.DocumentList, err error) {
 	transfer := c.StartTransfer(ctx)
 	defer transfer.Stop()
@@ -77,7 +77,7 @@ func decodeExactly(body io.Reader, answer any) error {
 	decoder := json.NewDecoder(body)
 	decoder.UseNumber()
 	if err := decoder.Decode(answer); err != nil {
-		return fmt.Errorf("read the server's answer: %w", err)
+		return fmt.Errorf("read the hub's response: %w", err)
 	}
 	return nil
 }

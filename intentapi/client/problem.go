@@ -10,22 +10,22 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// Problem is a server's rejection, in the form of RFC 9457.
+// Problem is an error response from the hub, in the format of RFC 9457.
 type Problem struct {
 	problem.Problem
 }
 
-// HasStatus reports whether an error is a server's answer with an HTTP status.
+// HasStatus reports whether err is a *[Problem] with the given HTTP status.
 func HasStatus(err error, status int) bool {
 	p, ok := errors.AsType[*Problem](err)
 	return ok && p.Status == status
 }
 
-// IsNotFound reports whether an error is the server's 404.
+// IsNotFound reports whether err is a *[Problem] with status 404.
 func IsNotFound(err error) bool { return HasStatus(err, http.StatusNotFound) }
 
-// parseProblem reads a rejection. An answer that is no problem document, such as a
-// proxy's, becomes the detail.
+// parseProblem parses an error response. If the body is not a problem document, for example because it comes
+// from a proxy, its text is used as the detail.
 func parseProblem(status int, body []byte) *Problem {
 	p := &Problem{}
 	if err := json.Unmarshal(body, p); err != nil || p.Title == "" && p.Detail == "" {
@@ -38,8 +38,7 @@ func parseProblem(status int, body []byte) *Problem {
 	return p
 }
 
-// IsTemporary reports whether the same request may succeed later, or with another
-// server.
+// IsTemporary reports whether the same request may succeed later, or on another node.
 func (p *Problem) IsTemporary() bool {
 	switch p.Status {
 	case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
@@ -48,8 +47,8 @@ func (p *Problem) IsTemporary() bool {
 	return false
 }
 
-// Error has a line for the rejection, one for each violation that does not
-// repeat it, and one with advice when the outcome is unknown.
+// Error returns one line for the problem, one line for each violation that the detail does not already state,
+// and advice if the write's outcome is unknown.
 func (p *Problem) Error() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%d %s", p.Status, p.Title)
@@ -63,7 +62,7 @@ func (p *Problem) Error() string {
 		}
 	}
 	if p.Outcome == "unknown" {
-		b.WriteString("\nThe server can't tell whether the write took effect. Run the same command again: it does no harm.")
+		b.WriteString("\nThe hub cannot determine whether the write took effect. It is safe to run the same command again.")
 	}
 	if p.RequestID != "" {
 		fmt.Fprintf(&b, "\n(request id %s)", p.RequestID)

@@ -17,7 +17,7 @@ func (c *Client) Rollouts(ctx context.Context) (all []response.Rollout, err erro
 	return all, err
 }
 
-// Rollout returns the rollout with a name, and the states of its clusters.
+// Rollout returns the named rollout, with the states of its clusters.
 func (c *Client) Rollout(ctx context.Context, name string) (r response.Rollout, err error) {
 	err = c.Get(ctx, path.Join(rolloutsPath, name), nil, &r)
 	return r, err

@@ -12,11 +12,11 @@ import (
 // SearchOptions says how [Client.Search] compares names, and where it looks.
 type SearchOptions struct {
 	Match          string // exact or prefix; "" is exact
-	IncludesAbsent bool   // also objects that were deleted, or that only a rollout has
+	IncludesAbsent bool   // include objects that were deleted, or that exist only in a rollout
 	Limit          int
 }
 
-// Search returns the first objects that a reference may mean, of those that the caller may read.
+// Search returns up to o.Limit objects that match r and that the caller may read.
 func (c *Client) Search(ctx context.Context, r document.Reference, o SearchOptions) (found []response.FoundObject, err error) {
 	query := newQuery(map[string]string{
 		"kind": string(r.Kind), "name": r.Name, "project": r.Project, "group": r.Group,

@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// FleetStatus returns the totals of all clusters, and those that need attention.
+// FleetStatus returns the fleet's totals and the clusters that need attention.
 func (c *Client) FleetStatus(ctx context.Context) (status response.FleetStatus, err error) {
 	err = c.Get(ctx, "/v2/status", nil, &status)
 	return status, err
@@ -21,8 +21,8 @@ func (c *Client) ClusterStatus(ctx context.Context, cluster intent.Path) (status
 	return status, err
 }
 
-// IntentStatus returns the delivery of an intent to each cluster. Unless wait is "", the server holds the
-// request until the status is final, or for about a minute.
+// IntentStatus returns an intent's delivery status on each cluster. If wait is not empty, the request blocks
+// until the status is final, or for about a minute.
 func (c *Client) IntentStatus(ctx context.Context, p intent.Path, wait response.WaitCondition, skipOffline bool) (status response.IntentStatus, err error) {
 	query := url.Values{}
 	if wait != "" {

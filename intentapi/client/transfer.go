@@ -10,19 +10,19 @@ import (
 	"time"
 )
 
-// errStalled ends a transfer that has stopped moving.
-var errStalled = errors.New("no data was transferred for --timeout")
+// errStalled cancels a transfer that has stopped making progress.
+var errStalled = errors.New("no data was transferred within --timeout")
 
-// Transfer is a request that may take long, as long as it moves: the client's
-// timeout bounds the time between two reads of its data.
+// Transfer is a request that may take any amount of time as long as it makes progress. The client's timeout
+// limits the time between two reads, instead of the whole request.
 type Transfer struct {
-	client *Client // without a timeout of the whole request
+	client *Client // has no overall request timeout
 	ctx    context.Context
 	limit  time.Duration
 	timer  *time.Timer // fires when the transfer has stalled
 }
 
-// StartTransfer starts to watch a transfer. The caller must Stop it.
+// StartTransfer starts a transfer and its stall timer. The caller must call Stop.
 func (c *Client) StartTransfer(ctx context.Context) *Transfer {
 	ctx, cancel := context.WithCancelCause(ctx)
 	limit := c.http.Timeout
@@ -37,11 +37,10 @@ func (t *Transfer) Send(r Request) (*http.Response, error) { return t.client.Sen
 // Do is [Client.Do] within the transfer.
 func (t *Transfer) Do(r Request) ([]byte, error) { return t.client.Do(t.ctx, r) }
 
-// Reader returns a reader of the transfer's data. Each read shows that the
-// transfer moves, and the end of the data ends the watch.
+// Reader wraps the transfer's data. Each read resets the stall timer, and EOF stops it.
 func (t *Transfer) Reader(r io.Reader) io.Reader { return &transferReader{r, t} }
 
-// Stop ends the watch.
+// Stop stops the stall timer.
 func (t *Transfer) Stop() { t.timer.Stop() }
 
 type transferReader struct {
@@ -60,7 +59,7 @@ func (r *transferReader) Read(p []byte) (int, error) {
 	case errors.Is(cause, context.Canceled):
 		err = fmt.Errorf("interrupted: %w", cause)
 	default:
-		err = &UnreachableError{fmt.Errorf("the transfer broke off: %w", cmp.Or(cause, err))}
+		err = &UnreachableError{fmt.Errorf("the transfer was interrupted: %w", cmp.Or(cause, err))}
 	}
 	return n, err
 }

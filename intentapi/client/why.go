@@ -10,9 +10,9 @@ import (
 
 // Question describes a call. Only Client and Service are required.
 type Question struct {
-	Client       string // an app, perhaps after its group and a slash
-	Service      string // the path of a service or outbound intent, or a host name
-	Cluster      string // of the client, as provider/cluster
+	Client       string // APP or GROUP/APP
+	Service      string // the path of a service or an external service, or a host name
+	Cluster      string // the client's cluster, as provider/cluster
 	Port         int
 	Method, Path string
 }
@@ -25,13 +25,13 @@ func (q *Question) query() url.Values {
 	return query
 }
 
-// Why says whether a call succeeds, and why.
+// Why explains whether a call succeeds, and why.
 func (c *Client) Why(ctx context.Context, q Question) (explanation response.Explanation, err error) {
 	err = c.Get(ctx, "/v2/why", q.query(), &explanation)
 	return explanation, err
 }
 
-// Callers says who may call the service of a question, which has no client, method or path.
+// Callers lists who may call q.Service. q must not have a client, method or path.
 func (c *Client) Callers(ctx context.Context, q Question) (callers response.Callers, err error) {
 	err = c.Get(ctx, "/v2/callers", q.query(), &callers)
 	return callers, err

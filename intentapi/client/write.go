@@ -17,29 +17,29 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// WriteOptions are the options that all writes have.
+// WriteOptions holds the options that are common to all writes.
 type WriteOptions struct {
 	DryRun  bool
-	Confirm string // the losses of protection or routes to accept: "true" for all, or a comma-separated list of objects
-	Rollout string // the strategy in YAML or JSON, if clusters get the change in waves
+	Confirm string // confirms the removal of policies or routes: "true" for all objects, or a comma-separated list of objects
+	Rollout string // the rollout strategy in YAML or JSON, to deliver the change in waves
 }
 
 // WriteResult is the outcome of a write.
 type WriteResult struct {
 	response.Transaction
 	Rollout string            `json:"name"` // the name of the rollout that the write has started, if any
-	Preview *response.Preview `json:"-"`    // of a dry run; then the other fields are empty
+	Preview *response.Preview `json:"-"`    // set for a dry run, in which case the other fields are empty
 }
 
 // ApplyOptions are the options of [Client.Apply].
 type ApplyOptions struct {
 	WriteOptions
-	Set    string // the set that the objects join, or ""
-	Prune  bool   // delete the objects of the set that no document describes
+	Set    string // the apply set that the objects join, or ""
+	Prune  bool   // delete the objects in the apply set that no document describes
 	Strict bool   // reject EMCO's documents that would be skipped
 }
 
-// Apply creates or replaces the objects that some files describe, in one transaction.
+// Apply creates or replaces the objects that files describe, in one transaction.
 func (c *Client) Apply(ctx context.Context, files []document.File, o ApplyOptions) (WriteResult, error) {
 	query := newQuery(map[string]string{"set": o.Set, "prune": strconv.FormatBool(o.Prune), "strict": strconv.FormatBool(o.Strict)})
 	return c.write(ctx, Request{Method: http.MethodPost, Path: "/v2/apply", Query: query, Upload: newForm(files)}, o.WriteOptions)
@@ -53,13 +53,13 @@ type DeleteOptions struct {
 	Strict       bool // as in ApplyOptions
 }
 
-// Delete deletes the objects that some files describe, in one transaction.
+// Delete deletes the objects that files describe, in one transaction.
 func (c *Client) Delete(ctx context.Context, files []document.File, o DeleteOptions) (WriteResult, error) {
 	query := newQuery(map[string]string{"cascade": strconv.FormatBool(o.Cascade), "ignoreAbsent": strconv.FormatBool(o.IgnoreAbsent), "strict": strconv.FormatBool(o.Strict)})
 	return c.write(ctx, Request{Method: http.MethodPost, Path: "/v2/delete", Query: query, Upload: newForm(files)}, o.WriteOptions)
 }
 
-// DeleteObjects is like [Client.Delete] for the objects at some paths.
+// DeleteObjects is like [Client.Delete], but deletes the objects at paths.
 func (c *Client) DeleteObjects(ctx context.Context, paths []intent.Path, o DeleteOptions) (WriteResult, error) {
 	if len(paths) == 0 {
 		return WriteResult{}, nil
@@ -81,8 +81,8 @@ func (c *Client) Replace(ctx context.Context, p intent.Path, text []byte, etag s
 	return c.write(ctx, Request{Method: http.MethodPut, Path: document.URLPath("documents", p), IfMatch: etag, Upload: upload}, o)
 }
 
-// Rollback writes the document of an object as it was at a revision or a time (RFC 3339). With cascade, it also
-// restores everything in a group.
+// Rollback restores an object's document to its version at moment, which is a revision or an RFC 3339 time.
+// With cascade, it also restores everything in a group.
 func (c *Client) Rollback(ctx context.Context, p intent.Path, moment string, cascade bool, o WriteOptions) (WriteResult, error) {
 	body, _ := json.Marshal(map[string]string{"to": moment}) // strings always encode
 	query := url.Values{"cascade": {strconv.FormatBool(cascade)}}

@@ -9,8 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// fieldAliases maps the spellings that EMCO's clients use for fields of a spec to
-// ours.
+// fieldAliases maps the spec field names that EMCO's clients use to Meshwright's field names.
 var fieldAliases = map[intent.Kind]map[string]string{
 	intent.KindService: {
 		"application": "app", "appName": "app", "servicename": "serviceName",
@@ -20,8 +19,7 @@ var fieldAliases = map[intent.Kind]map[string]string{
 	intent.KindExternalService: {"application": "app", "appName": "app"},
 }
 
-// dropEMCOFields removes the fields of EMCO's groups and logical clouds that mean nothing
-// to Meshwright.
+// dropEMCOFields removes the fields of EMCO's groups and logical clouds that Meshwright does not use.
 func dropEMCOFields(k intent.Kind, spec map[string]any) {
 	switch {
 	case k == intent.KindGroup && spec["compositeProfile"] != nil:
@@ -35,8 +33,8 @@ func dropEMCOFields(k intent.Kind, spec map[string]any) {
 	}
 }
 
-// IsEMCOGroup reports whether the body of a group has the form in which EMCO's clients write
-// it. That form requires a composite profile, and has neither namespace nor placements.
+// IsEMCOGroup reports whether a group's body is in EMCO's format. That format requires a composite profile, and
+// has neither a namespace nor placements.
 func IsEMCOGroup(body any) bool {
 	object, _ := body.(map[string]any)
 	spec, _ := object["spec"].(map[string]any)
@@ -47,8 +45,8 @@ func IsEMCOGroup(body any) bool {
 // so that errors name the fields as the client does.
 type aliasNames map[string]string
 
-// replaceAliases replaces the aliases in a body. It is a violation to use both
-// spellings of a field. A body of the wrong form is left for the schema to refuse.
+// replaceAliases renames the aliased fields in body. Using both spellings of a field is a violation. A
+// malformed body is left for the schema to reject.
 func replaceAliases(k intent.Kind, body any) (aliasNames, []field.Violation) {
 	object, _ := body.(map[string]any)
 	spec, ok := object["spec"].(map[string]any)
@@ -88,7 +86,7 @@ func replaceAliases(k intent.Kind, body any) (aliasNames, []field.Violation) {
 	return names, violations
 }
 
-// replace renames a field of the object at a JSON pointer.
+// replace renames the field alias to name in object, whose JSON pointer is parent.
 func (n aliasNames) replace(object map[string]any, alias, name, parent string) []field.Violation {
 	value, ok := object[alias]
 	if !ok {
@@ -96,14 +94,14 @@ func (n aliasNames) replace(object map[string]any, alias, name, parent string) [
 	}
 	delete(object, alias)
 	if _, both := object[name]; both {
-		return []field.Violation{{Field: parent + alias, Message: "means the same as " + name + ": give one of them"}}
+		return []field.Violation{{Field: parent + alias, Message: "is an alias for " + name + "; specify only one of them"}}
 	}
 	object[name] = value
 	n[parent+name] = parent + alias
 	return nil
 }
 
-// restoreIn makes violations name the fields as the client does.
+// restoreIn rewrites the fields in violations to the spellings that the client used.
 func (n aliasNames) restoreIn(violations []field.Violation) {
 	for i, v := range violations {
 		for name, alias := range n {
@@ -120,12 +118,12 @@ func convertPort(object map[string]any) {
 	if !ok || text == "" || len(text) > 9 || strings.Trim(text, "0123456789") != "" {
 		return
 	}
-	n, _ := strconv.Atoi(text) // it has only digits
+	n, _ := strconv.Atoi(text) // can't fail: text contains only digits
 	object["port"] = json.Number(strconv.Itoa(n))
 }
 
-// replaceBoolean turns a boolean field into a word: a client that follows the older
-// rules of YAML reads yes and no as booleans.
+// replaceBoolean replaces a boolean field with the string yes or no, because a client that uses YAML 1.1 parses
+// "yes" and "no" as booleans.
 func replaceBoolean(object any, name, yes, no string) {
 	members, _ := object.(map[string]any)
 	switch members[name] {

@@ -1,5 +1,5 @@
-// Package codec turns the bodies of requests into objects, and objects into those of
-// responses: it knows the spellings that EMCO's clients use, and hides private keys.
+// Package codec decodes request bodies into objects, and prepares objects for responses. It accepts the field
+// spellings that EMCO's clients use, and redacts private keys.
 package codec
 
 import (
@@ -14,23 +14,21 @@ import (
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
-// Decoder reads the objects in requests. The form of their bodies is that of Document.
+// Decoder decodes the objects in requests, and validates their bodies against the schemas in Document.
 type Decoder struct {
 	Document *openapi.Document
 }
 
-// readOnlyMetadata lists the metadata that the store sets. A client may send it back
-// as it got it.
+// readOnlyMetadata lists the metadata fields that the store sets. They are ignored in requests, so that a
+// client can send back an object that it has read.
 var readOnlyMetadata = []string{"resourceVersion", "generation", "createdAt", "updatedAt", "quarantinedAt", "retiredAt"}
 
-// PlaceholderName stands for an invalid name, so that the rest of an object can be
-// checked, too.
+// PlaceholderName substitutes for an invalid name, so that the rest of an object can still be validated.
 const PlaceholderName = "x"
 
-// DecodeObject turns the body of a write into an object. Path is that of the object,
-// or of its collection: then the object's name is in the body. The error is a problem
-// of status 400 with everything that is wrong with the body's form, or an
-// *[intent.Error] with everything that is wrong with its values.
+// DecodeObject decodes the body of a write into an object. path is the object's path or, if isCollection is
+// true, its collection's path, in which case the name comes from the body. The error is a problem with status
+// 400 that lists all schema violations, or an *[intent.Error] that lists all invalid values.
 func (d Decoder) DecodeObject(k intent.Kind, path intent.Path, isCollection bool, body any) (*intent.Object, error) {
 	dropServerFields(k, body)
 	if !isCollection {
@@ -48,7 +46,7 @@ func (d Decoder) DecodeObject(k intent.Kind, path intent.Path, isCollection bool
 	for _, name := range readOnlyMetadata {
 		delete(metadata, name)
 	}
-	delete(members, "warnings") // a response to a write has them
+	delete(members, "warnings") // the client may have copied them from a write's response
 	invalidName := ""
 	if isCollection {
 		name := metadata["name"].(string)
@@ -84,8 +82,8 @@ func DefaultName(body any, name string) {
 	}
 }
 
-// dropServerFields removes the fields that a Kubernetes API server has added to an object, and
-// to the Kubernetes object inside an Istio resource.
+// dropServerFields removes the fields that a Kubernetes API server has added to an object, and to the
+// Kubernetes object inside an IstioResource.
 func dropServerFields(k intent.Kind, body any) {
 	manifest.DropServerFields(body)
 	if k != intent.KindIstioResource {
@@ -97,22 +95,21 @@ func dropServerFields(k intent.Kind, body any) {
 	}
 }
 
-// convertObject turns a body, whose form has been checked, into an object.
+// convertObject converts a body that has passed schema validation into an object.
 func convertObject(path intent.Path, members map[string]any) (*intent.Object, error) {
 	text, err := json.Marshal(members)
 	if err != nil {
 		return nil, err
 	}
 	o, err := intent.DecodeObject(path, text)
-	if mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err); ok { // only a number such as 1e99 gets here
+	if mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err); ok { // only a number such as 1e99 can cause this
 		pointer := "/" + strings.ReplaceAll(mismatch.Field, ".", "/")
-		return nil, problem.Malformed(field.Violation{Field: pointer, Message: "must be a whole number, and not so large"})
+		return nil, problem.Malformed(field.Violation{Field: pointer, Message: "must be an integer within the supported range"})
 	}
 	return o, err
 }
 
-// addViolation adds a violation at the front of a rejection, which it makes if there
-// is none yet.
+// addViolation prepends v to the rejection err. If err is not a rejection, it creates one.
 func addViolation(err error, o *intent.Object, v field.Violation) error {
 	rejection, ok := err.(*intent.Error)
 	if !ok {

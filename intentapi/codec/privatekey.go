@@ -37,15 +37,15 @@ func RedactKeys(o *intent.Object) *intent.Object {
 	return o
 }
 
-// SealKeys returns an object that has, in the place of its private key, the fingerprint and
-// the key as seal encrypts it.
+// SealKeys returns a copy of o whose private key is replaced with the key's fingerprint and the ciphertext that
+// seal returns.
 func SealKeys(o *intent.Object, seal func(key string) (string, error)) (*intent.Object, error) {
 	key := privateKey(o)
 	sealed, err := seal(key)
 	return withKey(o, intent.KeyFingerprint(key)+",age:"+sealed), err
 }
 
-// withKey returns an object with another text in the place of its private key.
+// withKey returns a copy of o whose private key is replaced with text.
 func withKey(o *intent.Object, text string) *intent.Object {
 	switch spec := o.Spec.(type) {
 	case *intent.AgentCASpec:
@@ -80,7 +80,7 @@ func withSpec(o *intent.Object, spec intent.Spec) *intent.Object {
 	return &next
 }
 
-// keyFields is the path of the private key in the body of an object.
+// keyFields maps each kind to the path of the private key field in its body.
 var keyFields = map[intent.Kind][]string{
 	intent.KindService:         {"spec", "external", "externalCerts", "servicePrivateKey"},
 	intent.KindExternalService: {"spec", "tls", "clientPrivateKey"},
@@ -89,12 +89,13 @@ var keyFields = map[intent.Kind][]string{
 	intent.KindAgentCA:   {"spec", "privateKey"},
 }
 
-// KeyField returns the names that lead to the private key in the body of a kind, or nil. Callers must not change them.
+// KeyField returns the path of the private key field in kind's body, or nil. Callers must not modify the
+// result.
 func KeyField(kind intent.Kind) []string { return keyFields[kind] }
 
-// RestoreKey replaces the fingerprint in a body with the private key that the object
-// has: a client can edit an object as it read it, without having the key. Any other
-// fingerprint stays, and is refused because it is not a key.
+// RestoreKey replaces the fingerprint in body with the stored object's private key, so that a client can edit
+// an object without having the key. A fingerprint that does not match is left in place, and is later rejected
+// as an invalid key.
 func RestoreKey(stored *intent.Object, body any) {
 	key := privateKey(stored)
 	if key == "" {
@@ -110,8 +111,8 @@ func RestoreKey(stored *intent.Object, body any) {
 	}
 }
 
-// RestoreKeys calls RestoreKey for each operation of a transaction whose object the caller can read. For any
-// other object, the rejection would tell whether a fingerprint is that of its key.
+// RestoreKeys calls RestoreKey for each operation in a transaction whose object the caller may read. For other
+// objects, the result would reveal whether a fingerprint matches the object's key.
 func RestoreKeys(st *state.State, body any, canRead func(intent.Path) bool) {
 	members, _ := body.(map[string]any)
 	list, _ := members["operations"].([]any)
@@ -151,7 +152,7 @@ func privateKey(o *intent.Object) string {
 // HasPrivateKey reports whether an object has a private key.
 func HasPrivateKey(o *intent.Object) bool { return privateKey(o) != "" }
 
-// KeyFingerprint returns the fingerprint that clients see in the place of an object's private key, or "".
+// KeyFingerprint returns the fingerprint that clients see instead of o's private key, or "" if o has no key.
 func KeyFingerprint(o *intent.Object) string {
 	if key := privateKey(o); key != "" {
 		return intent.KeyFingerprint(key)
@@ -159,7 +160,8 @@ func KeyFingerprint(o *intent.Object) string {
 	return ""
 }
 
-// KeysOf identifies the private key of the object at a path, or those in the operations of a rollout.
+// KeysOf returns references to the private key of the object o at p or, for a rollout, to the keys in its
+// operations.
 func KeysOf(p intent.Path, o *intent.Object) (keys []intent.KeyRef) {
 	if key := privateKey(o); key != "" {
 		return []intent.KeyRef{{Path: p, Fingerprint: intent.KeyFingerprint(key)}}

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
@@ -71,7 +71,7 @@ func newBox(n *response.TrafficNode, groups []response.ClusterGroup) box {
 		switch count := len(response.ExpandClusters(n.Clusters, groups)); count {
 		case 0:
 		case 1:
-			b.subtitle += " on " + strings.TrimPrefix(n.Clusters[0], document.DefaultProvider+"/")
+			b.subtitle += " on " + intent.FormatClusters(n.Clusters[0])
 		default:
 			b.subtitle += fmt.Sprintf(" on %d clusters", count)
 		}

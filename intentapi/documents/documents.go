@@ -1,7 +1,7 @@
-// Package documents parses streams of documents: Meshwright's own, and those of EMCO's emcoctl.
+// Package documents parses streams of documents, in Meshwright's format and in that of EMCO's emcoctl.
 //
-// Each document becomes the paths and bodies of stored objects. These keep their places in the stream,
-// so that an error can name the line and the field. See docs/design/documents.md.
+// Each document is converted into the paths and bodies of stored objects. Each object keeps its position in the
+// stream, so that an error can name the line and the field. See docs/design/documents.md.
 package documents
 
 import (
@@ -29,22 +29,22 @@ type Documents struct {
 	Objects []Document // parents first, and otherwise in the order of the files
 	Skipped []Skipped
 
-	emptyFiles []string // contain not even a comment
+	emptyFiles []string // files that contain nothing, not even a comment
 }
 
-// CheckComplete returns an error if the input may describe more objects than Objects has.
-// A prune would delete these objects.
+// CheckComplete returns an error if the input may be meant to describe objects that are missing from Objects.
+// Pruning would delete those objects.
 func (d Documents) CheckComplete() error {
 	if len(d.emptyFiles) > 0 {
-		return fmt.Errorf("%s is empty, as after a failed command: remove it, or write a comment into it", d.emptyFiles[0])
+		return fmt.Errorf("%s is empty, possibly because of a failed command; remove the file or add a comment to it", d.emptyFiles[0])
 	}
 	for _, s := range d.Skipped {
 		if s.path != "" {
-			return fmt.Errorf("%s is skipped, and describes %s: correct or remove the document", s.Place, document.Name(s.path))
+			return fmt.Errorf("%s was skipped, but describes %s; correct or remove the document", s.Place, document.Name(s.path))
 		}
 	}
 	if len(d.Objects) == 0 {
-		return errors.New("no document describes an object: to delete a whole set, use `meshwright delete`")
+		return errors.New("no document describes an object; to delete a whole apply set, use `meshwright delete`")
 	}
 	return nil
 }
@@ -58,35 +58,35 @@ type Document struct {
 	State  any             // the server-assigned state of an exported object, or nil
 	Place  Place
 
-	IsWhole   bool // stored objects within it that no document describes are to be deleted
-	IsImplied bool // it is the traffic group of a short document, and nobody has written it
+	IsWhole   bool // delete the stored child objects that no document describes
+	IsImplied bool // a traffic group that a short document implies, and that the user did not write
 }
 
 // Action is the way in which a document is applied.
 type Action int
 
-// The actions.
+// Supported actions.
 const (
 	Put            Action = iota // create or replace the object at Path
-	CreateIfAbsent               // leave an object that exists as it is
+	CreateIfAbsent               // create the object, but leave an existing object unchanged
 	PutPart                      // create or replace a part of the object at Path
 	PostPart                     // POST to a collection of parts, which may be repeated
 )
 
-// Skipped is a document of EMCO's that Meshwright has no use for.
+// Skipped is an EMCO document that Meshwright does not support.
 type Skipped struct {
 	Place   Place
 	Subject string // its anchor and name
 	Reason  string
 
-	path intent.Path // of an object that others may be below, or ""
+	path intent.Path // the skipped object's path if it can have children, or ""
 }
 
-// Violation says which document is skipped, and why.
+// Violation returns a violation that names the skipped document and the reason.
 func (s Skipped) Violation() field.Violation { return s.Place.Violation("", s.Subject+": "+s.Reason) }
 
-// Parse parses files within some limits. The error is a [problem.Problem] with status 400 or 413. With status 400
-// it lists the mistakes with their places, and Parse also returns the documents without mistakes.
+// Parse parses files, subject to limits. The error is a [problem.Problem] with status 400 or 413. With status
+// 400, it lists the violations with their positions, and Parse also returns the valid documents.
 func Parse(files []document.File, limits Limits) (Documents, error) {
 	if err := limits.checkSyntax(files); err != nil {
 		return Documents{}, err
@@ -117,7 +117,7 @@ func Parse(files []document.File, limits Limits) (Documents, error) {
 	case len(p.violations) > 0:
 		return p.Documents, problem.New(http.StatusBadRequest, "the documents are invalid", p.violations...)
 	case count == 0:
-		return p.Documents, problem.New(http.StatusBadRequest, "the input contains no document")
+		return p.Documents, problem.New(http.StatusBadRequest, "the input contains no documents")
 	}
 	return p.Documents, nil
 }
@@ -191,32 +191,33 @@ func (d *parser) addShort(place Place, fields map[string]any) error {
 	return nil
 }
 
-// checkProtocols rejects HTTP rules for a service that defaults to TCP because they are not in its own document.
+// checkProtocols rejects HTTP rules for a service that defaults to TCP, which happens when the rules are not in
+// the service's own document.
 func (d *parser) checkProtocols() {
 	for _, rule := range d.httpRules {
 		if service := rule.Path.Service(); d.defaultsToTCP[service] {
-			d.reject(rule.Place, "", "needs HTTP, but "+document.Name(service)+" omits a protocol, which means TCP: set protocol in its document")
+			d.reject(rule.Place, "", "requires HTTP, but "+document.Name(service)+" has no protocol and defaults to TCP; set protocol in the service's document")
 		}
 	}
 }
 
-// addLong parses a document that has a REST path, of Meshwright or of EMCO.
+// addLong parses a document that is identified by a REST path, in Meshwright's or EMCO's format.
 func (d *parser) addLong(place Place, fields map[string]any) error {
 	if _, ok := fields["resourceContext"]; ok {
 		return d.addEMCO(place, fields)
 	}
 	if isEMCOConfig(fields) {
-		d.Skipped = append(d.Skipped, Skipped{Place: place, Subject: "emcoctl's configuration", Reason: "Meshwright has settings of its own"})
+		d.Skipped = append(d.Skipped, Skipped{Place: place, Subject: "emcoctl's configuration", Reason: "Meshwright has its own settings"})
 		return nil
 	}
 	for key := range fields {
 		if key != "anchor" && key != "metadata" && key != "spec" && key != "state" {
-			return fmt.Errorf("unknown field %q: a document has anchor, metadata and spec, and state if it was exported", key)
+			return fmt.Errorf("unknown field %q; valid fields are anchor, metadata, spec and, in an export, state", key)
 		}
 	}
 	anchor, ok := fields["anchor"].(string)
 	if !ok || anchor == "" {
-		return errors.New("has no apiVersion and kind: begin it with apiVersion: meshwright.io/v1, or give the REST path of the object as its anchor")
+		return errors.New("apiVersion and kind are missing; begin the document with apiVersion: meshwright.io/v1, or set anchor to the object's REST path")
 	}
 	metadata, err := metadataOf(fields)
 	if err != nil {
@@ -235,8 +236,8 @@ func (d *parser) addLong(place Place, fields map[string]any) error {
 	return d.addObject(doc, metadata, fields["spec"])
 }
 
-// addResourceList adds an Istio resource for each item of a List, which is how kubectl
-// get prints several objects. Its name is made of the item's kind and name.
+// addResourceList adds an IstioResource for each item in a List, which is how kubectl get prints several
+// objects. Each IstioResource is named after the item's kind and name.
 func (d *parser) addResourceList(place Place, anchor string, metadata, spec map[string]any, list any) error {
 	items, ok := list.([]any)
 	if !ok {
@@ -266,7 +267,7 @@ func (d *parser) addResourceList(place Place, anchor string, metadata, spec map[
 	return nil
 }
 
-// addObject adds a document with its body. The object has the name of its path.
+// addObject adds doc with a body built from metadata and spec. The object's name is taken from its path.
 func (d *parser) addObject(doc Document, metadata map[string]any, spec any) error {
 	if spec == nil {
 		spec = map[string]any{}
@@ -287,7 +288,7 @@ func (d *parser) addObject(doc Document, metadata map[string]any, spec any) erro
 
 	body, err := json.Marshal(map[string]any{"metadata": metadata, "spec": spec})
 	if err != nil {
-		return fmt.Errorf("can't be written as JSON: %w", err)
+		return fmt.Errorf("cannot be encoded as JSON: %w", err)
 	}
 	if len(body) > MaxDocumentBytes {
 		return manifest.ErrTooLarge
@@ -301,7 +302,7 @@ func (d *parser) addObject(doc Document, metadata map[string]any, spec any) erro
 // API server adds to an object.
 func decodeFields(node *yaml.Node) (map[string]any, error) {
 	if node.Kind != yaml.MappingNode {
-		return nil, errors.New("is not an object with apiVersion, kind, metadata and spec")
+		return nil, errors.New("must be an object with apiVersion, kind, metadata and spec")
 	}
 	value, err := manifest.DecodeYAML(node, MaxDocumentBytes)
 	if err != nil {
@@ -329,7 +330,7 @@ func nameOf(metadata map[string]any) (string, error) {
 	}
 	name, ok := metadata["name"].(string)
 	if !ok {
-		return "", fmt.Errorf("metadata.name must be text, is %v: put it in quotes", metadata["name"])
+		return "", fmt.Errorf("metadata.name must be a string, got %v; put it in quotes", metadata["name"])
 	}
 	return name, nil
 }

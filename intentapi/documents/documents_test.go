@@ -105,22 +105,22 @@ func TestInvalidDocuments(t *testing.T) {
 		"only comments":  {"---\n---\n# nothing\n---\n", "the input contains no document"},
 		"empty file":     {"", "the input contains no document"},
 		"no YAML":        {"a: [", "in.yaml: "},
-		"scalar":         {"hello\n", "in.yaml:1 (document 1): is not an object"},
+		"scalar":         {"hello\n", "in.yaml:1 (document 1): must be an object"},
 		"unknown field":  {"anchor: " + group + "\nstat: {}\n", `in.yaml:1 (document 1): unknown field "stat"`},
-		"no anchor":      {"metadata: {name: x}\n", "in.yaml:1 (document 1): has no apiVersion and kind"},
+		"no anchor":      {"metadata: {name: x}\n", "in.yaml:1 (document 1): apiVersion and kind are missing"},
 		"no such anchor": {"anchor: /v2/nothing\nmetadata: {name: x}\n", `anchor "/v2/nothing" is not the path of an object or a collection`},
 		"no name":        {"anchor: /v2/cluster-providers/edge/clusters\n", "is a collection, so metadata.name must name the object"},
 		"bad name":       {"anchor: /v2/cluster-providers/edge/clusters\nmetadata: {name: a_}\n", "path segment {cluster}"},
-		"number as name": {"anchor: /v2/cluster-providers/edge/clusters\nmetadata: {name: 5}\n", "metadata.name must be text, is 5"},
+		"number as name": {"anchor: /v2/cluster-providers/edge/clusters\nmetadata: {name: 5}\n", "metadata.name must be a string, got 5"},
 		"other name":     {"anchor: " + group + "\nmetadata: {name: h}\n", `metadata.name is "h", but the name in the anchor is "g"`},
 		"metadata":       {"anchor: " + group + "\nmetadata: [a]\n", "metadata must be an object"},
 		"twice":          {"anchor: " + group + "\n---\nanchor: " + group + "\n", "in.yaml:3 (document 2): group p/ca/v1/g is already described at in.yaml:1 (document 1)"},
-		"same key twice": {"anchor: " + group + "\nanchor: " + group + "\n", `line 2: "anchor" is already given at line 1`},
+		"same key twice": {"anchor: " + group + "\nanchor: " + group + "\n", `line 2: "anchor" is already defined at line 1`},
 		"key no text":    {"anchor: " + group + "\nspec: {[a]: b}\n", "line 2: a key must be a string"},
-		"too deep":       {"anchor: " + group + "\nspec: " + strings.Repeat("[", 200) + strings.Repeat("]", 200), "nests more than 64 levels"},
+		"too deep":       {"anchor: " + group + "\nspec: " + strings.Repeat("[", 200) + strings.Repeat("]", 200), "nested more than 64 levels deep"},
 		"no list":        {"anchor: " + group + "\nspec: {resource: {items: 1}}\n", "spec.resource.items must be a list of objects"},
 		"list item":      {"anchor: " + group + "\nspec: {resource: {items: [{kind: A}]}}\n", "spec.resource.items[0] must have a kind and a metadata.name"},
-		"no JSON number": {"anchor: " + group + "\nspec: {a: .inf}\n", "line 2: .inf is not a number in JSON"},
+		"no JSON number": {"anchor: " + group + "\nspec: {a: .inf}\n", "line 2: .inf is not a valid JSON number"},
 		"all are named":  {"anchor: a\n---\nanchor: b\n", "in.yaml:3 (document 2)"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -133,7 +133,7 @@ func TestInvalidDocuments(t *testing.T) {
 }
 
 func TestSeparateHTTPRules(t *testing.T) {
-	const rejected = "in.yaml:3 (document 2): spec.allow[0]: needs HTTP, but service default/default/s omits a protocol, which means TCP: set protocol in its document"
+	const rejected = "in.yaml:3 (document 2): spec.allow[0]: requires HTTP, but service default/default/s has no protocol and defaults to TCP; set protocol in the service's document"
 	for _, test := range []struct{ service, allow, want string }{
 		{"port: 80", "GET /", rejected},
 		{"port: 80, protocol: HTTP, ports: [{port: 81}]", "GET /", rejected},
@@ -198,8 +198,8 @@ spec:
 	}
 }
 
-// FuzzDocuments parses arbitrary files: the parser must not panic, and an object that it
-// accepts must have the name of its path.
+// FuzzDocuments parses arbitrary files. The parser must not panic, and the name of an accepted object must
+// match its path.
 func FuzzDocuments(f *testing.F) {
 	f.Add("anchor: " + group + "\nmetadata: {name: g}\nspec: {a: [yes, 1, ~]}\n---\n[]\n")
 	f.Add("version: emco/v2\nresourceContext: {anchor: projects/p/composite-apps/ca/v1/deployment-intent-groups}\nmetadata: {name: g}\nspec: {namespace: n}\n")

@@ -12,16 +12,16 @@ import (
 	"github.com/meshwright/meshwright/intentapi/emco"
 )
 
-// addEMCO adds a document of EMCO's emcoctl: resourceContext.anchor is the path of
-// the collection without /v2. It skips documents for which Meshwright has no resource.
+// addEMCO adds an emcoctl document, whose resourceContext.anchor is the collection's path without /v2. It skips
+// documents that Meshwright does not support.
 func (d *parser) addEMCO(place Place, fields map[string]any) error {
 	if v := fields["version"]; v != "emco/v2" {
-		return fmt.Errorf("version is %v: a document with a resourceContext must have emco/v2", v)
+		return fmt.Errorf("version is %v, but a document with a resourceContext must have version emco/v2", v)
 	}
 	context, _ := fields["resourceContext"].(map[string]any)
 	anchor, ok := context["anchor"].(string)
 	if !ok || anchor == "" {
-		return errors.New("resourceContext has no anchor")
+		return errors.New("resourceContext.anchor is required")
 	}
 	metadata, err := metadataOf(fields)
 	if err != nil {
@@ -51,14 +51,14 @@ func (d *parser) addEMCO(place Place, fields map[string]any) error {
 		d.Skipped[len(d.Skipped)-1].path = path
 		return nil
 	case path.Kind() == intent.KindCluster && fields["spec"] == nil:
-		doc.Action = CreateIfAbsent                                             // EMCO says no more than that the cluster exists
-		fields["spec"] = map[string]any{"trustDomain": intent.IstioTrustDomain} // it has its own Istio, even if the hub issues CAs
+		doc.Action = CreateIfAbsent                                             // EMCO's document states only that the cluster exists
+		fields["spec"] = map[string]any{"trustDomain": intent.IstioTrustDomain} // the cluster brings its own Istio, even if the hub issues CAs
 	}
 	return d.addObject(doc, metadata, fields["spec"])
 }
 
-// isEMCOConfig reports whether a document is a configuration file of emcoctl, which is in
-// the same folders as the resources. It has the address of each of EMCO's services.
+// isEMCOConfig reports whether a document is an emcoctl configuration file, which lists the addresses of EMCO's
+// services and is often kept next to the resource files.
 func isEMCOConfig(fields map[string]any) bool {
 	for _, value := range fields {
 		if service, ok := value.(map[string]any); !ok || service["host"] == nil || service["port"] == nil {
@@ -68,7 +68,7 @@ func isEMCOConfig(fields map[string]any) bool {
 	return len(fields) > 0
 }
 
-// skipBelow skips the objects below those that are skipped.
+// skipBelow skips the descendants of skipped services.
 func (d *parser) skipBelow() {
 	isSkipped := map[intent.Path]bool{}
 	for _, s := range d.Skipped {
@@ -77,7 +77,7 @@ func (d *parser) skipBelow() {
 	d.Objects = slices.DeleteFunc(d.Objects, func(o Document) bool {
 		service := o.Path.Service()
 		if isSkipped[service] {
-			d.Skipped = append(d.Skipped, Skipped{Place: o.Place, Subject: document.Name(o.Path), Reason: service.Name() + " is skipped, too"})
+			d.Skipped = append(d.Skipped, Skipped{Place: o.Place, Subject: document.Name(o.Path), Reason: service.Name() + " is also skipped"})
 		}
 		return isSkipped[service]
 	})
@@ -100,7 +100,7 @@ func (d *parser) addPart(place Place, part emco.Part, metadata, fields map[strin
 	if part.Collection == emco.Labels {
 		label, ok := fields["clusterLabel"].(string)
 		if !ok || label == "" {
-			return errors.New("has no clusterLabel")
+			return errors.New("clusterLabel is required")
 		}
 		doc.Part = "/labels/" + label
 		body, err := json.Marshal(emco.ClusterLabel{ClusterLabel: label})
@@ -113,14 +113,13 @@ func (d *parser) addPart(place Place, part emco.Part, metadata, fields map[strin
 		return err
 	}
 	if name == "" {
-		return errors.New("has no metadata.name")
+		return errors.New("metadata.name is required")
 	}
 	doc.Part = "/generic-placement-intents/" + part.Above + "/app-intents/" + name
 	return d.addObject(doc, metadata, fields["spec"])
 }
 
-// addKeyValues adds the key-value pairs of a cluster. It keeps the pairs that
-// describe an Istio gateway.
+// addKeyValues adds a cluster's key-value pairs. It keeps only the pairs that describe an Istio gateway.
 func (d *parser) addKeyValues(place Place, part emco.Part, metadata map[string]any, spec any) error {
 	fields, _ := spec.(map[string]any)
 	list, ok := fields["kv"].([]any)

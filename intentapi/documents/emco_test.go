@@ -38,10 +38,10 @@ func TestEMCODocuments(t *testing.T) {
 func TestSkippedEMCODocuments(t *testing.T) {
 	const kv = "none of its keys describes an Istio gateway"
 	for name, c := range map[string]struct{ anchor, rest, subject, reason string }{
-		"controller":     {"controllers", "metadata: {name: rsync}\nspec: {host: h, port: 9031}", "controllers rsync", "Meshwright is the traffic controller itself, and calls none of EMCO's"},
-		"sub-controller": {"dtc-controllers", "metadata: {name: its}\nspec: {host: h, port: 9048, type: action, priority: 1}", "dtc-controllers its", "Meshwright is the traffic controller itself, and calls none of EMCO's"},
+		"controller":     {"controllers", "metadata: {name: rsync}\nspec: {host: h, port: 9031}", "controllers rsync", "Meshwright is itself the traffic controller, and does not call EMCO's controllers"},
+		"sub-controller": {"dtc-controllers", "metadata: {name: its}\nspec: {host: h, port: 9048, type: action, priority: 1}", "dtc-controllers its", "Meshwright is itself the traffic controller, and does not call EMCO's controllers"},
 		"instantiate":    {emcoGroup + "/g/instantiate", "", emcoGroup + "/g/instantiate", "Meshwright does not install apps, and traffic intents take effect as soon as they are written"},
-		"unknown":        {"projects/p/unknown", "metadata: {name: u}", "projects/p/unknown u", "Meshwright has no such resource"},
+		"unknown":        {"projects/p/unknown", "metadata: {name: u}", "projects/p/unknown u", "Meshwright does not support this resource"},
 		"SD-WAN":         {emcoGroup + "/g/traffic-group-intents/tg/inbound-intents", "metadata: {name: in}\nspec: {app: a, edgeCNF: sdewan}", emcoGroup + "/g/traffic-group-intents/tg/inbound-intents in", "its calls go through an SD-WAN (edgeCNF sdewan), which Meshwright does not configure"},
 		"kv-pairs":       {"cluster-providers/p/clusters/c/kv-pairs", "metadata: {name: db}\nspec: {kv: [{user: x}]}", "cluster-providers/p/clusters/c/kv-pairs db", kv},
 	} {
@@ -61,7 +61,7 @@ func TestSkippedEMCODocuments(t *testing.T) {
 func TestInvalidEMCODocuments(t *testing.T) {
 	for name, c := range map[string]struct{ text, want string }{
 		"version":      {"version: emco/v3\nresourceContext: {anchor: projects}\n", "version is emco/v3"},
-		"no anchor":    {"version: emco/v2\nresourceContext: {}\n", "resourceContext has no anchor"},
+		"no anchor":    {"version: emco/v2\nresourceContext: {}\n", "resourceContext.anchor is required"},
 		"bad name":     {"version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters}\nmetadata: {name: -}\n", "path segment {cluster}"},
 		"bad provider": {"version: emco/v2\nresourceContext: {anchor: cluster-providers/-/clusters}\nmetadata: {name: c}\n", "path segment {provider}"},
 		"kv no list":   {"version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters/c/kv-pairs}\nspec: {kv: 1}\n", "spec.kv must be a list"},

@@ -29,7 +29,8 @@ var (
 )
 
 const (
-	// valueBytes is the least size that a value counts as, because tiny values take much more memory than text.
+	// valueBytes is the minimum size that a value is charged, because tiny values use much more memory than
+	// their text.
 	valueBytes = 8
 	// maxExpansion limits the factor by which YAML aliases, shorthands and defaults enlarge the input.
 	maxExpansion = 4
@@ -38,10 +39,11 @@ const (
 // Exceeded returns the error for input that is too large.
 func (l Limits) Exceeded() error {
 	return problem.New(http.StatusRequestEntityTooLarge, fmt.Sprintf(
-		"the documents exceed the limit of %d MiB, %d values or %d objects for one request: apply them in several sets", l.Bytes>>20, l.Bytes/valueBytes, l.Objects))
+		"the documents exceed the limit of %d MiB, %d values or %d objects for one request; split them into several requests or apply sets", l.Bytes>>20, l.Bytes/valueBytes, l.Objects))
 }
 
-// checkSyntax bounds the size of the syntax trees before they are built. Each value follows one of YAML's indicators.
+// checkSyntax limits the size of the syntax trees before they are built. It estimates the number of values by
+// counting YAML's indicator characters, one of which precedes each value.
 func (l Limits) checkSyntax(files []document.File) error {
 	var values int64
 	for _, f := range files {
@@ -55,8 +57,8 @@ func (l Limits) checkSyntax(files []document.File) error {
 	return nil
 }
 
-// spend subtracts the size of a JSON value, or of a YAML node without cycles, from the bytes that are left.
-// It returns false as soon as they are used up.
+// spend subtracts the size of a JSON value, or of an acyclic YAML node, from the remaining byte budget. It
+// returns false as soon as the budget is exhausted.
 func (d *parser) spend(value any) bool {
 	d.left -= valueBytes
 	switch value := value.(type) {

@@ -9,7 +9,8 @@ import (
 func TestLimits(t *testing.T) {
 	limits := Limits{Bytes: 1 << 16, Objects: 100}
 	exceeded := describe(limits.Exceeded())
-	// groups returns a list of documents. The first one defines an anchor of 10 kB, and the others have some fields.
+	// groups returns a list of n documents. The first defines a 10 kB YAML anchor, and the others contain
+	// fields.
 	groups := func(n int, fields string) string {
 		text := "- {anchor: " + group + ", spec: &large {a: " + strings.Repeat("x", 10_000) + "}}\n"
 		for i := 1; i < n; i++ {

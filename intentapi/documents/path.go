@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// RESTPath completes a path: users and EMCO's files may leave out the leading /v2.
+// RESTPath returns s with the /v2 prefix, which users and EMCO's files may omit.
 func RESTPath(s string) string {
 	s = strings.Trim(s, "/")
 	if s == "v2" || strings.HasPrefix(s, "v2/") {
@@ -20,8 +20,7 @@ func RESTPath(s string) string {
 // IsCollection reports whether a path has the form of a collection's path.
 func IsCollection(path string) bool { return IsObject(path + "/x") }
 
-// IsObject reports whether a path has the form of an object's path. The names in
-// it need not be legal.
+// IsObject reports whether path has the form of an object's path. The names in it need not be valid.
 func IsObject(path string) bool {
 	segments := strings.Split(strings.Trim(path, "/"), "/")
 	for _, kind := range slices.Concat(intent.Kinds, []intent.Kind{intent.KindAgentCA, intent.KindAgent}) {
@@ -29,7 +28,7 @@ func IsObject(path string) bool {
 		if len(template) != len(segments) {
 			continue
 		}
-		// ParsePath knows the aliases of the fixed segments; give it a legal name for the others.
+		// ParsePath resolves the aliases of the fixed segments, but needs valid names in the variable segments.
 		parts := slices.Clone(segments)
 		for i, t := range template {
 			if strings.HasPrefix(t, "{") {
@@ -43,8 +42,8 @@ func IsObject(path string) bool {
 	return false
 }
 
-// objectPath is the path of the object that an anchor and its metadata name. The
-// anchor is that path, or the path of the collection that has the object.
+// objectPath returns the path of the object that anchor and metadata identify. anchor is either the object's
+// path or its collection's path.
 func objectPath(anchor string, metadata map[string]any) (intent.Path, error) {
 	anchor = RESTPath(anchor)
 	name, err := nameOf(metadata)

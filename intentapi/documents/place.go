@@ -10,10 +10,11 @@ import (
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
-// Place is where an object is described in the user's files. The zero value is no place.
+// Place is the position at which an object is described in the user's files. The zero value is an unknown
+// position.
 type Place struct {
 	file  string
-	index int        // of the document in its file, from 1
+	index int        // the document's 1-based index in its file
 	node  *yaml.Node // the document's mapping
 
 	// source translates a JSON pointer into the object's body to a pointer into the document. It is nil if they are equal.
@@ -31,8 +32,9 @@ func (p Place) DocumentStart() field.Position {
 
 var pointerUnescapes = strings.NewReplacer("~1", "/", "~0", "~")
 
-// Violation returns a message about the field at a JSON pointer into the object's body. The field is named as in the
-// document, such as spec.clients[1].allow[0]. If the document omits it, the line is that of the nearest field above it.
+// Violation returns a violation for the field at pointer, a JSON pointer into the object's body. The field is
+// named as in the document, such as spec.clients[1].allow[0]. If the document omits the field, the line is that
+// of its nearest parent.
 func (p Place) Violation(pointer, message string) field.Violation {
 	if p.node == nil {
 		return field.Violation{Field: pointer, Message: message}
@@ -49,7 +51,7 @@ func (p Place) Violation(pointer, message string) field.Violation {
 	for _, segment := range strings.Split(pointer, "/")[1:] {
 		node, segment = cmp.Or(node.Alias, node), pointerUnescapes.Replace(segment)
 		if node.Kind == yaml.ScalarNode && node.ShortTag() != "!!null" {
-			break // a shorthand stands for everything below it
+			break // a shorthand represents all the fields below it
 		}
 		if node.Kind == yaml.SequenceNode {
 			v.Field += "[" + segment + "]"

@@ -10,8 +10,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// AppIntent says where an app runs, as EMCO's clients write it. It is a placement of the
-// app's group.
+// AppIntent is EMCO's resource that specifies where an app runs. It is stored as a placement in the app's
+// group.
 type AppIntent struct {
 	Metadata intent.Metadata `json:"metadata"`
 	Spec     AppIntentSpec   `json:"spec"`
@@ -24,28 +24,27 @@ type AppIntentSpec struct {
 	Intent ClusterIntent `json:"intent"`
 }
 
-// ClusterIntent chooses clusters: all those of AllOf, and one of AnyOf.
+// ClusterIntent selects every cluster in AllOf, and one cluster from AnyOf.
 type ClusterIntent struct {
 	AllOf []AllOf             `json:"allOf,omitempty"`
 	AnyOf []intent.ClusterRef `json:"anyOf,omitempty"`
 }
 
-// AllOf is a cluster, all clusters with a label, or one of AnyOf.
+// AllOf selects a named cluster, all clusters with a label, or one cluster from AnyOf.
 type AllOf struct {
 	intent.ClusterRef
 	AnyOf []intent.ClusterRef `json:"anyOf,omitempty"`
 }
 
-// Clusters are the clusters from which an app intent chooses.
+// Clusters provides the clusters that an app intent selects from.
 type Clusters interface {
 	// LabeledClusters returns the clusters of a provider that have a label without a value,
 	// in path order.
 	LabeledClusters(provider, label string) []intent.Path
 }
 
-// placement returns the placement that an app intent stands for. Of AnyOf, EMCO takes the
-// first cluster unless a controller of its own prefers another one, and so does Meshwright.
-// A warning says which.
+// placement converts the app intent to a placement. From AnyOf, it selects the first cluster, as EMCO does
+// unless one of its controllers prefers another cluster. A warning names the selected cluster.
 func (a *AppIntent) placement(clusters Clusters) (intent.Placement, []string, error) {
 	out := intent.Placement{App: a.Spec.App}
 	var warnings []string
@@ -68,10 +67,10 @@ func (a *AppIntent) placement(clusters Clusters) (intent.Placement, []string, er
 				r = intent.ClusterRef{ClusterProvider: r.ClusterProvider, Cluster: labeled[0].Name()}
 			}
 			add(r)
-			warnings = append(warnings, fmt.Sprintf("app %s: anyOf leaves the choice to EMCO. Meshwright takes the first cluster, %s/%s: if the app runs on another one, name that in allOf", a.Spec.App, r.ClusterProvider, r.Cluster))
+			warnings = append(warnings, fmt.Sprintf("app %s: anyOf lets EMCO choose a cluster, and Meshwright assumes the first one, %s; if the app runs on another cluster, list that cluster in allOf", a.Spec.App, intent.FormatClusters(r.ClusterProvider+"/"+r.Cluster)))
 			return
 		}
-		at.Add("no cluster has any of the labels yet: label one first, or name a cluster")
+		at.Add("no cluster has any of these labels yet; label a cluster first, or specify a cluster by name")
 	}
 	for i, r := range a.Spec.Intent.AllOf {
 		if len(r.AnyOf) > 0 {
@@ -84,7 +83,7 @@ func (a *AppIntent) placement(clusters Clusters) (intent.Placement, []string, er
 		choose(at.In("anyOf"), a.Spec.Intent.AnyOf)
 	}
 	if len(v.All()) == 0 && len(out.Clusters) == 0 {
-		at.Add("chooses no cluster: give allOf or anyOf")
+		at.Add("selects no cluster; specify allOf or anyOf")
 	}
 	if len(v.All()) > 0 {
 		return out, nil, &intent.Error{Kind: intent.Invalid, Detail: "the app intent is invalid", Violations: v.All()}
@@ -92,9 +91,9 @@ func (a *AppIntent) placement(clusters Clusters) (intent.Placement, []string, er
 	return out, warnings, nil
 }
 
-// WithAppIntent returns a group with the placement that an app intent stands for, and
-// any warnings. An app has one placement: it is a conflict if another app intent has it. A
-// placement without a name in EMCO's form gets that of the app intent.
+// WithAppIntent returns a copy of group with the placement for app intent a, and any warnings. An app has only
+// one placement, so it is a conflict if another app intent already places the app. An existing placement
+// without an EMCO name takes the app intent's name.
 func WithAppIntent(group *intent.Object, part Part, a *AppIntent, clusters Clusters) (*intent.Object, []string, error) {
 	placement, warnings, err := a.placement(clusters)
 	if err != nil {
@@ -110,16 +109,16 @@ func WithAppIntent(group *intent.Object, part Part, a *AppIntent, clusters Clust
 	case i < 0:
 		spec.Placements = append(spec.Placements, placement)
 	case spec.Placements[i].PlacementIntent != "" && spec.Placements[i].PlacementIntent != placement.PlacementIntent:
-		return nil, nil, intent.Errorf(intent.Conflict, "the app intent %s places the app %s already: delete it first", spec.Placements[i].PlacementIntent, placement.App)
+		return nil, nil, intent.Errorf(intent.Conflict, "app intent %s already places app %s; delete that app intent first", spec.Placements[i].PlacementIntent, placement.App)
 	default:
-		placement.DataPlane = spec.Placements[i].DataPlane // EMCO's form has no field for it
+		placement.DataPlane = spec.Placements[i].DataPlane // EMCO's format has no such field
 		spec.Placements[i] = placement
 	}
 	next.Spec = &spec
 	return &next, warnings, nil
 }
 
-// WithoutAppIntent returns a group without the placement that an app intent stands for.
+// WithoutAppIntent returns a copy of group without the placement for the app intent that part names.
 func WithoutAppIntent(group *intent.Object, part Part) *intent.Object {
 	next, spec := *group, *group.GroupSpec()
 	spec.Placements = slices.DeleteFunc(slices.Clone(spec.Placements), func(p intent.Placement) bool { return p.IntentName() == part.Above+"/"+part.Name })
@@ -127,8 +126,8 @@ func WithoutAppIntent(group *intent.Object, part Part) *intent.Object {
 	return &next
 }
 
-// AppIntentsOf returns the placements of a group in EMCO's form that belong to a generic
-// placement intent. Clusters that a selector matches are named.
+// AppIntentsOf returns the group's placements that belong to placementIntent, as EMCO app intents. Selectors
+// are expanded to the names of the matching clusters.
 func AppIntentsOf(st *state.State, group *intent.Object, placementIntent string) []AppIntent {
 	out := []AppIntent{}
 	for _, p := range group.GroupSpec().Placements {

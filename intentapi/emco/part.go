@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Part is a resource of EMCO that is a part of an object of Meshwright.
+// Part is an EMCO resource that is stored as part of a Meshwright object.
 type Part struct {
 	Collection string      // Labels, AppIntents or KeyValues
 	Owner      intent.Path // the cluster or group that it is a part of
@@ -23,8 +23,8 @@ const (
 	AppIntents = "app-intents"
 )
 
-// ParsePart returns the part at a path, or the collection there, without a name. It returns
-// false for any other path.
+// ParsePart returns the part at path. For a collection's path, the part has no name. It returns false for any
+// other path.
 func ParsePart(path string) (Part, bool) {
 	s := strings.Split(strings.Trim(path, "/"), "/")
 	part, names := Part{}, []string(nil)
@@ -37,20 +37,25 @@ func ParsePart(path string) (Part, bool) {
 		s = s[:8]
 	}
 	owner, kind, err := intent.ParsePath(strings.Join(s, "/"))
-	isOwner := kind == intent.KindCluster && part.Collection != AppIntents || kind == intent.KindGroup && part.Collection == AppIntents
-	if part.Collection == "" || err != nil || !isOwner || len(names) > 1 {
+	ownerKind := intent.KindCluster
+	if part.Collection == AppIntents {
+		ownerKind = intent.KindGroup
+	}
+	hasOwner := err == nil && kind == ownerKind
+	if part.Collection == "" || !hasOwner || len(names) > 1 {
 		return Part{}, false
 	}
 	part.Owner, part.Name = owner, strings.Join(names, "")
 	return part, true
 }
 
-// ClusterLabel is a label of a cluster as EMCO has it: a word without a value.
+// ClusterLabel is a cluster label in EMCO's format, which is a name without a value.
 type ClusterLabel struct {
 	ClusterLabel string `json:"clusterLabel"`
 }
 
-// LabelsOf returns the labels of a cluster that EMCO can have, in order.
+// LabelsOf returns the cluster's labels that have no value, which are the only labels that EMCO can represent,
+// in sorted order.
 func LabelsOf(cluster *intent.Object) []ClusterLabel {
 	out := []ClusterLabel{}
 	for _, name := range slices.Sorted(maps.Keys(cluster.Metadata.Labels)) {
@@ -61,10 +66,11 @@ func LabelsOf(cluster *intent.Object) []ClusterLabel {
 	return out
 }
 
-// WithLabel returns a cluster with a label. It is an error if the label has a value.
+// WithLabel returns a copy of cluster with label added. It is an error if the cluster already has that label
+// with a value.
 func WithLabel(cluster *intent.Object, label string) (*intent.Object, error) {
 	if value := cluster.Metadata.Labels[label]; value != "" {
-		return nil, intent.Errorf(intent.Conflict, "the cluster has the label %s=%s: EMCO's labels have no value, so delete it first", label, value)
+		return nil, intent.Errorf(intent.Conflict, "the cluster already has the label %s=%s, but EMCO's labels have no value; delete the label first", label, value)
 	}
 	next := *cluster
 	next.Metadata.Labels = maps.Clone(cluster.Metadata.Labels)
@@ -75,7 +81,7 @@ func WithLabel(cluster *intent.Object, label string) (*intent.Object, error) {
 	return &next, nil
 }
 
-// WithoutLabel returns a cluster without a label.
+// WithoutLabel returns a copy of cluster without label.
 func WithoutLabel(cluster *intent.Object, label string) *intent.Object {
 	next := *cluster
 	next.Metadata.Labels = maps.Clone(cluster.Metadata.Labels)
@@ -83,8 +89,8 @@ func WithoutLabel(cluster *intent.Object, label string) *intent.Object {
 	return &next
 }
 
-// MergeGroup returns a group after a write in EMCO's form. That form says nothing of where
-// the apps run, so the group keeps all that only other writes can say.
+// MergeGroup returns the result of writing a group in EMCO's format over old. That format does not say where
+// the apps run, so the fields that it can't express keep their old values.
 func MergeGroup(old, written *intent.Object) *intent.Object {
 	next, spec, from := *written, *old.GroupSpec(), written.GroupSpec()
 	if from.LogicalCloud != spec.LogicalCloud || from.Namespace != "" {

@@ -1,9 +1,12 @@
-// Package emco knows the resources of EMCO, the Edge Multi-Cluster Orchestrator, whose
-// clients and files Meshwright takes as they are.
+// Package emco models the resources of EMCO, the Edge Multi-Cluster Orchestrator, so that Meshwright can accept
+// EMCO's clients and files unchanged.
 //
-// Some are objects of Meshwright, too. Others are parts of one: a [Part] is the label of a
-// cluster, or the placement of an app in its group. Of the rest, some only give names that
-// need no object, and Meshwright has no use for the others.
+// An EMCO resource is one of the following:
+//
+//   - A Meshwright object.
+//   - A [Part] of an object, such as a cluster's label or an app's placement in its group.
+//   - An implied resource, which only provides a name and is not stored.
+//   - An unsupported resource.
 package emco
 
 import (
@@ -11,8 +14,8 @@ import (
 	"strings"
 )
 
-// implied are the collections whose resources need no object: Meshwright has everything
-// that they say in other objects.
+// implied lists the collections whose resources are not stored, because other Meshwright objects already
+// contain their information.
 var implied = []string{
 	"v2/projects",
 	"v2/cluster-providers",
@@ -32,16 +35,16 @@ func matches(pattern, path string) bool {
 	return slices.EqualFunc(want, got, func(w, g string) bool { return w == "*" || w == g })
 }
 
-// Reasons why Meshwright has no resource.
+// Reasons why a resource is not supported.
 const (
-	noApps        = "Meshwright does not install apps: that is for EMCO's orchestrator, Helm or GitOps"
+	noApps        = "Meshwright does not install apps; use EMCO's orchestrator, Helm or GitOps for that"
 	noActions     = "Meshwright does not install apps, and traffic intents take effect as soon as they are written"
 	noPermissions = "Meshwright does not manage the permissions and quotas of namespaces"
-	noControllers = "Meshwright is the traffic controller itself, and calls none of EMCO's"
-	noResource    = "Meshwright has no such resource"
+	noControllers = "Meshwright is itself the traffic controller, and does not call EMCO's controllers"
+	noResource    = "Meshwright does not support this resource"
 )
 
-// unsupported says why Meshwright has no resource in a collection of this name.
+// unsupported maps the names of unsupported collections to the reasons.
 var unsupported = map[string]string{
 	"apps": noApps, "composite-profiles": noApps, "profiles": noApps, "dependency": noApps, "services": noApps,
 	"approve": noActions, "instantiate": noActions, "terminate": noActions, "stop": noActions, "update": noActions, "migrate": noActions,
@@ -49,11 +52,11 @@ var unsupported = map[string]string{
 	"controllers": noControllers, "clm-controllers": noControllers, "dtc-controllers": noControllers,
 }
 
-// ExplainUnsupported returns why Meshwright has no resource at a path. It returns false if
-// it does not know the path from EMCO.
+// ExplainUnsupported returns why Meshwright does not support the resource at path. isKnown is false if path is
+// not a known EMCO path.
 func ExplainUnsupported(path string) (reason string, isKnown bool) {
 	segments := strings.Split(strings.Trim(path, "/"), "/")
-	for _, s := range segments[max(0, len(segments)-2):] { // of a collection, or of a resource in it
+	for _, s := range segments[max(0, len(segments)-2):] { // the path may name a collection, or a resource in it
 		if reason, isKnown := unsupported[s]; isKnown {
 			return reason, true
 		}

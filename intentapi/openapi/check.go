@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// check returns where a value differs from the schema, sorted by field.
+// check returns value's violations of the schema, sorted by field.
 func (s *Schema) check(value any) []field.Violation {
 	var violations []field.Violation
 	s.compare(value, &violations)
@@ -19,15 +19,15 @@ func (s *Schema) check(value any) []field.Violation {
 	return violations
 }
 
-// compare adds the violations of a value. Their fields are completed on the way
-// up, so that a value without violations costs nothing.
+// compare appends value's violations. Their field pointers are built as the recursion unwinds, so a valid value
+// incurs no cost for them.
 func (s *Schema) compare(value any, violations *[]field.Violation) {
 	if !s.allowsType(value) {
 		var want []string
 		for _, t := range slices.Sorted(slices.Values(s.Types)) {
 			want = append(want, withArticle(t))
 		}
-		*violations = append(*violations, field.Violation{Message: "must be " + strings.Join(want, " or ") + ", is " + withArticle(typeOf(value))})
+		*violations = append(*violations, field.Violation{Message: "must be " + strings.Join(want, " or ") + ", got " + withArticle(typeOf(value))})
 		return
 	}
 	switch value := value.(type) {
@@ -70,8 +70,7 @@ func (s *Schema) allowsType(value any) bool {
 	return len(s.Types) == 0 || slices.Contains(s.Types, typeOf(value)) || slices.Contains(s.Types, "integer") && isWhole(value)
 }
 
-// isWhole reports whether a value is a whole number, also when it is written as
-// 1.0 or 1e3.
+// isWhole reports whether value is an integer, even if it is written as 1.0 or 1e3.
 func isWhole(value any) bool {
 	n, ok := value.(json.Number)
 	if !ok {
@@ -98,7 +97,7 @@ func typeOf(value any) string {
 	return "object"
 }
 
-// withArticle returns the name of a JSON type as it stands in a sentence.
+// withArticle returns the name of a JSON type with its indefinite article, for use in messages.
 func withArticle(jsonType string) string {
 	switch jsonType {
 	case "null":

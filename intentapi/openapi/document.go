@@ -26,7 +26,7 @@ type Operation struct {
 	Roles []intent.Role // the roles that may call it
 }
 
-// Load returns the document, which it reads once for each process.
+// Load returns the document. It is parsed once per process.
 func Load() (*Document, error) { return load() }
 
 var load = sync.OnceValues(func() (*Document, error) {
@@ -110,8 +110,8 @@ func (d *Document) Operation(method, template string) Operation {
 	return d.operations[method+" "+template]
 }
 
-// Check returns the places where a value, as manifest.DecodeJSON returns it, differs in form
-// from the named schema.
+// Check validates the structure of value, as returned by manifest.DecodeJSON, against the named schema, and
+// returns the violations.
 func (d *Document) Check(schema string, value any) []field.Violation {
 	return d.schemas[schema].check(value)
 }

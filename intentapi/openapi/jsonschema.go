@@ -34,7 +34,7 @@ func (d *Document) renderJSONSchema() ([]byte, error) {
 		"type":     "object",
 		"required": []string{"apiVersion", "kind"},
 		"properties": object{
-			"apiVersion": object{"enum": []string{document.APIVersion}, "description": "The version of the notation."},
+			"apiVersion": object{"enum": []string{document.APIVersion}, "description": "The version of the document format."},
 			"kind":       object{"enum": kinds, "description": "The kind of the document."},
 		},
 		"allOf": cases,
@@ -66,7 +66,7 @@ func (s *Schema) keywords() map[string]any {
 	} else {
 		put("default", json.RawMessage(s.Default), s.Default != "")
 	}
-	if len(s.AnyCase) > 0 { // an editor offers the examples, and accepts their other spellings
+	if len(s.AnyCase) > 0 { // editors suggest the examples, and the pattern accepts them in any case
 		out["examples"], out["pattern"] = s.AnyCase, anyCasePattern(s.AnyCase)
 		out["patternErrorMessage"] = "The value must be one of " + strings.Join(s.AnyCase, ", ") + "."
 	}
@@ -91,7 +91,8 @@ func (s *Schema) keywords() map[string]any {
 	return out
 }
 
-// anyCasePattern matches some words in upper or lower case. The patterns of JSON Schema have no flag for that.
+// anyCasePattern returns a pattern that matches words case-insensitively. JSON Schema patterns have no flag for
+// that.
 func anyCasePattern(words []string) string {
 	var b strings.Builder
 	for _, r := range strings.Join(words, "|") {

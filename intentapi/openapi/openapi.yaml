@@ -6,72 +6,76 @@ info:
   summary: Traffic intents for a fleet of Istio clusters.
   license: { name: Apache-2.0, identifier: Apache-2.0 }
   description: |
-    **Documents** are the main interface. `POST /v2/apply` takes the same files as `meshwright apply`, and
-    `/v2/documents/{kind}/{objectName}` reads, edits and deletes one document.
+    **Documents** are the main interface. `POST /v2/apply` accepts the same files as `meshwright apply`, and
+    `/v2/documents/{kind}/{objectName}` reads, edits or deletes a single document.
 
     **EMCO's paths** address the same objects one at a time, as `{metadata, spec}`. A `PUT` may omit the name.
 
-    **Bodies.** Every operation that takes JSON also takes YAML as `application/yaml`. The operations do not list that media
-    type, because some client generators do not support it. Unknown and repeated
-    fields are refused, and so are unknown query parameters. Fields that a Kubernetes API server adds to an object, such
-    as `status` and `metadata.managedFields`, are ignored.
+    **Bodies.** Every operation that accepts JSON also accepts YAML as `application/yaml`. The operations do not list
+    that media type, because some client generators do not support it. Unknown fields, duplicate fields and unknown
+    query parameters are rejected. Fields that a Kubernetes API server adds to an object, such as `status` and
+    `metadata.managedFields`, are ignored.
 
-    **Errors.** A 400 lists everything that is wrong with the form of a request: wrong types, unknown fields, and missing
-    fields. If the form is right, a 422 lists every value that is out of range, breaks a rule, or makes a configuration
-    that Istio refuses. A 409 names the stored object that prevents the request. Unless a 422 says otherwise, a list or map has
-    at most 256 entries, and a text at most 1,024 bytes.
+    **Errors.** A 400 response lists all structural errors in a request: wrong types, unknown fields and missing fields.
+    If the request is well-formed, a 422 response lists every value that is out of range, violates a rule, or produces
+    configuration that Istio would reject. A 409 response names the stored object that conflicts with the request.
+    Unless a 422 response states a different limit, a list or map may have at most 256 entries, and a string at most
+    1,024 bytes.
 
-    **Versions.** The ETag of an object is its `metadata.resourceVersion`. The store checks `If-Match` and
-    `If-None-Match: *` when it applies a write, after all earlier writes. Clients can edit an object as they read it and
-    send it back, because the metadata that the store sets is ignored. A `resourceVersion` in a body is not a condition.
+    **Versions.** An object's ETag is its `metadata.resourceVersion`. The store checks `If-Match` and `If-None-Match: *`
+    when it applies a write, after all earlier writes. You can read an object, edit it and send it back, because the
+    metadata that the store sets is ignored. A `resourceVersion` in the body does not make a write conditional.
 
-    **Aliases.** A path may have `traffic-group-intent` for `traffic-group-intents`, and `security` for `access-points`.
-    The schemas name the aliases of fields. A body must not have a field and its alias.
+    **Aliases.** In a path, `traffic-group-intent` is an alias for `traffic-group-intents`, and `security` for
+    `access-points`. The schemas list the aliases of fields. A body must not contain both a field and its alias.
 
-    **Collections** are bare arrays. A collection below an object that does not exist is a 404. A collection below a
-    project without groups is empty, because the segments above a group are not objects. Each page shows the store at the
-    time of its request. To hear of the changes since then, watch from the `Meshwright-Revision` of the first page.
+    **Collections** are plain arrays. Listing a collection below an object that does not exist returns 404. A collection
+    below a project without groups is empty instead, because the path segments above a group are not objects. Each page
+    reflects the store at the time of its own request. To follow later changes, watch from the first page's
+    `Meshwright-Revision`.
 
-    **Private keys** are never shown. Responses, events and previews have a fingerprint instead. If a client sends the
+    **Private keys** are never returned. Responses, events and previews contain a fingerprint instead. If you send the
     fingerprint back in a `PUT`, the object keeps its key.
 
-    **Access.** A 401 says that the caller is not authenticated, and a 403 that it has no role that allows the request.
-    `x-roles` lists for each operation the roles that allow it, for the project or cluster in the path. A transaction needs
-    the roles of all its operations. Watches, previews and the audit leave out objects that the caller may not read. A server that
-    does not authenticate callers answers only requests for `localhost` or an IP address, and others with 403.
+    **Access.** A 401 response means that the caller is not authenticated, and a 403 that none of the caller's roles
+    allows the request. For each operation, `x-roles` lists the roles that allow it on the project or cluster in the
+    path. A transaction requires the roles for all of its operations. Watches, previews and the audit log omit objects
+    that the caller may not read. A node with authentication disabled serves only requests addressed to `localhost` or
+    an IP address, and returns 403 for all others.
 
-    **Losing a role** ends writes at once, whichever node the caller asks: the store checks the roles again when it
-    applies a write. It ends reads within 10 seconds. A node that can't reach the leader for longer answers 503, because
-    it can't check roles. It still answers callers that need no role from the store: the admins in its configuration, and
-    edges with a certificate of their own. It also answers everybody for `/metrics`, and admins for `/v2/members`.
+    **Revoking a role** blocks writes immediately on every node, because the store checks roles again when it applies a
+    write. It blocks reads within 10 seconds. A node that can't reach the leader for longer than that returns 503,
+    because it can't check roles. Such a node still serves callers whose role doesn't come from the store: the admins in
+    its configuration, and clusters that have their own certificate. It also still serves `/metrics` to everyone, and
+    `/v2/members` to admins.
 
-    **Leases.** A client that must be the only one to do something acquires a lease under `/v2/leases`, and names its token
-    in the header `Meshwright-Lease` of each write.
+    **Leases.** A client that needs mutual exclusion acquires a lease under `/v2/leases`, and sends the lease's token in
+    the `Meshwright-Lease` header of each write.
 
-    **History.** The store keeps the last 64 MiB of changes. `/v2/history` shows those of one document,
-    and `/v2/audit` those of all objects.
+    **History.** The store keeps the last 64 MiB of changes. `/v2/history` shows the changes to one document, and
+    `/v2/audit` the changes to all objects.
 
-    **Every response** has the headers `Meshwright-Revision`, the store revision that it shows, and `X-Request-Id`. Every
-    path answers 405 to a method that it does not have, and supports `HEAD` if it supports `GET`.
+    **Every response** has the headers `Meshwright-Revision`, which is the store revision that the response reflects,
+    and `X-Request-Id`. Every path returns 405 for an unsupported method, and supports `HEAD` if it supports `GET`.
 tags:
   - { name: documents, description: 'Services, clusters and all other kinds, by kind and name.' }
-  - { name: clusters, description: 'The clusters of the fleet, and their configuration.' }
-  - { name: agents, description: 'Agents, which bring clusters their configuration: how they join, and how they are revoked.' }
+  - { name: clusters, description: 'The fleet''s clusters and their configuration.' }
+  - { name: agents, description: 'Joining and revoking agents, which deliver configuration to clusters.' }
   - { name: intents, description: 'Traffic intents.' }
-  - { name: rollouts, description: 'Changes that clusters get in waves. A write with the query parameter `rollout` starts one.' }
+  - { name: rollouts, description: 'Changes that are delivered to clusters in waves. A write with the `rollout` query parameter starts a rollout.' }
   - name: emco
     description: >-
-      Resources that only EMCO has, so that its clients and files work unchanged. Labels and app intents are parts of
-      clusters and groups: a write changes those, and a change of those shows here.
-  - { name: access, description: 'Projects, roles, and the audit.' }
-  - { name: generators, description: 'External generators, which give clusters objects of their own.' }
+      EMCO-specific resources, which let EMCO's clients and files work unchanged. Labels are stored as part of clusters,
+      and app intents as part of groups, so a change made through either API is visible in the other.
+  - { name: access, description: 'Projects, roles, and the audit log.' }
+  - { name: generators, description: 'External generators, which produce additional objects for clusters.' }
   - { name: store, description: 'The store and the fleet as a whole.' }
-  - { name: node, description: One node of the store. }
+  - { name: node, description: 'A single node of the hub.' }
   - name: registry
     description: >-
-      A read-only OCI registry: clients pull the bundle of a cluster from `oci://HOST/bundles/PROVIDER/CLUSTER`. It has the
-      objects that the channel `bundle` delivers to the cluster. A client sends a token as the password of basic
-      authentication, with any user name.
+      A read-only OCI registry. Clients pull a cluster's bundle from `oci://HOST/bundles/PROVIDER/CLUSTER`. It contains
+      the objects that the `bundle` channel delivers to the cluster. To authenticate, send a token as the basic
+      authentication password, with any user name.
 security:
   - certificate: []
   - token: []
@@ -80,25 +84,25 @@ components:
     certificate:
       type: mutualTLS
       description: >-
-        A client certificate. The caller's name is its SPIFFE ID, or its common name if it has none. The caller's
-        groups are its organizations.
+        A client certificate. The caller's name is the certificate's SPIFFE ID, or its common name if it has no SPIFFE
+        ID. The caller's groups are the certificate's organizations.
     token:
       type: http
       scheme: bearer
       bearerFormat: JWT
       description: >-
-        A token of an OIDC issuer. The caller's name is `issuer#subject`. Its groups are `issuer#group` for each group
-        in the claim `groups`. The server's settings can choose other claims for its first issuer.
+        A token from an OIDC issuer. The caller's name is `issuer#subject`. The caller's groups are `issuer#group` for
+        each entry in the `groups` claim. The hub can be configured to use other claims for its first issuer.
   parameters:
     ForceRetirement:
       name: force
       in: query
-      description: 'Retire the cluster although its agent is connected.'
+      description: 'Retire the cluster even if its agent is connected.'
       schema: { type: boolean }
     NewTrustDomain:
       name: newTrustDomain
       in: query
-      description: 'Give the cluster a new trust domain. The old one stays excluded until its mesh CA has expired.'
+      description: 'Assign a new trust domain to the cluster. The old trust domain stays excluded until its mesh CA expires.'
       schema: { type: boolean }
     provider: { name: provider, in: path, required: true, description: "The cluster provider.", schema: { $ref: '#/components/schemas/Name' } }
     cluster: { name: cluster, in: path, required: true, description: "The cluster.", schema: { $ref: '#/components/schemas/Name' } }
@@ -110,105 +114,116 @@ components:
     clusterLabel: { name: clusterLabel, in: path, required: true, description: "The label.", schema: { $ref: '#/components/schemas/Name' } }
     placementIntent: { name: placementIntent, in: path, required: true, description: "The generic placement intent.", schema: { $ref: '#/components/schemas/Name' } }
     appIntent: { name: appIntent, in: path, required: true, description: "The app intent.", schema: { $ref: '#/components/schemas/Name' } }
-    groupIntent: { name: groupIntent, in: path, required: true, description: "The name of the list.", schema: { $ref: '#/components/schemas/Name' } }
+    groupIntent: { name: groupIntent, in: path, required: true, description: 'The name of the group''s list of intents.', schema: { $ref: '#/components/schemas/Name' } }
     clusterReference: { name: clusterReference, in: path, required: true, description: "The cluster reference.", schema: { $ref: '#/components/schemas/Name' } }
     tg: { name: tg, in: path, required: true, description: "The traffic group intent.", schema: { $ref: '#/components/schemas/Name' } }
     inbound: { name: inbound, in: path, required: true, description: "The service.", schema: { $ref: '#/components/schemas/Name' } }
     client: { name: client, in: path, required: true, description: "The client.", schema: { $ref: '#/components/schemas/Name' } }
     ap: { name: ap, in: path, required: true, description: "The access point.", schema: { $ref: '#/components/schemas/Name' } }
-    rule: { name: rule, in: path, required: true, description: "The routing rule.", schema: { $ref: '#/components/schemas/Name' } }
+    rule: { name: rule, in: path, required: true, description: 'The route.', schema: { $ref: '#/components/schemas/Name' } }
     outbound: { name: outbound, in: path, required: true, description: "The external service.", schema: { $ref: '#/components/schemas/Name' } }
     name: { name: name, in: path, required: true, description: "The Istio resource.", schema: { $ref: '#/components/schemas/Name' } }
     binding: { name: binding, in: path, required: true, description: "The role binding.", schema: { $ref: '#/components/schemas/Name' } }
     generator: { name: generator, in: path, required: true, description: 'The external generator.', schema: { $ref: '#/components/schemas/Name' } }
-    member: { name: member, in: path, required: true, description: 'The id of a member, from the list of members.', schema: { $ref: '#/components/schemas/Name' } }
+    member: { name: member, in: path, required: true, description: 'The member''s ID, as shown in the list of members.', schema: { $ref: '#/components/schemas/Name' } }
     lease: { name: lease, in: path, required: true, description: "The lease.", schema: { $ref: '#/components/schemas/Name' } }
     sharedToken: { name: sharedToken, in: path, required: true, description: "The ID of the shared token.", schema: { $ref: '#/components/schemas/Name' } }
     key: { name: key, in: path, required: true, description: "The fingerprint of the agent's key.", schema: { $ref: '#/components/schemas/Name' } }
     replace:
       name: replace
       in: query
-      description: 'Replace a connected agent, or let a site with a shared token take the name of a registered cluster, which keeps its record.'
+      description: >-
+        Replace a connected agent, or let a cluster that joins with a shared token take over the name of a registered
+        cluster. The existing cluster record is kept.
       schema: { type: boolean }
     timeline:
       name: timeline
       in: query
-      description: 'The id of the timeline that the known ETag is from, as in the header Meshwright-Position. On another timeline, the answer has the bundle even if it is the same.'
+      description: >-
+        The ID of the timeline that the client's ETag comes from, as in the Meshwright-Position header. If the store is
+        on a different timeline, the response contains the bundle even if it has not changed.
       schema: { type: string }
     labelSelector:
       name: labelSelector
       in: query
-      description: "Kubernetes' label selector: equality and sets (in, notin, exists)."
+      description: 'A Kubernetes label selector. Both equality-based and set-based requirements (in, notin, exists) are supported.'
       schema: { type: string }
     limit:
       name: limit
       in: query
-      description: 'The number of objects on a page. The server has an upper limit.'
+      description: 'The maximum number of objects per page. The hub also enforces its own maximum.'
       schema: { type: integer, minimum: 1 }
     continue:
       name: continue
       in: query
-      description: 'The start of the page, from the Link header of the page before.'
+      description: 'The continuation token from the previous page''s Link header.'
       schema: { type: string }
     minRevision:
       name: minRevision
       in: query
-      description: 'Wait until this node has this revision. If that takes too long, the response is a 504.'
+      description: 'Wait until this node has applied this revision. If the wait times out, the response is a 504.'
       schema: { type: integer, minimum: 0 }
     consistency:
       name: consistency
       in: query
-      description: 'With linearizable, the response shows everything that was committed before the request. The default is local: the state of this node.'
+      description: >-
+        With `linearizable`, the response reflects every write that was committed before the request. The default,
+        `local`, returns this node's current state.
       schema: { type: string, enum: [local, linearizable], default: local }
     rollout:
       name: rollout
       in: query
-      description: >-
-        Bring the change to the clusters in waves. The objects are stored when the last wave has confirmed it. A write that
-        changes the objects of no cluster is stored at once, as are new and deleted clusters, projects and role bindings.
-        If an active rollout changes the same objects or services, a write that only reverts it or revokes access is stored at
-        once. Any other write replaces that rollout, and must contain all of its objects (409).
-        The value is a RolloutStrategy as YAML or JSON text.
+      description: |
+        Deliver the change to the clusters in waves. The value is a RolloutStrategy, as YAML or JSON. The objects are
+        stored once the last wave has acknowledged the change.
+
+        A write that changes no cluster's configuration is stored immediately, as are new and deleted clusters, projects
+        and role bindings. If an active rollout changes the same objects or services, a write that only reverts that
+        rollout or revokes access is also stored immediately. Any other overlapping write replaces the active rollout,
+        and must contain all of its objects (409).
       schema: { type: string }
       example: '{"waves":[{"percent":10}]}'
     rolloutName:
       name: rollout
       in: path
       required: true
-      description: 'The name of a rollout, which is the revision at which it started.'
+      description: 'The rollout''s name, which is the revision at which it started.'
       schema: { type: string }
     diffFrom:
       name: from
       in: query
       required: true
-      description: 'A revision, or a time (RFC 3339).'
+      description: 'The starting point: a revision, or a time in RFC 3339 format.'
       schema: { type: string }
     diffTo:
       name: to
       in: query
-      description: 'A revision, or a time (RFC 3339). The default is now.'
+      description: 'The end point: a revision, or a time in RFC 3339 format. Defaults to now.'
       schema: { type: string }
     diffCluster:
       name: cluster
       in: query
-      description: 'Show the objects and calls of this cluster only: provider/cluster.'
+      description: 'Show only the objects and calls of this cluster, specified as provider/cluster.'
       schema: { type: string }
     dryRun:
       name: dryRun
       in: query
       description: >-
-        Validate the request and return a Preview, but change nothing. Where `x-roles` has `editor`, a `viewer` of the
-        project may send the dry run, too. It is judged like the write of an editor of that project alone.
+        Validate the request and return a Preview, without changing anything. If `x-roles` includes `editor`, a `viewer`
+        of the project may also send a dry run. It is then evaluated as if an editor of only that project had sent it.
       schema: { type: boolean, default: false }
     confirm:
       name: confirm
       in: query
-      description: >-
-        Carry out the write even if it takes protection or routes from a cluster. Without it, such a write gets a 409
-        of the type urn:meshwright:problem:unconfirmed, whose errors say who could then call what. A request that only
-        deletes objects which it names needs no confirmation, and neither do the resources of EMCO's orchestrator.
-        The value true accepts every loss. A comma-separated list of paths, or of full names such as service/shop/prod/catalog,
-        accepts only the losses of these objects, of the objects below them, and on these clusters. The objects need not exist.
+      description: |
+        Apply the write even if it removes protection or routes from a cluster. Without this parameter, such a write
+        fails with a 409 of type urn:meshwright:problem:unconfirmed, whose errors describe who could then call what. No
+        confirmation is needed for a request that only deletes objects that it names explicitly, or for the resources of
+        EMCO's orchestrator.
+
+        The value true confirms all such effects. A comma-separated list of paths or full names, such as
+        service/shop/prod/catalog, confirms only the effects on the listed objects, on the objects below them, and on
+        the listed clusters. The listed objects need not exist.
       schema: { type: string, default: 'false' }
     cascade:
       name: cascade
@@ -218,73 +233,76 @@ components:
     historyCascade:
       name: cascade
       in: query
-      description: 'Also show the changes of the intents below this one.'
+      description: 'Also show changes to the intents below this one.'
       schema: { type: boolean, default: false }
     sinceRevision:
       name: sinceRevision
       in: query
-      description: 'Start after this revision. The default is the current one.'
+      description: 'Start after this revision. Defaults to the current revision.'
       schema: { type: integer, minimum: 0 }
     auditSince:
       name: sinceRevision
       in: query
-      description: 'Only changes after this revision.'
+      description: 'Return only changes after this revision.'
       schema: { type: integer, minimum: 0 }
     by:
       name: by
       in: query
-      description: 'Only changes by this identity.'
+      description: 'Return only changes made by this identity.'
       schema: { type: string }
     search:
       name: search
       in: query
-      description: 'Words that must all be in the path, in upper or lower case.'
+      description: 'Words that must all appear in the object''s path. Case-insensitive.'
       schema: { type: string }
     searchPath:
       name: path
       in: query
-      description: 'Only objects below this path.'
+      description: 'Return only objects below this path.'
       schema: { type: string }
     searchKind:
       name: kind
       in: query
-      description: 'Only objects of this kind, such as InboundIntent.'
+      description: 'Return only objects of this kind, such as InboundIntent.'
       schema: { type: string }
     searchName:
       name: name
       in: query
-      description: 'Only objects with this name, as the command line takes it: catalog, prod/catalog or shop/prod/catalog.'
+      description: >-
+        Return only objects with this name, written as on the command line: catalog, prod/catalog or shop/prod/catalog.
       schema: { type: string }
     searchMatch:
       name: match
       in: query
-      description: 'How the name is compared. The default is exact.'
+      description: 'How the name is matched. Defaults to exact.'
       schema: { type: string, enum: [exact, prefix] }
     searchProject:
       name: project
       in: query
-      description: 'Leave out the objects of other projects.'
+      description: 'Exclude objects that belong to other projects.'
       schema: { type: string }
     searchGroup:
       name: group
       in: query
-      description: 'Leave out the objects of other deployment intent groups than this one: prod, or store/v1/prod.'
+      description: 'Exclude objects that belong to other groups. Specify the group as prod or store/v1/prod.'
       schema: { type: string }
     searchAbsent:
       name: absent
       in: query
-      description: 'After the stored objects, also find those that only a rollout has, and then those whose deletion is in the history.'
+      description: >-
+        After the stored objects, also return objects that exist only in a rollout, followed by deleted objects that are
+        still in the history.
       schema: { type: boolean }
     searchLimit:
       name: limit
       in: query
-      description: 'How many objects the response has at most. The default is also the limit: 1,000.'
+      description: 'The maximum number of objects to return. The default and the upper limit are both 1,000.'
       schema: { type: integer, minimum: 1 }
     kind:
       name: kind
       in: path
       required: true
-      description: 'The kind of the documents. The singular is accepted too.'
+      description: 'The kind of the documents. The singular form is also accepted.'
       schema:
         type: string
         enum: [services, clients, accesspoints, routes, externalservices, istioresources, clusters, projects, groups, trafficgroups, logicalclouds, rolebindings, generators]
@@ -293,26 +311,26 @@ components:
       in: path
       required: true
       description: >-
-        The full name of an object, such as shop/prod/catalog. Its slashes may be escaped. A shorter name, such as catalog,
-        must match exactly one of the objects that the caller may read (409), so programs should use full names.
+        The object's full name, such as shop/prod/catalog. Slashes may be escaped. A shorter name, such as catalog, must
+        match exactly one object that the caller may read (409), so programs should use full names.
       schema: { type: string }
     set:
       name: set
       in: query
       description: >-
-        Add the objects to this set, by giving them the label meshwright.io/set.
+        Add the objects to this apply set, by labeling them with meshwright.io/set.
       schema: { type: string }
     prune:
       name: prune
       in: query
       description: >-
-        Delete the objects of the set that no document describes.
+        Delete the objects in the apply set that are not in the request.
       schema: { type: boolean, default: false }
     strict:
       name: strict
       in: query
       description: >-
-        Reject EMCO's documents for which Meshwright has no resource, instead of skipping them with a warning.
+        Reject EMCO documents that have no corresponding Meshwright resource, instead of skipping them with a warning.
       schema: { type: boolean, default: false }
     ignoreAbsent:
       name: ignoreAbsent
@@ -324,13 +342,14 @@ components:
       name: cascade
       in: query
       description: >-
-        Also restore everything in a group.
+        For a group, also restore everything in it.
       schema: { type: boolean, default: false }
     deleted:
       name: deleted
       in: query
       description: >-
-        Whether the name may refer to a deleted object. With fallback it may only if no other object matches.
+        Whether the name may refer to a deleted object. With `fallback`, deleted objects are considered only if no other
+        object matches.
       schema: { type: string, enum: [exclude, fallback, include], default: exclude }
     watchDocuments:
       name: watch
@@ -342,27 +361,31 @@ components:
     tablePath:
       name: path
       in: query
-      description: 'Only the object at this path, or the objects below it.'
+      description: 'Return only the object at this path, or the objects below it.'
       schema: { type: string }
     omitCells:
       name: omitCells
       in: query
-      description: 'Leave out the columns, the cells and the states, which are most of the work.'
+      description: 'Omit the columns, cells and states, which are the most expensive parts to compute.'
       schema: { type: boolean }
     exportPath:
       name: path
       in: query
-      description: 'Only the object at this path, and the objects below it. The path may end at any slash.'
+      description: 'Export only the object at this path and the objects below it. The path may end at any slash.'
       schema: { type: string }
     trafficPath:
       name: path
       in: query
-      description: 'Only calls from and to the apps of this deployment intent group, or of all groups below this path. The path of a service or an external service gives only the calls of that service.'
+      description: >-
+        Show only calls from and to the apps in this group, or in all groups below this path. For the path of a service
+        or an external service, show only the calls to that service.
       schema: { type: string }
     trafficCluster:
       name: cluster
       in: query
-      description: 'Only calls from this cluster, provider/cluster, and those that it answers as long as no instance fails. They follow from the last revision that it has confirmed.'
+      description: >-
+        Show only the calls that this cluster (provider/cluster) makes, and the calls that it serves when no instance
+        has failed. The result is based on the last revision that the cluster has acknowledged.
       schema: { type: string }
     trafficDrawing:
       name: drawing
@@ -373,73 +396,87 @@ components:
       name: client
       in: query
       required: true
-      description: 'The calling app, or the name of a client. GROUP/APP and PROJECT/GROUP/APP say which one. * is an app in a namespace without clients.'
+      description: >-
+        The calling app, or the name of a client. Use GROUP/APP or PROJECT/GROUP/APP if the name is ambiguous. * means
+        any app in a namespace that has no clients.
       schema: { type: string }
     callService:
       name: service
       in: query
       required: true
-      description: 'The path of a service or an external service, or a host name: the global name of a service, or one outside the mesh.'
+      description: >-
+        The path of a service or an external service, or a host name. The host name is either a service's global name or
+        a host outside the mesh.
       schema: { type: string }
     callCluster:
       name: cluster
       in: query
-      description: 'The cluster from which the calls come, provider/cluster. One call needs it if the app runs on several.'
+      description: >-
+        The cluster that the calls come from, as provider/cluster. To explain a single call, it is required if the app
+        runs on several clusters.
       schema: { type: string }
     callPort:
       name: port
       in: query
-      description: 'The port of the service. Default: the main port for one call, and all ports for the callers.'
+      description: >-
+        The service's port. Defaults to the main port when explaining a single call, and to all ports when listing
+        callers.
       schema: { type: integer }
     callMethod:
       name: method
       in: query
-      description: 'The method of the request. It needs a path.'
+      description: 'The request''s HTTP method. Requires `path`.'
       schema: { type: string }
     callPath:
       name: path
       in: query
-      description: 'The path of the request, perhaps with a query. It needs a method.'
+      description: 'The request''s path, optionally with a query string. Requires `method`.'
       schema: { type: string }
     exportSelector:
       name: labelSelector
       in: query
-      description: 'Only objects with these labels, in the syntax of Kubernetes, and the objects below them.'
+      description: 'Export only the objects that match this Kubernetes label selector, and the objects below them.'
       schema: { type: string }
     sealTo:
       name: sealTo
       in: query
       description: >-
-        An age recipient for whom private keys are encrypted. In their place, the objects have `sha256:…,age:…`: the
-        fingerprint, and an age file in base64. Without it, they have the fingerprints. It takes the role admin.
+        An age recipient to encrypt private keys for. Each key is then exported as `sha256:…,age:…`: its fingerprint,
+        followed by a base64-encoded age file. Without this parameter, only fingerprints are exported. Requires the
+        admin role.
       schema: { type: string }
     pathPrefix:
       name: path
       in: query
-      description: 'Only changes of the object at this path, and of objects below it. The path may end at any slash.'
+      description: 'Return only changes to the object at this path and the objects below it. The path may end at any slash.'
       schema: { type: string }
     watch:
       name: watch
       in: query
-      description: 'Wait until the bundle differs from the known one. If it does not change for a while, the response is a 304.'
+      description: >-
+        Wait until the bundle differs from the one that the client has. If it does not change before the wait times out,
+        the response is a 304.
       schema: { type: boolean, default: false }
     wait:
       name: wait
       in: query
       description: >-
-        Wait until every cluster meets a condition, or until one is Rejected or Incomplete. in-sync ignores health. ready (or true)
-        also requires that health is neither Degraded nor Progressing, and healthy that it is Healthy. For a deleted intent, each
-        condition waits for the deletion. The response comes after a minute at most, so check its conditions.
+        Wait until every cluster meets a condition, or until any cluster is Rejected or Incomplete. `in-sync` ignores
+        health. `ready` (or `true`) also requires health to be neither Degraded nor Progressing. `healthy` requires
+        health to be Healthy. For a deleted intent, every condition waits for the deletion to complete. The request
+        returns after at most a minute, so check the conditions in the response.
       schema: { type: string, enum: [ready, in-sync, healthy, 'true', 'false'], default: 'false' }
     skipOffline:
       name: skipOffline
       in: query
-      description: "Mark the offline clusters of an intent, and don't wait for them. Unless the intent is deleted, at least one cluster must meet the condition."
+      description: >-
+        Mark the intent's offline clusters in the response, and don't wait for them. Unless the intent is deleted, at
+        least one cluster must still meet the condition.
       schema: { type: boolean, default: false }
     etag:
       name: etag
       in: query
-      description: 'The ETag of the known bundle. It is an alternative to If-None-Match.'
+      description: 'The ETag of the bundle that the client has. An alternative to the If-None-Match header.'
       schema: { type: string }
     tagLimit:
       name: 'n'
@@ -460,45 +497,48 @@ components:
     artifactType:
       name: artifactType
       in: query
-      description: 'Only manifests of this type.'
+      description: 'Return only manifests of this type.'
       schema: { type: string }
     digest:
       name: digest
       in: path
       required: true
-      description: 'A digest that a manifest has.'
+      description: 'A digest from a manifest.'
       schema: { type: string }
     kinds:
       name: kinds
       in: query
-      description: 'Only objects of these kinds, separated by commas. A minus before a kind leaves it out.'
+      description: 'Return only objects of these kinds, separated by commas. Prefix a kind with a minus sign to exclude it.'
       schema: { type: string }
     bundleProject:
       name: project
       in: query
       description: >-
-        Return ProjectObjects instead of the bundle. This requires the role viewer or editor of the project, or admin. The response is
-        JSON without a signature or an ETag. It can't be combined with watch, etag, timeline or revision.
+        Return this project's ProjectObjects instead of the bundle. Requires the viewer or editor role for the project,
+        or the admin role. The response is JSON, without a signature or an ETag. This parameter can't be combined with
+        watch, etag, timeline or revision.
       schema: { $ref: '#/components/schemas/Name' }
     channel:
       name: channel
       in: query
       description: >-
-        Only objects that this channel delivers to the cluster. bundle-only means those that the cluster does not get
-        over xDS as well.
+        Return only the objects that this channel delivers to the cluster. `bundle-only` means the objects that the
+        cluster does not also receive over xDS.
       schema: { type: string, enum: [xds, bundle, bundle-only] }
     revision:
       name: revision
       in: query
       description: >-
-        The bundle as it was at this revision. If the store no longer knows everything that it depended on, the response is a
-        410 that names the oldest revision with a known bundle. This release generates the objects, so they may differ from
-        those of an earlier release.
+        Return the bundle as it was at this revision. If the history no longer contains everything that the bundle
+        depended on, the response is a 410 that names the oldest available revision. The objects are regenerated by the
+        current release, so they may differ from what an earlier release generated.
       schema: { type: integer, minimum: 0 }
     IfMatch:
       name: If-Match
       in: header
-      description: 'Carry out the write only if the object has one of these ETags, or for *, if it exists. Otherwise the response is a 412.'
+      description: >-
+        Apply the write only if the object has one of these ETags or, for *, if the object exists. Otherwise the
+        response is a 412.
       schema: { type: string }
     IfNoneMatch:
       name: If-None-Match
@@ -509,96 +549,107 @@ components:
       name: Idempotency-Key
       in: header
       description: >-
-        The store carries out writes with the same key and content only once, as long as fewer than 10,000 other
-        writes with keys came in between. Each project has keys of its own, and so has each cluster, which keeps 100. A repeated write gets the result of the first one, with the object as it is
-        now. Its ETag is that of the first write, so that If-Match still protects later changes by others. The same
-        key with another content is a 409.
+        Makes a write safe to retry. The store applies writes with the same key and content only once, provided that
+        fewer than 10,000 other writes with keys occurred in between. Keys are scoped to a project or to a cluster, and
+        a cluster keeps only 100. A repeated write returns the first write's result, with the object's current content.
+        The ETag is still the first write's, so that If-Match protects later changes by others. Reusing a key with
+        different content returns a 409.
       schema: { type: string, minLength: 1, maxLength: 200 }
     LeaseMatch:
       name: If-Match
       in: header
-      description: 'The token of the lease, which is its ETag. If the lease has another token now, the response is a 412.'
+      description: 'The lease''s token, which is also its ETag. If the lease now has a different token, the response is a 412.'
       schema: { type: string }
     Lease:
       name: Meshwright-Lease
       in: header
-      description: 'The lease that the write depends on, and its token, as in deploy=42. If the lease has another token now, the response is a 412.'
+      description: >-
+        The name and token of the lease that the write depends on, such as deploy=42. If the lease now has a different
+        token, the response is a 412.
       schema: { type: string }
     RequestId:
       name: X-Request-Id
       in: header
-      description: 'An id for the request. The server makes one if it is absent.'
+      description: 'An ID for the request. If it is omitted, the hub generates one.'
       schema: { type: string, maxLength: 128 }
     LastEventID:
       name: Last-Event-ID
       in: header
-      description: 'The id of the last event that the client has. It takes precedence over sinceRevision.'
+      description: 'The ID of the last event that the client received. It takes precedence over sinceRevision.'
       schema: { type: string }
   headers:
     ETag: { description: 'The version, in quotes.', schema: { type: string } }
     Docker-Content-Digest: { description: 'The digest of the body.', schema: { type: string } }
-    Link: { description: 'The next page, as rel="next", if there is one.', schema: { type: string } }
-    Meshwright-Revision: { description: 'The store revision that the response shows.', schema: { type: integer } }
-    Meshwright-Store: { description: 'The id of the store.', schema: { type: string } }
+    Link: { description: 'The URL of the next page, as rel="next", if there is one.', schema: { type: string } }
+    Meshwright-Revision: { description: 'The store revision that the response reflects.', schema: { type: integer } }
+    Meshwright-Store: { description: 'The store''s ID.', schema: { type: string } }
     Meshwright-Position:
       description: >-
-        JSON that says which writes the bundle comes from: the `timeline` with its `id` and `ancestors`, the `revision`, and
-        the revision at which the bundle last `changed`. A new store, a restore into another store and a recovery each start a timeline.
+        A JSON object that identifies the bundle's position in the store's history: the `timeline` with its `id` and
+        `ancestors`, the `revision`, and the revision at which the bundle last `changed`. Creating a store, restoring
+        into a different store, and recovering a store each start a new timeline.
       schema: { type: string }
-    Meshwright-Signature: { description: 'The Ed25519 signature of the body, in base64, if the server has a key for it.', schema: { type: string } }
+    Meshwright-Signature: { description: 'The base64-encoded Ed25519 signature of the body. Present only if the hub has a signing key.', schema: { type: string } }
     Meshwright-Delivery-Signature:
       description: >-
-        The signature of these four lines, each with a newline at its end: `cluster PROVIDER/CLUSTER`, `position` and `revision`
-        with the headers Meshwright-Position and Meshwright-Revision, and `signature` with the header Meshwright-Signature.
+        A signature over four newline-terminated lines: `cluster PROVIDER/CLUSTER`, `position` followed by the
+        Meshwright-Position header, `revision` followed by the Meshwright-Revision header, and `signature` followed by
+        the Meshwright-Signature header.
       schema: { type: string }
-    X-Request-Id: { description: The id of the request., schema: { type: string } }
-    Warning: { description: 'A warning about a deletion, or about changes that the audit lacks (RFC 7234, section 5.5). There are at most five such headers. The status of the affected intents has all warnings about a deletion.', schema: { type: string } }
+    X-Request-Id: { description: 'The request''s ID.', schema: { type: string } }
+    Warning: { description: 'A warning about a deletion, or about changes that are missing from the audit log (RFC 7234, section 5.5). A response has at most five Warning headers. For all warnings about a deletion, read the status of the affected intents.', schema: { type: string } }
   responses:
     RolloutStarted:
-      description: 'The rollout has started, or was delivering the same change already. The header Location has its path.'
+      description: >-
+        The rollout has started, or an existing rollout is already delivering the same change. The Location header
+        contains the rollout's path.
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
       content:
         application/json: { schema: { $ref: '#/components/schemas/Rollout' } }
     Malformed:
-      description: 'The form of the request is wrong: the body is not JSON or YAML, a field is unknown or has the wrong type, or a name is invalid.'
+      description: >-
+        The request is malformed: the body is not valid JSON or YAML, a field is unknown or has the wrong type, or a
+        name is invalid.
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
       content:
         application/problem+json: { schema: { $ref: '#/components/schemas/Problem' } }
     Unauthorized:
-      description: 'The caller is not authenticated. The detail says why.'
+      description: 'The caller is not authenticated. The `detail` field explains why.'
       headers:
-        WWW-Authenticate: { description: 'The credentials that the server accepts.', schema: { type: string } }
+        WWW-Authenticate: { description: 'The credentials that the hub accepts.', schema: { type: string } }
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
       content:
         application/problem+json: { schema: { $ref: '#/components/schemas/Problem' } }
     Forbidden:
-      description: "The caller has no role that allows it. The detail names the caller and the roles."
+      description: 'None of the caller''s roles allows the request. The `detail` field names the caller and the roles.'
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
       content:
         application/problem+json: { schema: { $ref: '#/components/schemas/Problem' } }
     NotFound:
-      description: "There is no such object, or the deployment intent group above it is missing."
+      description: 'The object, or the group that would contain it, does not exist.'
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
       content:
         application/problem+json: { schema: { $ref: '#/components/schemas/Problem' } }
     NotAcceptable:
-      description: 'The server has none of the media types in Accept.'
+      description: 'The hub can''t produce any of the media types in the Accept header.'
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
       content:
         application/problem+json: { schema: { $ref: '#/components/schemas/Problem' } }
     Conflict:
-      description: 'Something in the store prevents the request: the object exists, has children, or is used by others; its parent does not exist; or another intent has the same host.'
+      description: >-
+        The request conflicts with the store's contents. For example, the object already exists, has children or is in
+        use; its parent does not exist; or another intent has the same host.
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
@@ -612,7 +663,7 @@ components:
       content:
         application/problem+json: { schema: { $ref: '#/components/schemas/Problem' } }
     PreconditionFailed:
-      description: 'The condition in If-Match or If-None-Match is not met, or the lease has another token now.'
+      description: 'The If-Match or If-None-Match condition is not met, or the lease now has a different token.'
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
@@ -633,28 +684,30 @@ components:
       content:
         application/problem+json: { schema: { $ref: '#/components/schemas/Problem' } }
     Invalid:
-      description: 'The form of the request is right, but a value is out of range or breaks a rule.'
+      description: 'The request is well-formed, but a value is out of range or violates a rule.'
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
       content:
         application/problem+json: { schema: { $ref: '#/components/schemas/Problem' } }
     TooManyRequests:
-      description: 'The caller or its project sends too many requests, or has too many watches. The detail names the limit.'
+      description: >-
+        The caller or its project has sent too many requests, or has too many watches. The `detail` field names the
+        limit.
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
       content:
         application/problem+json: { schema: { $ref: '#/components/schemas/Problem' } }
     Internal:
-      description: 'The server failed. Its log has the details.'
+      description: 'An internal error occurred. See the node''s log for details.'
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
       content:
         application/problem+json: { schema: { $ref: '#/components/schemas/Problem' } }
     Unavailable:
-      description: 'The node or the store can''t answer now. If outcome is unknown, a write may have been carried out.'
+      description: 'The node or the store is temporarily unavailable. If `outcome` is unknown, the write may have been applied.'
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
@@ -828,43 +881,47 @@ components:
       additionalProperties: false
       properties:
         name: { $ref: '#/components/schemas/Name', description: 'The name of the object: at most 63 letters, digits, ''-'', ''_'' and ''.'', starting and ending with a letter or digit.' }
-        description: { type: string, maxLength: 4096, description: 'A text for people. It has no effect on any cluster.' }
-        userData1: { type: string, maxLength: 4096, description: 'A text for your own tools, as EMCO has it. Meshwright only stores it.' }
-        userData2: { type: string, maxLength: 4096, description: 'A second text for your own tools. Meshwright only stores it.' }
-        labels: { $ref: '#/components/schemas/Labels', description: 'Kubernetes labels, at most 64. Selectors choose clusters by them, and lists can be filtered by them.' }
+        description: { type: string, maxLength: 4096, description: 'A free-form description for people. It has no effect on any cluster.' }
+        userData1: { type: string, maxLength: 4096, description: 'Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.' }
+        userData2: { type: string, maxLength: 4096, description: 'A second free-form text for your own tools. Meshwright stores it but does not interpret it.' }
+        labels: { $ref: '#/components/schemas/Labels', description: 'Kubernetes-style labels, at most 64. Cluster selectors match on them, and you can filter lists by them.' }
         resourceVersion:
           type: string
           readOnly: true
           description: >-
-            The store revision that last changed the object. It is also the ETag of the object. It is ignored in a
-            write: use If-Match for a condition.
-        generation: { type: integer, readOnly: true, description: 'The number of times that spec has changed. Ignored in a write.' }
-        createdAt: { type: string, format: date-time, readOnly: true, description: Ignored in a write. }
-        updatedAt: { type: string, format: date-time, readOnly: true, description: Ignored in a write. }
-        quarantinedAt: { type: string, format: date-time, readOnly: true, description: 'Since when a cluster is quarantined. Ignored in a write.' }
-        retiredAt: { type: string, format: date-time, readOnly: true, description: 'Since when a cluster is retired. Ignored in a write.' }
+            The store revision that last changed the object. It is also the object's ETag. Ignored in a write: use the
+            If-Match header for a conditional write.
+        generation: { type: integer, readOnly: true, description: 'The number of times that the spec has changed. Ignored in a write.' }
+        createdAt: { type: string, format: date-time, readOnly: true, description: 'When the object was created. Ignored in a write.' }
+        updatedAt: { type: string, format: date-time, readOnly: true, description: 'When the object was last changed. Ignored in a write.' }
+        quarantinedAt: { type: string, format: date-time, readOnly: true, description: 'When the cluster was quarantined. Ignored in a write.' }
+        retiredAt: { type: string, format: date-time, readOnly: true, description: 'When the cluster was retired. Ignored in a write.' }
     Port: { type: integer, minimum: 1, maximum: 65535 }
     Duration: { type: string, description: 'From 1ms to 24h, such as 1.5s or 2m.' }
     Protocol:
       type: string
       x-any-case: [HTTP, HTTP2, GRPC, GRPC-WEB, HTTPS, TLS, TCP, MONGO, MYSQL, REDIS, UDP]
-      description: 'HTTP, HTTP2, GRPC, GRPC-WEB, HTTPS, TLS, TCP, MONGO, MYSQL, REDIS or UDP, in upper or lower case. UDP needs serviceMesh none, because sidecars do not forward it.'
+      description: >-
+        The port's protocol: HTTP, HTTP2, GRPC, GRPC-WEB, HTTPS, TLS, TCP, MONGO, MYSQL, REDIS or UDP
+        (case-insensitive). UDP requires `serviceMesh: none`, because sidecars do not proxy UDP.
     Selector:
       type: object
       required: [matchLabels]
       additionalProperties: false
-      description: 'Matches the clusters that have all of these labels. There must be at least one.'
+      description: 'Selects the clusters that have all of the given labels. At least one label is required.'
       properties:
-        matchLabels: { $ref: '#/components/schemas/Labels', description: 'The labels that a cluster must all have. There must be at least one.' }
+        matchLabels: { $ref: '#/components/schemas/Labels', description: 'The labels that a cluster must have to be selected, such as `region: eu`. All labels must match, and at least one is required.' }
     ClusterRef:
       type: object
       required: [clusterProvider]
       additionalProperties: false
-      description: 'One cluster, or all clusters of the provider that have a label. It has either cluster or clusterLabel.'
+      description: >-
+        Refers to one cluster, or to all of a provider's clusters that have a label. Specify either `cluster` or
+        `clusterLabel`.
       properties:
-        clusterProvider: { $ref: '#/components/schemas/Name', description: 'The provider of the cluster, such as edge.' }
+        clusterProvider: { $ref: '#/components/schemas/Name', description: 'The cluster''s provider, such as `edge`.' }
         cluster: { $ref: '#/components/schemas/Name', description: 'The name of the cluster within its provider.' }
-        clusterLabel: { type: string, description: 'A label without a value, as EMCO has it.' }
+        clusterLabel: { type: string, description: 'An EMCO-style label, which has a key but no value. Selects all of the provider''s clusters with this label.' }
     Clusters: { type: array, items: { $ref: '#/components/schemas/ClusterRef' } }
     Strings: { type: array, items: { type: string } }
     StringMap: { type: object, additionalProperties: { type: string } }
@@ -873,11 +930,11 @@ components:
       items: { type: string }
       readOnly: true
       description: >-
-        Warnings about the objects that the write affects, at most 100. Only responses to writes have them. They name intents that
-        are legal but unwise, objects that some clusters can't get, and problems that Istio's analyzers find and did not
-        find before the write. If a write changes nothing, they are the current warnings about the objects that it
-        names. The status of an intent always has all its warnings, and the analysis of a cluster all that Istio's
-        analyzers find. Ignored in a write.
+        Up to 100 warnings about the objects that the write affects. Present only in responses to writes, and ignored in
+        a write. Warnings report intents that are valid but probably mistaken, objects that can't be delivered to some
+        clusters, and new findings of Istio's analyzers. If a write changes nothing, the response contains the current
+        warnings for the objects in the request. For the complete list, read the intent's status, or the cluster's
+        analysis for the findings of Istio's analyzers.
 
     # ---- clusters
     Cluster:
@@ -891,7 +948,7 @@ components:
     ClusterConfiguration:
       type: object
       additionalProperties: false
-      description: 'Like Cluster, but metadata is optional. Without it, the cluster keeps its metadata.'
+      description: 'Like Cluster, but `metadata` is optional. If it is omitted, the cluster keeps its current metadata.'
       required: [spec]
       properties:
         metadata:
@@ -913,47 +970,51 @@ components:
       type: object
       additionalProperties: false
       properties:
-        network: { type: string, description: 'The name of the cluster''s network in Istio, as in its `global.network`.' }
-        region: { type: string, description: 'The region of the cluster in Istio''s locality, for failover to the nearest instance and for the scope `region`.' }
-        zone: { type: string, description: 'The zone of the cluster within its region, for failover to the nearest instance and for the scope `zone`.' }
-        trustDomain: { type: string, description: 'The trust domain in the certificates of the cluster''s pods. Policies can tell callers of two clusters apart only if these differ. A new cluster gets its own, such as shop-7.mesh.internal, if the hub issues its CA or `meshwright cluster add` registers it. Otherwise the default is cluster.local. An update that omits the field keeps its value.' }
-        planned: { type: boolean, description: 'The cluster is not open yet. It receives its configuration and may call other clusters, but they send it no calls, and DNS does not lead to it. Nothing waits for it while it is offline.' }
-        meshCA: { type: string, enum: [hub, cluster], description: 'Who provides the CA with which istiod signs the certificates of pods. The default for a new cluster is hub if the hub has an issuing CA, unless the cluster has ambient pods, allowUnauthenticated or the trust domain cluster.local, or is registered in EMCO''s way. An update that omits the field keeps its value.' }
+        network: { type: string, description: 'The cluster''s Istio network name. It corresponds to `global.network` in the cluster''s Istio installation.' }
+        region: { type: string, description: 'The cluster''s region, as in Istio''s locality, such as eu-west. It is used to fail over to the nearest instance, and by services with `scope: region`.' }
+        zone: { type: string, description: 'The cluster''s zone within its region. It is used to fail over to the nearest instance, and by services with `scope: zone`.' }
+        trustDomain: { type: string, description: 'The trust domain in the certificates of the cluster''s pods. Policies can distinguish callers from two clusters only if the clusters have different trust domains. If the hub issues the cluster''s CA, or you register the cluster with `meshwright cluster add`, the default is a unique trust domain such as shop-7.mesh.internal. Otherwise the default is cluster.local. An update that omits this field keeps the current value.' }
+        planned: { type: boolean, description: 'Marks a cluster that is not in service yet. A planned cluster receives its configuration and may call other clusters, but other clusters don''t send calls to it, and DNS records don''t point to it. Nothing waits for a planned cluster while it is offline.' }
+        meshCA: { type: string, enum: [hub, cluster], description: 'Who provides the CA that istiod uses to sign pod certificates: the hub, or the cluster itself. If the hub has an issuing CA, new clusters default to `hub`, unless they have ambient pods, set `allowUnauthenticated`, use the trust domain cluster.local, or are registered through EMCO''s API. An update that omits this field keeps the current value.' }
         clusterDomain: { type: string, default: cluster.local, description: 'The DNS suffix of the cluster''s Kubernetes services, as in NAME.NAMESPACE.svc.cluster.local.' }
-        istio: { $ref: '#/components/schemas/IstioInstall', description: 'The Istio installation of the cluster.' }
-        gateways: { type: array, items: { $ref: '#/components/schemas/Gateway' }, description: 'The Istio gateways that run in the cluster: for calls between clusters, from outside the mesh, and to outside services.' }
+        istio: { $ref: '#/components/schemas/IstioInstall', description: 'Describes the cluster''s Istio installation.' }
+        gateways: { type: array, items: { $ref: '#/components/schemas/Gateway' }, description: 'The Istio gateways that run in the cluster. East-west gateways carry calls between clusters, ingress gateways accept calls from outside the mesh, and egress gateways carry calls to external services.' }
         authorities:
           type: array
           items: { type: string }
-          description: 'The host names or addresses at which this cluster''s istiod connects to the xDS port.'
+          description: 'The host names or addresses that this cluster''s istiod uses to connect to the hub''s xDS port.'
         allowUnauthenticated:
           type: boolean
           description: >-
-            Serves the cluster to xDS clients without a credential, such as a stock istiod, until an agent of it has joined.
-            Whoever reaches the xDS port can then read the cluster's configuration, without private keys, and confirm or reject
-            its rollouts. An installer's change of this field needs an admin's consent. A node that authenticates nobody and listens only on loopback does not need it.
+            Allows xDS clients without credentials, such as a stock istiod, to fetch this cluster's configuration until
+            an agent joins for the cluster. Anyone who can reach the xDS port can then read the cluster's configuration
+            (except private keys), and acknowledge or reject its rollouts. An installer can change this field only with
+            an admin's consent. The field is not needed if the node has authentication disabled and listens only on
+            loopback.
         dns:
           type: object
           additionalProperties: false
-          description: 'The DNS zone in which services are published that are reachable from outside the mesh.'
+          description: 'Configures DNS records for the cluster''s services that are exposed outside the mesh.'
           properties:
             provider:
               type: string
               description: |
-                With rfc2136, the server itself updates the zone's name server, which its --dns-config names. With any
-                other provider, such as coredns, the cluster's external-dns publishes the names. For aws, records that
-                several clusters have get equal weights.
-            zone: { type: string, description: 'The domain of the zone. Only names in it are published. Without it, all names are.' }
+                The DNS provider, such as rfc2136, coredns or aws. With rfc2136, the hub updates the zone directly,
+                using the name server in its --dns-config. With any other provider, external-dns in the cluster
+                publishes the records. With aws, records that several clusters publish have equal weights.
+            zone: { type: string, description: 'The zone''s domain, such as example.com. Only names within the zone are published. If omitted, all names are published.' }
         ipFamilies:
           type: array
           items: { type: string, enum: [IPv4, IPv6] }
           description: |
-            The IP families of the cluster's pods. The default follows from the addresses of its gateways. Each
-            service gets a virtual address of each family, and gateways of other clusters are called at addresses of
-            these families. Set both only if dual stack is on in the cluster's Istio (ISTIO_DUAL_STACK). It is off by
-            default, and sidecars then capture only the IPv4 calls of dual-stack pods.
-        delivery: { type: string, enum: [xds, bundle, both], default: both, description: 'The channels through which the cluster gets its objects: xDS to its istiod, the bundle, or both. Secrets and Namespaces are only in the bundle. With both, an agent also keeps the security policies in the API server. An istiod that connects over xDS is always served.' }
-        dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'Whether pods have sidecars, are in ambient mode, or may be either, as during a migration. The default is sidecar.' }
+            The IP families of the cluster's pods. By default, they are inferred from the addresses of the cluster's
+            gateways. Each service is assigned a virtual address in each family, and the cluster uses these families to
+            connect to other clusters' gateways.
+
+            List both families only if dual stack is enabled in the cluster's Istio (ISTIO_DUAL_STACK). Istio disables
+            it by default, in which case sidecars capture only the IPv4 traffic of dual-stack pods.
+        delivery: { type: string, enum: [xds, bundle, both], default: both, description: 'How the cluster receives its objects: `xds` serves them to istiod over xDS, `bundle` delivers them as files for the API server, and `both` uses both channels. Secrets and Namespaces are delivered only in the bundle. With `both`, an agent also keeps the security policies in the API server. An istiod that connects over xDS is served regardless of this setting.' }
+        dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'The data plane mode of the cluster''s pods: `sidecar`, `ambient`, or `mixed` if pods may use either, as during a migration. Defaults to `sidecar`. Groups and apps can override it.' }
     IstioInstall:
       type: object
       additionalProperties: false
@@ -961,21 +1022,23 @@ components:
         version:
           type: string
           description: >-
-            The release that the cluster runs, such as 1.29.6. An intent that needs a field of a newer release is
-            refused. Without a version, the cluster is taken to run the newest.
+            The Istio release that the cluster runs, such as 1.29.6. An intent that requires a field from a newer
+            release is rejected. If omitted, the cluster is assumed to run the newest release.
         revision:
           type: string
           description: >-
-            The revision of istiod in the generated Helm values. It also deploys the Gateway API gateways, such as waypoints.
-            Every istiod uses all other objects, except Istio resources whose own label names another revision.
-        rootNamespace: { type: string, default: istio-system, description: 'The namespace whose Istio configuration applies to the whole mesh, as in meshConfig.rootNamespace.' }
+            The istiod revision to use in the generated Helm values. This revision also deploys the Gateway API
+            gateways, such as waypoints. All other objects apply to every istiod revision, except IstioResources that
+            carry a label for a different revision.
+        rootNamespace: { type: string, default: istio-system, description: 'Istio''s root namespace, whose configuration applies to the whole mesh. It corresponds to meshConfig.rootNamespace.' }
         pathNormalization:
           type: string
           enum: [DEFAULT, NONE, BASE, MERGE_SLASHES, DECODE_AND_MERGE_SLASHES]
           description: >-
-            The value of meshConfig.pathNormalization.normalization in the mesh. The default is DECODE_AND_MERGE_SLASHES if
-            the cluster's dataPlane is ambient or mixed, and otherwise Istio's default. Ambient pods require
-            DECODE_AND_MERGE_SLASHES, or a call can bypass the paths of an access point by writing `%2F` for a slash.
+            The mesh's path normalization. It corresponds to meshConfig.pathNormalization.normalization. Defaults to
+            DECODE_AND_MERGE_SLASHES if the cluster's `dataPlane` is ambient or mixed, and to Istio's default otherwise.
+            Ambient pods require DECODE_AND_MERGE_SLASHES: without it, a caller can bypass path-based rules by encoding
+            a slash as `%2F`.
     Gateway:
       type: object
       required: [name, role]
@@ -984,36 +1047,38 @@ components:
         name:
           $ref: '#/components/schemas/Name'
           description: The name of the gateway's Kubernetes Service, such as istio-egressgateway.
-        role: { type: string, enum: [eastwest, ingress, egress], description: 'Whether the gateway carries calls between clusters, into the mesh, or out of it.' }
-        namespace: { type: string, default: istio-system, description: 'The namespace of the gateway''s pods and of its Service.' }
+        role: { type: string, enum: [eastwest, ingress, egress], description: 'The gateway''s purpose: `eastwest` carries calls between clusters, `ingress` accepts calls from outside the mesh, and `egress` carries calls that leave the mesh.' }
+        namespace: { type: string, default: istio-system, description: 'The namespace of the gateway''s pods and Service.' }
         selector:
           $ref: '#/components/schemas/Labels'
           description: |
-            The labels of the gateway's pods. The default is the label that Istio's charts give them: `istio`, with the
-            gateway's name less the prefix `istio-` as its value.
-        addresses: { type: array, items: { type: string }, description: 'The IP addresses at which callers reach the gateway, or one host name.' }
+            The labels of the gateway's pods. Defaults to the label that Istio's Helm charts set: the key `istio`, with
+            the gateway's name minus the `istio-` prefix as the value. For example, istio-egressgateway defaults to
+            `istio: egressgateway`.
+        addresses: { type: array, items: { type: string }, description: 'The addresses at which callers reach the gateway: a list of IP addresses, or a single host name.' }
         ports:
           type: object
           additionalProperties: false
           description: |
-            The ports of the gateway at its addresses. A node port, from 30000 to 32767, is expected to lead to the
-            default port of the gateway's Service.
+            The ports that callers connect to at the gateway's addresses. A port in the NodePort range (30000 to 32767)
+            is assumed to forward to the corresponding default port of the gateway's Service.
           properties:
-            tls: { type: integer, minimum: 1, maximum: 65535, default: 15443, description: 'The port at which an east-west gateway takes the calls of other clusters.' }
-            http: { type: integer, minimum: 1, maximum: 65535, default: 80, description: 'The port at which an ingress gateway takes plain HTTP.' }
-            https: { type: integer, minimum: 1, maximum: 65535, default: 443, description: 'The port at which an ingress or egress gateway takes TLS.' }
+            tls: { type: integer, minimum: 1, maximum: 65535, default: 15443, description: 'The port on which an east-west gateway accepts calls from other clusters.' }
+            http: { type: integer, minimum: 1, maximum: 65535, default: 80, description: 'The port on which an ingress gateway accepts plain HTTP.' }
+            https: { type: integer, minimum: 1, maximum: 65535, default: 443, description: 'The port on which an ingress or egress gateway accepts TLS.' }
         tcpPorts:
           type: array
           description: >-
-            The plain TCP ports of an ingress gateway's Service. A port that only some `cidrs` may call is exposed
-            only if it is listed here, because a policy knows it by the port of the gateway's pods.
+            The plain TCP ports of an ingress gateway's Service, with their target ports. A TCP port that is restricted
+            to certain `cidrs` is exposed only if it is listed here, because the authorization policy must refer to the
+            port of the gateway's pods.
           items:
             type: object
             required: [port, targetPort]
             additionalProperties: false
             properties:
               port: { type: integer, minimum: 1, maximum: 65535, description: 'The port of the gateway''s Service, which callers connect to.' }
-              targetPort: { type: integer, minimum: 1, maximum: 65535, description: 'The port of the gateway''s pods to which that port leads.' }
+              targetPort: { type: integer, minimum: 1, maximum: 65535, description: 'The port on the gateway''s pods that `port` forwards to.' }
     KeyValue:
       type: object
       description: >-
@@ -1046,23 +1111,23 @@ components:
       type: object
       required: [metadata]
       additionalProperties: false
-      description: 'A namespace that groups of a project share.'
+      description: 'A namespace that is shared by several groups in a project.'
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         warnings: { $ref: '#/components/schemas/Warnings' }
         spec:
           type: object
           additionalProperties: false
-          description: 'EMCO''s clients also send `level`, `user` and `labels`. They mean nothing to Meshwright.'
+          description: 'EMCO''s clients also send `level`, `user` and `labels`. Meshwright ignores them.'
           properties:
-            namespace: { type: string, default: default, description: 'A DNS-1123 label. It can''t change while a group with another namespace names the cloud.' }
+            namespace: { type: string, default: default, description: 'The Kubernetes namespace. Must be a DNS-1123 label. It can''t be changed while a group with a different namespace refers to this logical cloud.' }
     ClusterLabel:
       type: object
       required: [clusterLabel]
       additionalProperties: false
       properties:
-        clusterLabel: { type: string, description: 'The key of a label of the cluster that has no value.' }
-        metadata: { type: object, description: 'Ignored: emcoctl sends it.' }
+        clusterLabel: { type: string, description: 'The key of a cluster label that has no value.' }
+        metadata: { type: object, description: 'Ignored. It is accepted because emcoctl sends it.' }
     AppIntent:
       type: object
       required: [metadata, spec]
@@ -1084,7 +1149,7 @@ components:
                 selector: { type: string, description: Ignored. }
                 allOf:
                   type: array
-                  description: 'The app runs on all these clusters.'
+                  description: 'The app runs on all of these clusters.'
                   items:
                     type: object
                     additionalProperties: false
@@ -1095,7 +1160,9 @@ components:
                       anyOf: { $ref: '#/components/schemas/Clusters' }
                 anyOf:
                   type: array
-                  description: 'The app runs on the first of these clusters, which becomes part of allOf. EMCO may choose another one: a warning says which one was taken.'
+                  description: >-
+                    The app runs on the first of these clusters, which is added to `allOf`. EMCO may choose a different
+                    cluster, so a warning reports which one Meshwright chose.
                   items: { $ref: '#/components/schemas/ClusterRef' }
     ImpliedResource:
       type: object
@@ -1116,81 +1183,103 @@ components:
           type: object
           additionalProperties: false
           description: >-
-            EMCO's clients also send `compositeProfile`, `version` and `overrideValues`. They mean nothing to Meshwright. A
-            `PUT` with a `compositeProfile` changes only the fields of EMCO's form, so the group keeps its placements.
+            EMCO's clients also send `compositeProfile`, `version` and `overrideValues`. Meshwright ignores them. A
+            `PUT` that includes `compositeProfile` changes only the fields that EMCO defines, so the group keeps its
+            placements.
           properties:
-            namespace: { type: string, description: 'A DNS-1123 label. It may be left out if logicalCloud names a logical cloud: the group then has the namespace of that.' }
-            logicalCloud: { type: string, description: 'If a logical cloud of this name exists in the project, the group must have its namespace.' }
+            namespace: { type: string, description: 'The Kubernetes namespace in which the group''s apps run. Must be a DNS-1123 label. It may be omitted if `logicalCloud` refers to a logical cloud, in which case the group uses the logical cloud''s namespace.' }
+            logicalCloud: { type: string, description: 'The name of an EMCO logical cloud. If the project has a logical cloud with this name, the group must use the same namespace.' }
             placements:
               type: array
-              description: 'The clusters on which each app runs. An app without a placement runs nowhere, so nothing is generated for it.'
+              description: >-
+                The clusters on which each app runs. An app without a placement doesn't run anywhere, so no
+                configuration is generated for it.
               items:
                 type: object
                 required: [app]
                 additionalProperties: false
-                description: 'Where an app runs: on the clusters in the list, and on those that the selector matches. `application` and `appName` are accepted for `app`.'
+                description: >-
+                  Places an app on the clusters in `clusters` and on the clusters that `selector` matches. `application`
+                  and `appName` are accepted as aliases for `app`.
                 properties:
-                  app: { $ref: '#/components/schemas/Name', description: 'The name of the app, by which services and clients refer to it.' }
-                  dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'That of the app, on all its clusters. The default is that of the group.' }
-                  placementIntent: { type: string, description: 'The name of the placement in EMCO''s form: GENERIC-PLACEMENT-INTENT/APP-INTENT. The default is placements/APP.' }
-                  clusters: { $ref: '#/components/schemas/Clusters', description: 'The clusters that run the app. Each named cluster must exist.' }
-                  selector: { $ref: '#/components/schemas/Selector', description: 'The app also runs on each cluster that has all of these labels, including clusters that are added later.' }
-            serviceAccounts: { $ref: '#/components/schemas/StringMap', description: 'The Kubernetes service account of each app, by the app''s name. Policies and callers recognize the app''s pods by it.' }
+                  app: { $ref: '#/components/schemas/Name', description: 'The name of the app. Services and clients refer to the app by this name.' }
+                  dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'The app''s data plane mode on all of its clusters. Defaults to the group''s `dataPlane`.' }
+                  placementIntent: { type: string, description: 'The name of this placement in EMCO''s API, in the form GENERIC-PLACEMENT-INTENT/APP-INTENT. Defaults to placements/APP.' }
+                  clusters: { $ref: '#/components/schemas/Clusters', description: 'The clusters that run the app. Each listed cluster must exist.' }
+                  selector: { $ref: '#/components/schemas/Selector', description: 'Also places the app on every cluster that has all of these labels, including clusters that are added later.' }
+            serviceAccounts: { $ref: '#/components/schemas/StringMap', description: 'Each app''s Kubernetes service account, keyed by app name. Policies and callers use the service account to identify the app''s pods.' }
             appLabels:
               type: object
-              description: 'The labels of each app''s pods, by the app''s name. They apply to services and clients without an appLabel.'
+              description: >-
+                Each app's pod labels, keyed by app name. They apply to services and clients that don't set `appLabel`.
               additionalProperties: { $ref: '#/components/schemas/StringMap' }
-            dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'That of the apps in the namespace. The default is that of each cluster.' }
+            dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'The data plane mode of the group''s apps: `sidecar`, `ambient`, or `mixed` if pods may use either. Defaults to each cluster''s `dataPlane`.' }
             clients:
               type: array
-              description: 'Apps of the group that are clients of all its services, including later ones. A service''s own client of the same name takes precedence.'
+              description: >-
+                Apps in this group that may call all of the group's services, including services that are added later. A
+                typical example is a metrics scraper. If a service declares a client with the same name, the service's
+                entry takes precedence.
               items:
                 type: object
                 additionalProperties: false
                 required: [name]
                 properties:
                   name: { type: string, description: 'The name of the app.' }
-                  allow: { type: array, items: { type: string }, description: 'The only calls that the app may make, such as `GET /metrics`. It is then a client of HTTP services only.' }
+                  allow: { type: array, items: { type: string }, description: 'The only calls that the app may make, such as `GET /metrics`. If omitted, all calls are allowed. If set, the app is a client of the group''s HTTP services only.' }
             appContexts:
               type: array
-              description: 'The deployments by EMCO whose pods may be running. Meshwright maintains this list, and removes the placements of a deployment once EMCO has uninstalled it.'
+              description: >-
+                The EMCO deployments whose pods may be running. Meshwright maintains this list, and removes a
+                deployment's placements once EMCO has uninstalled it.
               items:
                 type: object
                 required: [id]
                 additionalProperties: false
-                description: 'One deployment of the group.'
+                description: 'One EMCO deployment of the group.'
                 properties:
                   id: { type: string, description: 'The ID of the app context in EMCO''s etcd.' }
-                  active: { type: boolean, description: 'True from when EMCO starts to install the apps until it starts to terminate the group.' }
+                  active: { type: boolean, description: 'True from the time EMCO starts to install the apps until it starts to terminate the group.' }
             sidecarScope:
               type: boolean
               default: false
-              description: >-
-                Generate a Sidecar for the namespace on each cluster where the group's apps run. The sidecars then get
-                only the configuration of Istio's root namespace, and of the services that intents let the namespace call there:
-                services, external services, and ServiceEntries in Istio resources. The Sidecar is for the whole
-                namespace, so it includes the services that clients of other groups call from there, and the namespace can't have
-                another Sidecar without a workloadSelector. It limits the configuration of the sidecars, not the services that the apps may
+              description: |
+                Generates an Istio Sidecar resource for the namespace on each cluster where the group's apps run, which
+                reduces the configuration that each sidecar receives. Sidecars then receive only the configuration of
+                Istio's root namespace and of the destinations that the namespace is declared to call: services,
+                external services, and ServiceEntries in IstioResources.
+
+                The Sidecar applies to the whole namespace. It therefore also covers the services that other groups'
+                clients call from this namespace, and the namespace can't have another Sidecar without a
+                workloadSelector. This setting is not access control: it doesn't restrict which services the apps may
                 call.
             gatewayApi:
               type: boolean
               default: false
               description: |
-                Use the Kubernetes Gateway API (Gateway, HTTPRoute and the like) for clients outside the mesh, instead
-                of Istio's Gateway and VirtualService, where it can express the same. These objects are only delivered
-                in bundles, so a cluster with delivery `xds` keeps Istio's. They attach to the Service of the ingress
-                gateway, which must have the name that the gateway has in the cluster's record.
+                Exposes the group's services to clients outside the mesh with Kubernetes Gateway API objects (Gateway,
+                HTTPRoute and so on) instead of Istio's Gateway and VirtualService, wherever the Gateway API can express
+                the same behavior.
 
-                A service keeps Istio's objects if its clients need a certificate. All ports of a service keep them if
-                one port needs a newer Istio release than the cluster's record names: TLS ports need 1.30, and TCP
-                ports 1.31.
+                Gateway API objects are delivered only in bundles, so a cluster with `delivery: xds` continues to use
+                Istio's objects. The objects attach to the ingress gateway's Service, whose name must match the
+                gateway's name in the cluster record.
 
-                A service also keeps Istio's objects if its routing rules for calls from outside have any of these: a
-                path prefix other than `/`, or a regular expression for the path; a prefix of a header or query
-                parameter; versions, retries, faults or CORS; a rewrite of a path that is not exact; a host with a
-                port; or an order that is not from the more specific rule to the less specific one. For GRPC, only
-                exact paths, headers and changes of headers are possible. Timeouts need Istio 1.24, mirrors 1.26, and
-                redirects with 303, 307 or 308 need 1.30.
+                A service falls back to Istio's objects if it requires client certificates, or if any of its ports
+                requires a newer Istio release than the cluster record specifies. TLS ports require Istio 1.30, and TCP
+                ports require 1.31.
+
+                A service also falls back if its routes for calls from outside the mesh use any of the following:
+
+                - A path prefix other than `/`, or a regular expression for the path.
+                - A prefix match on a header or query parameter.
+                - Versions, retries, faults or CORS.
+                - A rewrite of a path that is not matched exactly.
+                - A host with a port.
+                - An order other than most specific first.
+
+                For GRPC, only exact paths, header matches and header changes are supported. Timeouts require Istio
+                1.24, mirrors require 1.26, and redirects with status 303, 307 or 308 require 1.30.
     TrafficGroupIntent:
       type: object
       required: [metadata]
@@ -1213,308 +1302,344 @@ components:
       additionalProperties: false
       description: |
         Accepted aliases: `application` and `appName` for `app`, `servicename` for `serviceName`, `externalname` for
-        `externalName`, and `external-support` for `externalSupport`. A `port` may be a string of digits. A write
-        replaces the aliases.
+        `externalName`, and `external-support` for `externalSupport`. `port` may be a string of digits. Aliases are
+        replaced with the canonical names when the object is written.
 
-        With `serviceMesh: none`, the service and its clients get no Istio objects. The bundle has Kubernetes objects
-        instead. On clusters that run the service, these are a NetworkPolicy, and a Service with the name, selector
-        and ports of the app's own Service. The installer applies it over that Service: server-side apply merges the
-        two, and an installer that prunes must not delete the Service together with the intent. On clusters that only
-        have clients, they are a Service of the same name and namespace, with EndpointSlices that lead to the ingress
-        gateways of the serving clusters on the service's own ports, or an ExternalName if a gateway has a host name.
-        You have to set up the way from these gateways to the service yourself, and the status says so. Clients call
-        {serviceName}.{namespace}. The global name has no effect.
+        Most services need only a port and a list of clients. The following paragraphs describe special cases.
 
-        The NetworkPolicy allows calls of declared clients. Clients on the same cluster are identified by namespace
-        and labels, and all clients by their `cidrs`: the addresses that the service's pods see. Without clients
-        nobody may call, even if there are access points. `authorization: open` allows every pod of the cluster, and
-        the `cidrs` of clients. A NetworkPolicy can only limit ports. So an access point for some methods or paths
-        allows the whole ports that it names, or no port if it names none, and a DENY closes whole ports.
+        Services without a mesh: with `serviceMesh: none`, no Istio objects are generated for the service or its
+        clients, and the bundle contains Kubernetes objects instead. Clients call {serviceName}.{namespace}, and the
+        global name has no effect.
 
-        With `management.sidecarProxy: no`, the service is called without mutual TLS and only within its cluster,
-        because nothing terminates the mutual TLS of calls between clusters. Nobody checks the identity of callers. If
-        the intent limits the calls of clients, the status says that this has no effect, and the bundle has a
-        NetworkPolicy as above.
+        - Clusters that run the service receive a NetworkPolicy, and a Service with the same name, selector and ports as
+          the app's own Service. The installer applies this Service on top of the app's, and server-side apply merges
+          the two. An installer that prunes must not delete the Service when the intent is deleted.
+        - Clusters that run only clients receive a Service with the same name and namespace. Its EndpointSlices point to
+          the serving clusters' ingress gateways, on the service's own ports. If a gateway has a host name, the Service
+          is of type ExternalName. You must configure the route from these gateways to the service yourself, as the
+          status reminds you.
 
-        Several services of a group may describe one Kubernetes Service: those with the same `app` and `serviceName`. They
-        add up. The service has the ports, clients, routing rules and exposures of all of them. A client may call the
-        ports of its own intent. Once one of them limits who may call, all do, except those with `authorization: open`.
-        A port takes mutual TLS only if one of them says so, which is the default of `management.tlsType`. If two of
-        them contradict each other, the write is refused with 409, which names the other intent and the field.
+        The NetworkPolicy admits the declared clients. Clients on the same cluster are identified by namespace and
+        labels. Any client can also be identified by its `cidrs`, which must be the source addresses that the service's
+        pods see. If the service has no clients, all calls are refused. `authorization: open` admits every pod in the
+        cluster, and the clients' `cidrs`. A NetworkPolicy can restrict only ports. An allow rule for specific methods
+        or paths therefore opens the ports that it lists completely (or no port, if it lists none), and a deny rule
+        closes whole ports.
+
+        Services without sidecars: with `management.sidecarProxy: no`, the service is called without mutual TLS, and
+        only from within its own cluster, because nothing would terminate the mutual TLS of cross-cluster calls. Caller
+        identities are not verified. If the service restricts its clients' calls, the status reports that the
+        restriction has no effect, and the bundle contains a NetworkPolicy as described above.
+
+        Several services for one Kubernetes Service: services in a group that have the same `app` and `serviceName` are
+        merged. The result has the ports, clients, routes and exposures of all of them. A client may call only the ports
+        of the service that declares it. If any of the services restricts its callers, all of them do, except those with
+        `authorization: open`. A port uses mutual TLS only if one of the services requests it, as `management.tlsType`
+        does by default. If two of the services contradict each other, the write is rejected with 409, and the error
+        names the other service and the field.
       properties:
-        app: { $ref: '#/components/schemas/Name', description: 'The app that runs the service. Its placement in the group decides which clusters serve it.' }
-        appLabel: { type: string, description: 'The key=value label of the serving pods. It overrides the labels that the group states for the app, and is required if there are none.' }
-        serviceName: { type: string, description: The Kubernetes service in the group's namespace. }
-        port: { $ref: '#/components/schemas/Port', description: 'The port of the Kubernetes service, which clients call.' }
+        app: { $ref: '#/components/schemas/Name', description: 'The app that runs the service. The app''s placement in the group determines which clusters serve it.' }
+        appLabel: { type: string, description: 'The label of the serving pods, as key=value, such as `app=catalog`. It overrides the labels that the group specifies for the app, and is required if the group specifies none.' }
+        serviceName: { type: string, description: 'The name of the Kubernetes Service in the group''s namespace.' }
+        port: { $ref: '#/components/schemas/Port', description: 'The Kubernetes Service port that clients call, such as 8080.' }
         protocol: { $ref: '#/components/schemas/Protocol' }
         targetPort:
           $ref: '#/components/schemas/Port'
           description: >-
-            The port of the pods to which the Service leads. Without it, rules that admit callers to this port alone
-            assume the same number, and rules that deny calls cover each port that it may be.
+            The pod port that the Kubernetes Service forwards `port` to. If omitted, allow rules that apply only to this
+            port assume that the pod port equals `port`, and deny rules apply to every port that could be the target.
         ports:
           type: array
-          description: 'More ports of the Kubernetes service, besides `port`.'
+          description: 'Additional ports of the Kubernetes Service, besides `port`.'
           items:
             type: object
             required: [port, protocol]
             additionalProperties: false
             properties:
-              name: { type: string, description: 'The name of the port in the generated objects.' }
-              port: { $ref: '#/components/schemas/Port', description: 'The number of the port of the Kubernetes service.' }
+              name: { type: string, description: 'The port''s name in the generated objects.' }
+              port: { $ref: '#/components/schemas/Port', description: 'The Kubernetes Service port that clients call.' }
               protocol: { $ref: '#/components/schemas/Protocol' }
-              targetPort: { $ref: '#/components/schemas/Port', description: 'The port of the pods to which this port leads.' }
+              targetPort: { $ref: '#/components/schemas/Port', description: 'The pod port that the Kubernetes Service forwards this port to.' }
         openPorts:
           type: array
           items: { $ref: '#/components/schemas/Port' }
           description: >-
-            Other TCP ports of the pods that every caller may use, even without a sidecar, such as that of their metrics.
-            All other ports of the pods require mutual TLS if the service does, and admit only its clients once it has one.
+            Additional TCP ports on the pods that are open to every caller, including callers without a sidecar. A
+            typical example is a metrics port. All other pod ports require mutual TLS if the service does, and admit
+            only the service's clients once it has any.
         globalName:
           type: string
           description: >-
-            The name that clients use. The default is {serviceName}.{namespace}.mesh.internal. It may be the service's own
-            Kubernetes name. The global name or the Kubernetes name of another intent's service is a 409.
+            The host name that clients use to call the service from any cluster. Defaults to
+            {serviceName}.{namespace}.mesh.internal, such as catalog.shop.mesh.internal. It may be the service's own
+            Kubernetes name. Using another service's global name or Kubernetes name is rejected (409).
         externalSupport:
           type: boolean
           default: false
           description: |
-            Let clients outside the mesh call the service, through all ingress gateways of the clusters that serve it.
-            These are the gateways with the role `ingress` in the record of a cluster.
+            Exposes the service to clients outside the mesh, through every ingress gateway of the clusters that run it.
+            Ingress gateways are the gateways with `role: ingress` in the cluster record.
 
-            HTTP services are reachable at the gateway's `http` port, or at its `https` port if there are
-            `external.externalCerts`. TLS and HTTPS services are reachable at the `https` port by server name (SNI),
-            and the gateway does not terminate their TLS. TCP, MONGO, MYSQL and REDIS services are reachable at the
-            service's own port, or at the `https` port by server name if there are `external.externalCerts`.
+            The gateway port depends on the protocol:
 
-            At a gateway's `http` and `https` ports, a name leads to one port of the service: the first one that these
-            ports can serve. The status names the ports that can't be reached. Two services on one cluster can't have
-            the same name and `external.pathPrefix` at the same gateway port, or the same TCP port (409).
+            - HTTP services use the gateway's `http` port, or its `https` port if `external.externalCerts` is set.
+            - TLS and HTTPS services use the `https` port and are selected by server name (SNI). The gateway does not
+              terminate their TLS.
+            - TCP, MONGO, MYSQL and REDIS services use the service's own port number. If `external.externalCerts` is
+              set, they use the `https` port and are selected by server name.
 
-            Unless `authorization` is open or audit, callers need a token if there is a `jwt`, and if a client has `cidrs`
-            they must be such a client. Its access points then say which requests need a token.
+            On a gateway's `http` and `https` ports, a host name routes to a single service port: the first one that
+            these gateway ports can serve. The status lists any ports that are unreachable. Two services on one cluster
+            can't use the same host name and `external.pathPrefix` on the same gateway port, or the same TCP port (409).
 
-            If the record of a cluster has `dns`, the name is published
-            there: by the server itself if the provider is rfc2136, else by the cluster's external-dns, which gets a
-            DNSEndpoint in the bundle. Then clusters that share a zone have different set identifiers.
+            Unless `authorization` is open or audit, outside callers must present a token if `jwt` is set. If any client
+            has `cidrs`, outside callers must match such a client, and that client's rules determine which requests
+            require a token.
+
+            If the cluster record has `dns` settings, the host name is published in DNS. With the provider rfc2136, the
+            hub publishes it. Otherwise the bundle contains a DNSEndpoint for the cluster's external-dns, and clusters
+            that share a zone use different set identifiers.
         externalName:
           type: string
           description: >-
-            The host name that clients outside the mesh use. The default is the global name. It has no effect without
-            externalSupport. An HTTP service may have a wildcard such as `*.example.com`, which gets the hosts that no
-            other intent names. Two wildcards on one cluster can't overlap (409).
-        serviceMesh: { type: string, enum: [istio, none], default: istio, description: 'With none, the cluster gets only Kubernetes objects, in its bundle. See InboundSpec.' }
+            The host name that clients outside the mesh use, such as shop.example.com. Defaults to the global name, and
+            has no effect without `externalSupport`. An HTTP service may use a wildcard such as `*.example.com`, which
+            matches the hosts that no other service claims. Two wildcards on one cluster can't overlap (409).
+        serviceMesh: { type: string, enum: [istio, none], default: istio, description: 'Whether the service is part of the Istio mesh. With `none`, only Kubernetes objects are generated, and they are delivered in the bundle. See InboundSpec.' }
         management:
           type: object
-          description: 'Whether the pods of the service have sidecars, and the TLS with which they are called.'
+          description: 'Whether the service''s pods have sidecars, and which kind of TLS callers use.'
           additionalProperties: false
           properties:
-            sidecarProxy: { type: string, enum: ['yes', 'no'], default: 'yes', description: 'With no, the pods have no sidecar. See InboundSpec.' }
-            tlsType: { type: string, enum: [MUTUAL, SIMPLE, NONE], description: 'The default is MUTUAL, or NONE if there is no sidecar to terminate TLS. With SIMPLE, sidecars use TLS to call the service within its cluster, except on TLS and HTTPS ports, where the callers use TLS themselves. Its certificate must have its global or its Kubernetes name, and a CA that the image of the sidecars has. Such calls have no identity, and a sidecar before the service refuses them on HTTP ports.' }
+            sidecarProxy: { type: string, enum: ['yes', 'no'], default: 'yes', description: 'Whether the service''s pods have sidecars. With `no`, the service is called without mutual TLS, and only from within its own cluster. See InboundSpec.' }
+            tlsType: { type: string, enum: [MUTUAL, SIMPLE, NONE], description: 'The kind of TLS that callers use. Defaults to MUTUAL, or to NONE if there is no sidecar to terminate TLS. With SIMPLE, callers'' sidecars originate TLS to the service within its cluster, except on TLS and HTTPS ports, where the calling apps use TLS themselves. The service''s certificate must then be valid for its global name or Kubernetes name, and be signed by a CA that the sidecar image trusts. SIMPLE calls carry no caller identity, and a sidecar in front of the service refuses them on HTTP ports.' }
         external:
           type: object
           additionalProperties: false
-          description: 'How clients outside the mesh reach the service. It has no effect without externalSupport.'
+          description: 'Settings for clients outside the mesh. They have no effect without `externalSupport`.'
           properties:
             pathPrefix:
               type: string
               description: >-
-                The segments with which the paths of the service begin, such as `/api`. Intents of one project can
-                divide a host in this way if they agree on the other fields of `external`. The longest prefix wins,
-                and the service gets the whole path. The default is every path.
-            httpsRedirect: { type: boolean, default: false, description: 'Answer plain HTTP for the host with a 301 to HTTPS. It needs externalCerts.' }
+                Exposes the service only under this path prefix, such as `/api`. The prefix consists of whole path
+                segments. By default, all paths are exposed. Services in one project can share a host by using different
+                prefixes, provided that their other `external` fields match. The longest matching prefix wins, and the
+                service receives the full path, including the prefix.
+            httpsRedirect: { type: boolean, default: false, description: 'Redirects plain HTTP requests for the host to HTTPS, with status 301. Requires `externalCerts`.' }
             clientsOnly:
               type: boolean
               default: false
               description: >-
-                Admit only clients with `cidrs` from outside the mesh, even if there is none. While there is one,
-                that holds without this field. A write that removes the last `cidrs` of an exposed service sets it in the
-                same transaction, unless that transaction also writes the service.
+                Admits callers from outside the mesh only if they match a client's `cidrs`. This is always the behavior
+                while any client has `cidrs`; with this field, the service stays closed even when no client has them. A
+                write that removes an exposed service's last `cidrs` sets this field automatically, unless the same
+                transaction also writes the service.
             externalCerts:
               type: object
               additionalProperties: false
               description: >-
-                The certificate with which ingress gateways terminate TLS. Give either certificates, or the name of an
-                existing secret. Certificates are delivered as a Secret in the bundle to the namespace of each ingress
-                gateway, so a cluster with delivery `xds` does not get them.
+                The certificate that ingress gateways use to terminate TLS. Specify either the certificate and key, or
+                the name of an existing Secret. Inline certificates are delivered in the bundle, as a Secret in each
+                ingress gateway's namespace, so a cluster with `delivery: xds` does not receive them.
               properties:
-                serviceCertificate: { type: string, description: 'Base64 PEM of the certificate, followed by its intermediate certificates.' }
-                servicePrivateKey: { type: string, description: 'Base64 PEM of the key of serviceCertificate, without a passphrase. Responses show its fingerprint, sha256:… .' }
-                caCertificate: { type: string, description: 'Base64 PEM. If it is set, clients need a certificate that it has signed (mutual TLS).' }
+                serviceCertificate: { type: string, description: 'The server certificate followed by its intermediate certificates, as base64-encoded PEM.' }
+                servicePrivateKey: { type: string, description: 'The unencrypted private key for `serviceCertificate`, as base64-encoded PEM. Responses show only its fingerprint (sha256:…).' }
+                caCertificate: { type: string, description: 'A CA certificate, as base64-encoded PEM. If set, clients must present a certificate that this CA has signed (mutual TLS).' }
                 credentialName:
                   type: string
                   description: >-
-                    The name of a TLS secret in the namespace of the ingress gateways. Clients need no certificate:
-                    for mutual TLS, give the certificates instead.
+                    The name of an existing TLS Secret in the ingress gateways' namespace. Client certificates are not
+                    required with this option; for mutual TLS, specify the certificates inline instead.
         headless:
           type: boolean
           description: |
-            The Kubernetes service is headless. Within a cluster that serves it, clients can call each instance by its
-            Kubernetes name, {instance}.{serviceName}.{namespace}. The global name leads to any instance, from every
-            cluster. Clients can't choose an instance on another cluster.
+            Set this if the Kubernetes Service is headless. Within a cluster that runs the service, clients can call an
+            individual instance by its Kubernetes name, {instance}.{serviceName}.{namespace}. The global name routes to
+            any instance, from any cluster. Clients can't address a specific instance on another cluster.
         scope:
           type: string
           description: |
-            The instances that a caller may reach. Policies admit only the clusters in scope, and a gateway exposes the
-            service only if a caller comes through it.
+            Limits which clusters' instances a caller may reach. Policies admit only callers from clusters in scope, and
+            a gateway exposes the service only if a caller needs that gateway.
 
-            - Left out: a caller whose cluster runs the service uses that instance alone, and other callers reach all
-              clusters that run it. With `trafficPolicy.locality` or a split by cluster, it is `fleet`.
-            - `cluster`: the instance on the caller's cluster.
-            - `zone`, `region`, `label:KEY`: the clusters that have the same value as the caller's. A cluster without
-              a value has only its own instance.
-            - `fleet`: all clusters, the nearest first.
+            - Omitted: a caller whose cluster runs the service uses only the local instance. Other callers reach every
+              cluster that runs the service. If the service has `trafficPolicy.locality` or a route that splits by
+              cluster, the default is `fleet` instead.
+            - `cluster`: only the instance on the caller's own cluster.
+            - `zone`, `region` or `label:KEY`: the clusters with the same zone, region or label value as the caller's
+              cluster. A cluster that has no such value reaches only its own instance.
+            - `fleet`: all clusters, nearest first.
         peers:
           type: string
           enum: [allow, deny]
           description: |
-            Whether the service's pods on one cluster may call each other, on all ports. The default is `allow` if the
-            app has a service account of its own. It is `deny` if the account is unknown, is `default`, or is shared
-            with another app. If the app is a client of its own service, by default only that entry applies.
+            Whether the service's pods within one cluster may call each other, on all ports. Defaults to `allow` if the
+            app has a dedicated service account. Defaults to `deny` if the service account is unknown, is `default`, or
+            is shared with another app. If the app is declared as a client of its own service, then by default only that
+            client's rules apply.
         exactPrincipals:
           type: boolean
           description: |
-            Policies list the trust domain of each cluster that may call. Otherwise a pattern such as `shop-*`
-            replaces eight or more numbered ones with CAs from the hub, for a client that is placed by labels. A pattern excludes
-            the other current and former clusters, but admits any other CA below the same root whose trust domain matches. A long list slows each call, and each change of it ends open connections.
+            Makes policies list the trust domain of every cluster that may call, instead of using a pattern.
+
+            By default, for a client that is placed by labels, a pattern such as `shop-*` replaces eight or more
+            numbered trust domains whose CAs the hub issued. The pattern excludes all other current and former clusters,
+            but it admits any other CA under the same root whose trust domain matches.
+
+            Exact lists are stricter, but a long list slows down every call, and every change to the list closes open
+            connections.
         perClusterNames:
           type: boolean
           description: |
-            Clients with sidecars that reach other clusters can call the instance on one of them as
-            {cluster}.{provider}.{global name}. All ports must speak HTTP or gRPC. Routing rules don't apply to these names.
+            Lets clients call the instance on a specific cluster as {cluster}.{provider}.{global name}. The names are
+            available to clients that have sidecars and can reach other clusters. All of the service's ports must use
+            HTTP or gRPC. Routes don't apply to these names.
         trafficPolicy:
           type: object
-          description: 'How the proxies of callers distribute calls, limit connections and fail over.'
+          description: 'How callers'' proxies balance load, limit connections and fail over.'
           additionalProperties: false
           properties:
-            loadBalancing: { $ref: '#/components/schemas/LoadBalancing', description: 'How a caller chooses an instance. Give either `type` or `consistentHash`.' }
-            circuitBreaking: { $ref: '#/components/schemas/CircuitBreaking', description: 'The limits of each caller''s connections and requests, and when it ejects a failing endpoint.' }
+            loadBalancing: { $ref: '#/components/schemas/LoadBalancing', description: 'How a caller''s proxy chooses an instance. Specify either `type` or `consistentHash`.' }
+            circuitBreaking: { $ref: '#/components/schemas/CircuitBreaking', description: 'Per-caller limits on connections and requests, and the conditions for ejecting a failing endpoint (outlier detection).' }
             locality: { $ref: '#/components/schemas/Locality', description: 'How calls are distributed among the clusters that run the service.' }
             tcpKeepalive: { $ref: '#/components/schemas/TCPKeepalive' }
             idleTimeout:
               $ref: '#/components/schemas/Duration'
               description: >-
-                The time after which the proxies of callers close a connection without calls or, on a port without
-                HTTP, without data. The default is 1h. If a service with HTTP ports is called from other clusters, a shorter
-                time may not apply to TCP connections inside its own cluster.
+                How long a connection may be idle before the caller's proxy closes it. An HTTP connection is idle if it
+                has no requests, and any other connection if it carries no data. Defaults to 1h. If a service with HTTP
+                ports is called from other clusters, a shorter timeout may not apply to TCP connections within the
+                service's own cluster.
         authorization:
           type: string
           enum: [clients, audit, open]
           default: clients
           description: |
-            Who may call the service from inside the mesh.
+            Controls who may call the service from inside the mesh.
 
-            With `clients`, only declared clients may call, each as its `access` says. A service without clients
-            refuses every caller inside the mesh.
-
-            With `audit`, the intent refuses no call and does not require mutual TLS. The sidecars of the service log
-            each call that `clients` would refuse. It can't be combined with `jwt`.
-
-            With `open`, everybody may call.
+            - `clients`: only declared clients may call, and each client is limited by its own rules. A service without
+              clients refuses every caller in the mesh.
+            - `audit`: no call is refused, and mutual TLS is not required. The service's sidecars log each call that
+              `clients` would refuse. This mode can't be combined with `jwt`.
+            - `open`: anyone may call.
         jwt:
           type: array
-          description: >-
-            The issuers of end-user tokens that the service accepts. The service needs an HTTP port. A call with the
-            token of another issuer is refused. A call without a token is not: only access points with `users` require
-            one, and callers outside the mesh need one, see externalSupport.
-            The keys come from `jwks`, which may have only public keys, or from `jwksUri`. The server fetches those
-            regularly and delivers them with the configuration. If it can't, the status has a problem and the last good
-            keys stay. Each istiod itself fetches from the name of a Kubernetes Service, NAME.NAMESPACE.svc.
+          description: |
+            The issuers of the end-user tokens (JWTs) that the service accepts. The service must have an HTTP port.
+
+            A call with a token from any other issuer is refused. A call without a token is not refused, unless it
+            depends on an access point with `users`, or comes from outside the mesh (see `externalSupport`).
+
+            Specify the issuer's public keys inline in `jwks`, or by URL in `jwksUri`. The hub fetches `jwksUri`
+            periodically and delivers the keys with the configuration. If a fetch fails, the status reports a problem
+            and the last good keys stay in use. If the URL's host is a Kubernetes Service name (NAME.NAMESPACE.svc),
+            each cluster's istiod fetches the keys instead.
           items:
             type: object
             required: [issuer]
             additionalProperties: false
             properties:
-              issuer: { type: string, description: 'The issuer, exactly as the claim `iss` of its tokens has it.' }
-              jwksUri: { type: string, description: 'The URL from which the issuer''s public keys are fetched.' }
-              jwks: { type: string, description: A JSON Web Key Set without private or symmetric keys. }
-              audiences: { $ref: '#/components/schemas/Strings', description: 'A token must have one of these values in its claim `aud`.' }
-              forwardOriginalToken: { type: boolean, description: 'Pass the token on to the app. Otherwise the proxy removes it from the call.' }
+              issuer: { type: string, description: 'The issuer, exactly as it appears in the tokens'' `iss` claim, such as https://login.example.com.' }
+              jwksUri: { type: string, description: 'The URL of the issuer''s public keys, as a JSON Web Key Set.' }
+              jwks: { type: string, description: 'The issuer''s public keys, as an inline JSON Web Key Set. It must not contain private or symmetric keys.' }
+              audiences: { $ref: '#/components/schemas/Strings', description: 'The accepted audiences. A token''s `aud` claim must contain one of these values.' }
+              forwardOriginalToken: { type: boolean, description: 'Forwards the token to the app. By default, the proxy removes the token from the request.' }
         istio:
           type: object
           additionalProperties: false
           writeOnly: true
-          description: 'An older form of trafficPolicy and management. A write converts it.'
+          description: >-
+            A legacy form of `trafficPolicy` and `management`. It is converted to those fields when the object is
+            written.
           properties:
-            loadbalancing: { $ref: '#/components/schemas/LoadBalancing', description: 'The older name of trafficPolicy.loadBalancing.' }
-            circuitBreaking: { $ref: '#/components/schemas/CircuitBreaking', description: 'The older name of trafficPolicy.circuitBreaking.' }
-            mutualTLS: { type: string, description: 'A tlsType. true means MUTUAL, and false means NONE.' }
-            sidecar-proxy: { type: string, description: 'yes or no. true and false mean the same.' }
+            loadbalancing: { $ref: '#/components/schemas/LoadBalancing', description: 'The legacy name of `trafficPolicy.loadBalancing`.' }
+            circuitBreaking: { $ref: '#/components/schemas/CircuitBreaking', description: 'The legacy name of `trafficPolicy.circuitBreaking`.' }
+            mutualTLS: { type: string, description: 'The legacy name of `management.tlsType`. It also accepts true for MUTUAL and false for NONE.' }
+            sidecar-proxy: { type: string, description: 'The legacy name of `management.sidecarProxy`: yes or no. It also accepts true and false.' }
     LoadBalancing:
       type: object
       additionalProperties: false
       properties:
-        type: { type: string, x-any-case: [ROUND_ROBIN, LEAST_REQUEST, LEAST_CONN, RANDOM, PASSTHROUGH], description: 'ROUND_ROBIN, LEAST_REQUEST (also LEAST_CONN), RANDOM or PASSTHROUGH.' }
+        type: { type: string, x-any-case: [ROUND_ROBIN, LEAST_REQUEST, LEAST_CONN, RANDOM, PASSTHROUGH], description: 'The load balancing algorithm: ROUND_ROBIN, LEAST_REQUEST (or its alias LEAST_CONN), RANDOM or PASSTHROUGH.' }
         consistentHash:
           type: object
           additionalProperties: false
-          description: Exactly one of httpHeader, httpCookie, httpQueryParameter and useSourceIp.
+          description: >-
+            Session affinity through consistent hashing. Specify exactly one of `httpHeader`, `httpCookie`,
+            `httpQueryParameter` and `useSourceIp`.
           properties:
-            httpHeader: { type: string, description: 'Calls with the same value of this header go to the same instance.' }
+            httpHeader: { type: string, description: 'The name of a header. Calls with the same value for this header go to the same instance.' }
             httpCookie:
               type: object
-              description: 'Calls with the same value of this cookie go to the same instance. The proxy sets the cookie if a call lacks it.'
+              description: >-
+                Calls with the same value for this cookie go to the same instance. If a call has no such cookie, the
+                proxy sets one.
               required: [name]
               additionalProperties: false
               properties:
                 name: { type: string, description: 'The name of the cookie.' }
-                path: { type: string, description: 'The path for which the proxy sets the cookie. It starts with a slash.' }
-                ttl: { $ref: '#/components/schemas/Duration', description: 'The lifetime of the cookie, such as 1h. Without it, the cookie lasts for the browser''s session.' }
-            httpQueryParameter: { type: string, description: 'Calls with the same value of this query parameter go to the same instance.' }
+                path: { type: string, description: 'The path attribute of the cookie that the proxy sets. Must start with a slash.' }
+                ttl: { $ref: '#/components/schemas/Duration', description: 'The cookie''s lifetime, such as 1h. If omitted, the proxy sets a session cookie.' }
+            httpQueryParameter: { type: string, description: 'The name of a query parameter. Calls with the same value for this parameter go to the same instance.' }
             useSourceIp: { type: boolean, description: 'Calls from the same IP address go to the same instance.' }
-            minimumRingSize: { type: integer, minimum: 0, maximum: 16384, description: 'The least number of entries in the hash ring. A larger ring distributes calls more evenly, and takes more memory.' }
-        warmupSeconds: { type: integer, minimum: 0, maximum: 86400, description: 'The time during which a new instance gets a growing share of the calls. It needs the type ROUND_ROBIN or LEAST_REQUEST.' }
+            minimumRingSize: { type: integer, minimum: 0, maximum: 16384, description: 'The minimum number of entries in the hash ring. A larger ring distributes calls more evenly, but uses more memory.' }
+        warmupSeconds: { type: integer, minimum: 0, maximum: 86400, description: 'The warm-up period in seconds, during which a new instance receives a gradually increasing share of the calls. Requires the type ROUND_ROBIN or LEAST_REQUEST.' }
     CircuitBreaking:
       type: object
       additionalProperties: false
       properties:
-        maxConnections: { type: integer, minimum: 0, description: 'The largest number of HTTP/1.1 or TCP connections from one caller to the service.' }
+        maxConnections: { type: integer, minimum: 0, description: 'The maximum number of HTTP/1.1 or TCP connections from one caller to the service.' }
         connectTimeout:
           $ref: '#/components/schemas/Duration'
-          description: The default is 10s, or 2s for calls that can go to another cluster.
-        http1MaxPendingRequests: { type: integer, minimum: 0, description: 'The largest number of one caller''s requests that wait for a connection. Further requests get a 503.' }
-        http2MaxRequests: { type: integer, minimum: 0, description: 'The largest number of one caller''s requests that are in progress, in any version of HTTP.' }
-        maxRequestsPerConnection: { type: integer, minimum: 0, description: 'The number of requests after which a caller closes a connection. The default is no limit.' }
+          description: >-
+            The timeout for establishing a connection. Defaults to 10s, or to 2s for calls that can go to another
+            cluster.
+        http1MaxPendingRequests: { type: integer, minimum: 0, description: 'The maximum number of requests per caller that may wait for a connection. Additional requests fail with status 503.' }
+        http2MaxRequests: { type: integer, minimum: 0, description: 'The maximum number of concurrent requests per caller. Despite the name, it applies to all HTTP versions.' }
+        maxRequestsPerConnection: { type: integer, minimum: 0, description: 'The number of requests after which a caller closes a connection. By default, there is no limit.' }
         consecutive5xxErrors:
           type: integer
           minimum: 0
           description: >-
-            The number of consecutive 5xx responses that eject an endpoint. The default is 5 if all endpoints are pods.
-            Otherwise an endpoint may stand for a whole cluster, and is by default ejected after 5 gateway errors: 502,
-            503 or 504. Callers that can reach other clusters also eject an endpoint after 2 failed connections in a row.
-        interval: { $ref: '#/components/schemas/Duration', description: 'The time between two checks for endpoints to eject or to bring back, such as 10s.' }
+            The number of consecutive 5xx responses after which an endpoint is ejected. Defaults to 5 if all endpoints
+            are pods. Otherwise an endpoint may represent a whole cluster, so by default it is ejected only after 5
+            gateway errors (502, 503 or 504). Callers that can reach other clusters also eject an endpoint after 2
+            consecutive connection failures.
+        interval: { $ref: '#/components/schemas/Duration', description: 'How often the proxy checks for endpoints to eject or restore, such as 10s.' }
         baseEjectionTime: { $ref: '#/components/schemas/Duration', description: 'How long an endpoint stays ejected the first time, such as 30s. Repeated ejections last longer.' }
-        maxEjectionPercent: { type: integer, minimum: 0, maximum: 100, description: 'The largest share of the endpoints that can be ejected at the same time.' }
+        maxEjectionPercent: { type: integer, minimum: 0, maximum: 100, description: 'The maximum percentage of endpoints that can be ejected at the same time.' }
     TCPKeepalive:
       type: object
       additionalProperties: false
       description: >-
-        Proxies probe a connection that has been silent for time, and close it after the given number of unanswered
-        probes. Calls between clusters always have keepalive. The defaults are 15s, 5s and 3.
-        Between clusters, callers also close a connection whose peer has taken no data for
-        time plus probes times interval. Durations are whole seconds from 1s to 1h.
+        TCP keepalive settings. Proxies start to probe a connection once it has been idle for `time`, and close it after
+        `probes` unanswered probes. Keepalive is always enabled for calls between clusters. The defaults are a `time` of
+        15s, an `interval` of 5s, and 3 `probes`. Between clusters, callers also close a connection whose peer has
+        accepted no data for time + probes × interval. Durations must be whole seconds from 1s to 1h.
       properties:
-        time: { $ref: '#/components/schemas/Duration', description: 'How long a connection is silent before the first probe, such as 30s.' }
-        interval: { $ref: '#/components/schemas/Duration', description: 'The time between two probes, such as 10s.' }
+        time: { $ref: '#/components/schemas/Duration', description: 'How long a connection must be idle before the first probe is sent, such as 30s.' }
+        interval: { $ref: '#/components/schemas/Duration', description: 'The time between probes, such as 10s.' }
         probes: { type: integer, minimum: 0, maximum: 127, description: 'The number of unanswered probes after which the connection is closed.' }
     Locality:
       type: object
       additionalProperties: false
       properties:
-        mode: { type: string, enum: [local-first, weighted, none], description: 'With local-first, callers use the nearest instance and fail over to the others. With weighted, they follow `weights`. With none, all clusters get equal shares.' }
+        mode: { type: string, enum: [local-first, weighted, none], description: 'How calls are distributed among clusters. With `local-first`, callers use the nearest instance and fail over to the others. With `weighted`, calls are distributed according to `weights`. With `none`, all clusters receive equal shares.' }
         failover:
           type: array
-          description: 'The region to which the callers of each region fail over first.'
+          description: 'For each region, the region that its callers fail over to first.'
           items:
             type: object
             required: [from, to]
             additionalProperties: false
             properties:
-              from: { type: string, description: 'The region of the callers.' }
-              to: { type: string, description: 'The region that takes their calls when their own has no healthy instance.' }
+              from: { type: string, description: 'The callers'' region.' }
+              to: { type: string, description: 'The region that receives the calls when the `from` region has no healthy instance.' }
         weights:
           type: object
-          description: 'The weight of each provider/cluster. The sum must be 100.'
+          description: >-
+            The percentage of calls for each cluster with mode `weighted`, keyed by provider/cluster. The weights must
+            add up to 100.
           additionalProperties: { type: integer, minimum: 0, maximum: 100 }
     Client:
       type: object
@@ -1527,47 +1652,50 @@ components:
           type: object
           required: [app]
           additionalProperties: false
-          description: '`application` and `appName` are accepted for `app`, `servicename` for `serviceName`.'
+          description: '`application` and `appName` are accepted as aliases for `app`, and `servicename` for `serviceName`.'
           properties:
-            app: { $ref: '#/components/schemas/Name', description: 'The app that calls. Its placement decides which clusters get a route to the service.' }
-            appLabel: { type: string, description: 'The key=value label of the calling pods. It overrides the labels that the group states for the app. Routing rules and NetworkPolicies recognize the client by its labels.' }
-            serviceName: { type: string, description: 'The Kubernetes service of the client, as EMCO''s clients send it. It does not identify the caller.' }
+            app: { $ref: '#/components/schemas/Name', description: 'The calling app. The app''s placement determines which clusters receive a route to the service.' }
+            appLabel: { type: string, description: 'The label of the calling pods, as key=value, such as `app=frontend`. It overrides the labels that the group specifies for the app. Routes and NetworkPolicies identify the client by its labels.' }
+            serviceName: { type: string, description: 'The client''s own Kubernetes Service. It is accepted for compatibility with EMCO, and is not used to identify the caller.' }
             namespaces:
               type: array
               items: { type: string }
               description: >-
-                The namespaces from which the client calls. An empty list means the namespace of its group.
+                The namespaces that the client calls from. Defaults to the namespace of the client's group.
             cidrs:
               type: array
               items: { type: string }
               description: >-
-                The addresses from which the client calls, directly or through an ingress gateway. While a client of an
-                exposed service has any, other callers outside the mesh are refused, see `external.clientsOnly`. A client
-                with only cidrs, whose app is placed on no cluster, runs outside the mesh.
+                The IP ranges that the client calls from, directly or through an ingress gateway, such as 192.0.2.0/24.
+                If any client of an exposed service has `cidrs`, all other callers outside the mesh are refused (see
+                `external.clientsOnly`). A client that has only `cidrs`, and whose app is not placed on any cluster, is
+                treated as running outside the mesh.
             plaintext:
               type: boolean
               description: >-
-                The client has no sidecar, and calls the pods directly from its `cidrs`. The service's ports then accept
-                plain text from these addresses, and all other callers still need mutual TLS. The `cidrs` of such a client
-                don't apply to calls through an ingress gateway.
-            serviceAccount: { type: string, description: 'The client''s identity. Without it, the client is identified by its namespace.' }
+                Set this if the client has no sidecar and calls the pods directly from its `cidrs`. The service's ports
+                then accept plaintext from these addresses, while all other callers still need mutual TLS. A plaintext
+                client's `cidrs` don't apply to calls through an ingress gateway.
+            serviceAccount: { type: string, description: 'The Kubernetes service account that identifies the client. If neither this field nor the group specifies a service account for the app, the client is identified by namespace only, so every workload in that namespace has the same access.' }
             access:
               type: string
               enum: [all, listed]
-              description: >-
-                With `all`, the client may make every call, and with `listed` only those of its ALLOW access points.
-                DENY access points apply with both. Left out, it is `listed` if the client has an ALLOW access point.
-                A write that deletes the last one, or makes it a DENY, sets `listed` in the same transaction, unless
-                that transaction also writes the client.
+              description: |
+                Which calls the client may make. With `all`, it may make any call. With `listed`, it may make only the
+                calls that its allow rules (ALLOW access points) match. Deny rules apply in both cases.
+
+                Defaults to `listed` if the client has an allow rule, and to `all` otherwise. A write that deletes the
+                client's last allow rule, or turns it into a deny rule, sets `listed` automatically, unless the same
+                transaction also writes the client.
             group:
               type: object
               required: [project, compositeApp, version, group]
               additionalProperties: false
-              description: 'The group of the client''s app, if it is not the group of the service.'
+              description: 'The group that contains the client''s app. Defaults to the service''s group.'
               properties:
-                project: { $ref: '#/components/schemas/Name', description: 'The project of the group. Another project must list this one in its `clientProjects` before a tenant may name it.' }
-                compositeApp: { $ref: '#/components/schemas/Name', description: 'The composite app of the group.' }
-                version: { $ref: '#/components/schemas/Name', description: 'The version of that composite app.' }
+                project: { $ref: '#/components/schemas/Name', description: 'The group''s project. A tenant may refer to a group in another project only if that project lists the service''s project in its `clientProjects`.' }
+                compositeApp: { $ref: '#/components/schemas/Name', description: 'The EMCO composite app that contains the group.' }
+                version: { $ref: '#/components/schemas/Name', description: 'The version of the composite app.' }
                 group: { $ref: '#/components/schemas/Name', description: 'The name of the group.' }
     AccessPoint:
       type: object
@@ -1581,96 +1709,102 @@ components:
           required: [action, url, access]
           additionalProperties: false
           properties:
-            action: { type: string, x-any-case: [ALLOW, DENY], description: 'Whether the calls are allowed or denied: ALLOW or DENY. A DENY wins over any ALLOW.' }
+            action: { type: string, x-any-case: [ALLOW, DENY], description: 'Whether matching calls are allowed or denied: ALLOW or DENY. DENY takes precedence over any ALLOW.' }
             url:
               type: array
               items: { type: string }
               description: >-
-                The paths: exact, with a * at one end, or with the segments {*} and {**}. DENY also denies everything
-                below a path, and the path with a slash or parameters at its end (`/admin/`, `/admin;x=1`). An empty
-                list means every path.
-            access: { type: array, items: { type: string }, description: 'Methods in full, or *. DENY of GET denies HEAD too. An empty list means every method.' }
-            ports: { type: array, items: { $ref: '#/components/schemas/Port' }, description: 'The ports of the pods to which the access point applies. Without this field, it applies to all ports of the service.' }
+                The request paths to match. A path can be exact (`/items`), have a * at one end (`/items/*`), or contain
+                the template segments {*} and {**}. An empty list matches all paths. A DENY also matches everything
+                below a path, and the path with a trailing slash or parameters (`/admin/`, `/admin;x=1`).
+            access: { type: array, items: { type: string }, description: 'The HTTP methods to match, such as GET, or * for all methods. Partial wildcards are not supported. An empty list matches all methods. Denying GET also denies HEAD.' }
+            ports: { type: array, items: { $ref: '#/components/schemas/Port' }, description: 'The pod ports that the access point applies to. Defaults to all of the service''s ports.' }
             users:
               type: array
-              description: >-
-                The end users that the access point is for. A user matches an entry if the token is from its `issuer`,
-                which must be in the service's `jwt` (409), for one of its `subjects`, if there are any, and
-                has one of the values for each of its `claims`. A user has to match one entry. TCP and TLS ports have
-                no tokens: ALLOW allows nothing there, and DENY denies every call of the client to those of these
-                ports that are in `ports`.
+              description: |
+                The end users that the access point applies to. A user must match at least one entry. A token matches an
+                entry if it comes from the entry's `issuer`, has one of the entry's `subjects` (if any are listed), and
+                has one of the listed values for each of the entry's `claims`. The issuer must be listed in the
+                service's `jwt` (409).
+
+                TCP and TLS ports carry no tokens. On these ports, an ALLOW with `users` allows nothing, and a DENY with
+                `users` denies all of the client's calls if the port is in `ports`.
               items:
                 type: object
                 required: [issuer]
                 additionalProperties: false
                 properties:
-                  issuer: { type: string, description: 'The issuer of the user''s token, which must be in the service''s `jwt`.' }
-                  subjects: { $ref: '#/components/schemas/Strings', description: 'The token must have one of these values in its claim `sub`. Without this field, any subject matches.' }
+                  issuer: { type: string, description: 'The issuer of the user''s token. It must be listed in the service''s `jwt`.' }
+                  subjects: { $ref: '#/components/schemas/Strings', description: 'The accepted values of the token''s `sub` claim. If omitted, any subject matches.' }
                   claims:
                     type: object
                     description: >-
-                      The claims, by name. The name of a nested claim is in brackets: `[realm_access][roles]`. A claim
-                      is a string or a list of strings. A value with a * at one end is a pattern.
+                      The required claims, as a map from claim name to accepted values. Write a nested claim with
+                      brackets, such as `[realm_access][roles]`. The claim in the token must be a string or a list of
+                      strings. A value with a * at one end is a pattern.
                     additionalProperties: { $ref: '#/components/schemas/Strings' }
             when:
               type: array
               description: >-
-                More conditions, which a call must all meet. The keys are those of Istio
+                Additional conditions. A call must meet all of them. The keys are Istio's condition keys
                 (https://istio.io/latest/docs/reference/config/security/conditions/): `request.headers[NAME]`,
-                `request.auth.principal`, `.audiences`, `.presenter` and `.claims[NAME]`, `source.ip`, `remote.ip`,
-                `source.namespace`, `source.principal`, `destination.ip`, `destination.port`, `connection.sni` and
-                `experimental.envoy.filters.FILTER[KEY]`. The keys that begin with request need an HTTP port, like
-                `users`.
+                `request.auth.principal`, `request.auth.audiences`, `request.auth.presenter`,
+                `request.auth.claims[NAME]`, `source.ip`, `remote.ip`, `source.namespace`, `source.principal`,
+                `destination.ip`, `destination.port`, `connection.sni` and `experimental.envoy.filters.FILTER[KEY]`.
+                Like `users`, keys that start with `request` require an HTTP port.
               items:
                 type: object
                 required: [key]
                 additionalProperties: false
                 properties:
-                  key: { type: string, description: 'The attribute of the call, such as request.headers[x-team] or source.ip.' }
+                  key: { type: string, description: 'The attribute to check, such as request.headers[x-team] or source.ip.' }
                   values: { $ref: '#/components/schemas/Strings', description: 'The attribute must have one of these values.' }
                   notValues: { $ref: '#/components/schemas/Strings', description: 'The attribute must have none of these values.' }
     StringMatch:
       type: object
       additionalProperties: false
       properties:
-        exact: { type: string, description: 'The value must equal this text.' }
-        prefix: { type: string, description: 'The value must begin with this text.' }
-        regex: { type: string, description: 'The whole value must match this regular expression, in RE2 syntax.' }
+        exact: { type: string, description: 'Matches a value that equals this string.' }
+        prefix: { type: string, description: 'Matches a value that starts with this string.' }
+        regex: { type: string, description: 'Matches a value against this regular expression, in RE2 syntax. The expression must match the whole value.' }
     RouteVersion:
       type: object
       required: [labels]
       additionalProperties: false
       description: >-
-        A version of the service: the pods of its Kubernetes Service that have these labels. Meshwright does
-        not know on which clusters such pods run. Calls to a version are distributed and fail over like all calls of
-        the service. If the Service maps its ports, versions need targetPort only with ambient pods, with PASSTHROUGH
-        load balancing, or on a cluster with its own clusterDomain.
+        A version of the service: the subset of its Kubernetes Service's pods that have the given labels. Meshwright
+        doesn't know which clusters run such pods, so calls to a version are distributed and fail over like all other
+        calls to the service. If the Kubernetes Service maps its ports to different pod ports, versions require
+        `targetPort` only with ambient pods, with PASSTHROUGH load balancing, or on a cluster with a custom
+        `clusterDomain`.
       properties:
-        labels: { $ref: '#/components/schemas/Labels', description: 'The labels of the version''s pods, such as `version: v2`. There must be at least one.' }
+        labels: { $ref: '#/components/schemas/Labels', description: 'The labels of the version''s pods, such as `version: v2`. At least one label is required.' }
     HeaderChange:
       type: object
-      description: Values are literal, so `%` does not start a variable. Content-Length and Transfer-Encoding can't be set or added.
+      description: >-
+        Changes to HTTP headers. Values are literal, so `%` does not start an Envoy variable. Content-Length and
+        Transfer-Encoding can't be set or added.
       additionalProperties: false
       properties:
-        set: { $ref: '#/components/schemas/StringMap', description: 'The headers to set, by name. Each replaces the values that the header has.' }
-        add: { $ref: '#/components/schemas/StringMap', description: 'The headers to add, by name. Each is added to the values that the header has.' }
+        set: { $ref: '#/components/schemas/StringMap', description: 'The headers to set, keyed by name. Each value replaces the header''s existing values.' }
+        add: { $ref: '#/components/schemas/StringMap', description: 'The headers to add, keyed by name. Each value is appended to the header''s existing values.' }
         remove: { $ref: '#/components/schemas/Strings', description: 'The names of the headers to remove.' }
     RoutingRule:
       type: object
       required: [metadata, spec]
       additionalProperties: false
       description: |
-        How the calls of clients to the service are routed. A rule applies to the global name and to the
-        Kubernetes name of the service. It becomes a VirtualService in each namespace from which clients call, one for
-        the Kubernetes name where the service runs, and subsets in the DestinationRules. Calls that match no rule go
-        to the whole service.
+        A route applies to calls to both the service's global name and its Kubernetes name. Calls that match no route go
+        to all of the service's instances. Meshwright generates a VirtualService in each namespace that clients call
+        from, a VirtualService for the Kubernetes name on the clusters that run the service, and subsets in the
+        DestinationRules.
 
-        A service without an HTTP port can only have split (422). If a service has HTTP ports and others, its first
-        rule with a split and without match also applies to the other ports. On TLS ports, a split applies to
-        connections for the global name or the Kubernetes name.
+        If the service has no HTTP port, its routes can use only `split` (422). If it has both HTTP and other ports, the
+        first route that has a `split` and no `match` also applies to the other ports. On TLS ports, a split applies to
+        connections whose server name is the global name or the Kubernetes name.
 
-        The clients, clusters and mirrors that a rule names must exist, and can't be deleted while it names them
-        (409). An Istio resource must not have a VirtualService for the same calls (409).
+        The clients, clusters and mirror targets that a route refers to must exist, and can't be deleted while the route
+        refers to them (409). An IstioResource must not define a VirtualService for the same calls (409).
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         warnings: { $ref: '#/components/schemas/Warnings' }
@@ -1684,55 +1818,62 @@ components:
               maximum: 10000
               default: 0
               description: >-
-                Rules with a higher priority are tried first. Among rules of the same priority, the more specific one
-                is first: an exact path, then the longer prefix, a regular expression, and any path; then the rule
-                with more conditions; then the order of names. Two rules of the same priority that match the same
-                calls are refused (409).
+                Routes with a higher priority are tried first. Among routes with the same priority, the most specific
+                path is tried first: exact paths, then prefixes from longest to shortest, then regular expressions, then
+                routes without a path. Remaining ties go to the route with more conditions, and then by name. Two routes
+                with the same priority that match the same calls are rejected (409).
             match:
               type: array
-              description: 'A call matches the rule if it meets all conditions of one entry. Without entries, the rule matches every call.'
+              description: >-
+                The calls that the route applies to. A call matches if it meets all conditions of at least one entry. If
+                omitted, the route matches every call.
               items:
                 type: object
                 additionalProperties: false
                 properties:
-                  path: { $ref: '#/components/schemas/StringMatch', description: 'The condition for the path of the call. Give one of exact, prefix and regex.' }
-                  headers: { type: object, additionalProperties: { $ref: '#/components/schemas/StringMatch' }, description: 'The conditions for headers, by the header''s name. A call must meet all of them.' }
-                  queryParams: { type: object, additionalProperties: { $ref: '#/components/schemas/StringMatch' }, description: 'The conditions for query parameters, by the parameter''s name. A call must meet all of them.' }
-                  methods: { $ref: '#/components/schemas/Strings', description: 'The call must have one of these HTTP methods. Without this field, every method matches.' }
+                  path: { $ref: '#/components/schemas/StringMatch', description: 'Matches the request path. Specify one of `exact`, `prefix` and `regex`.' }
+                  headers: { type: object, additionalProperties: { $ref: '#/components/schemas/StringMatch' }, description: 'Matches request headers, keyed by header name. All listed headers must match.' }
+                  queryParams: { type: object, additionalProperties: { $ref: '#/components/schemas/StringMatch' }, description: 'Matches query parameters, keyed by parameter name. All listed parameters must match.' }
+                  methods: { $ref: '#/components/schemas/Strings', description: 'Matches any of these HTTP methods. If omitted, all methods match.' }
                   clients:
                     type: array
                     items: { type: string }
-                    description: 'Names of clients of this service. They are identified by namespace and app label, so callers outside the mesh never match.'
+                    description: >-
+                      Matches calls from any of these clients of the service, by name. Clients are identified by
+                      namespace and pod labels, so callers outside the mesh never match.
             split:
               type: array
-              description: >-
-                Distributes the calls. The sum of the weights must be 100. If a cluster does not serve the service, or
-                callers can't reach it, its share goes to the other entries, and the status of the rule says so. The
-                same happens to the share of other clusters if the calls for a version stay on the caller's cluster,
-                because it serves the service and the locality mode is local-first.
+              description: |
+                Splits the calls among versions or clusters by weight, for example for a canary release. The weights
+                must add up to 100.
+
+                If a listed cluster doesn't run the service, or callers can't reach it, its share is redistributed to
+                the other entries, and the route's status reports this. Other clusters' shares are also redistributed if
+                the calls for a version stay on the caller's cluster, because that cluster runs the service and the
+                locality mode is local-first.
               items:
                 type: object
                 required: [weight]
                 additionalProperties: false
-                description: 'An entry has a version, a cluster, or both.'
+                description: 'A destination for a share of the calls. Specify `version`, `cluster`, or both.'
                 properties:
                   weight: { type: integer, minimum: 1, maximum: 100, description: 'The percentage of the calls that go to this destination.' }
                   version: { $ref: '#/components/schemas/RouteVersion' }
                   cluster:
                     type: string
                     description: >-
-                      The cluster, as provider/cluster. Callers in namespaces without clients, on a cluster that
-                      serves the service, always get the instances of their own cluster.
+                      The destination cluster, as provider/cluster. On a cluster that runs the service, callers in
+                      namespaces without declared clients ignore this field and always use the local instances.
             timeout: { $ref: '#/components/schemas/Duration', description: 'How long a caller waits for the response, including all retries, such as 5s.' }
             retries:
               type: object
-              description: 'When and how often the caller''s proxy repeats a failed call.'
+              description: 'When and how often the caller''s proxy retries a failed call.'
               required: [attempts]
               additionalProperties: false
               properties:
-                attempts: { type: integer, minimum: 0, maximum: 10, description: 'The largest number of retries of one call. 0 turns retries off.' }
-                perTryTimeout: { $ref: '#/components/schemas/Duration', description: 'How long each attempt may take, such as 500ms.' }
-                'on': { type: string, description: 'Envoy''s retry conditions and status codes, separated by commas: 5xx,reset,503.' }
+                attempts: { type: integer, minimum: 0, maximum: 10, description: 'The maximum number of retries per call. 0 disables retries.' }
+                perTryTimeout: { $ref: '#/components/schemas/Duration', description: 'The timeout for each attempt, such as 500ms.' }
+                'on': { type: string, description: 'The failures to retry, as a comma-separated list of Envoy retry conditions and status codes, such as `5xx,reset,503`.' }
             fault:
               type: object
               description: 'Injects delays and errors, to test how callers handle them.'
@@ -1740,7 +1881,7 @@ components:
               properties:
                 delay:
                   type: object
-                  description: 'Delays a share of the calls before they are forwarded.'
+                  description: 'Delays a percentage of the calls before forwarding them.'
                   required: [percent, duration]
                   additionalProperties: false
                   properties:
@@ -1748,71 +1889,79 @@ components:
                     duration: { $ref: '#/components/schemas/Duration', description: 'The length of the delay, such as 2s.' }
                 abort:
                   type: object
-                  description: 'Answers a share of the calls with an HTTP status, and does not forward them.'
+                  description: 'Fails a percentage of the calls with an HTTP status instead of forwarding them.'
                   required: [percent, status]
                   additionalProperties: false
                   properties:
                     percent: { type: number, description: 'The percentage of the calls that are aborted.' }
-                    status: { type: integer, description: 'The HTTP status of the answer, from 200 to 599.' }
+                    status: { type: integer, description: 'The HTTP status to return, from 200 to 599.' }
             mirror:
               type: object
-              description: 'Sends copies of the calls to a version or to another service, whose responses are discarded. Give either `version` or `inbound`.'
+              description: >-
+                Sends a copy of each call to a version or to another service, and discards the responses. Specify either
+                `version` or `inbound`.
               additionalProperties: false
               properties:
                 version: { $ref: '#/components/schemas/RouteVersion' }
                 inbound:
                   type: string
                   description: >-
-                    Another service of the traffic group, which must have an HTTP port and be in the mesh. Only
-                    calls from namespaces from which its own clients call, too, are mirrored.
-                percent: { type: number, minimum: 0, maximum: 100, default: 100, description: 'The percentage of the calls that are copied.' }
+                    The name of the service that receives the copies. It must be in the same traffic group, be part of
+                    the mesh, and have an HTTP port. Calls are mirrored only from namespaces in which the target service
+                    also has clients.
+                percent: { type: number, minimum: 0, maximum: 100, default: 100, description: 'The percentage of the calls to mirror.' }
             rewrite:
               type: object
-              description: 'Changes the path or the host of a call before it is forwarded.'
+              description: 'Rewrites a call''s path or host before forwarding it.'
               additionalProperties: false
               properties:
-                uri: { type: string, description: 'Replaces the prefix that matched, or the whole path if an exact path or a regular expression matched.' }
+                uri: { type: string, description: 'The replacement path. If the route matched a prefix, only that prefix is replaced. If it matched an exact path or a regular expression, the whole path is replaced.' }
                 authority: { type: string, description: 'The new value of the Host header.' }
             redirect:
               type: object
-              description: 'Answers the call with a redirect, and does not forward it. Give at least one of uri, authority and scheme.'
+              description: >-
+                Responds with a redirect instead of forwarding the call. Specify at least one of `uri`, `authority` and
+                `scheme`.
               additionalProperties: false
               properties:
-                uri: { type: string, description: 'The path of the new location. The default is that of the call.' }
-                authority: { type: string, description: 'The host of the new location. The default is that of the call.' }
-                scheme: { type: string, description: 'The scheme of the new location, http or https. The default is that of the call.' }
-                status: { type: integer, description: 'The HTTP status: 301, 302, 303, 307 or 308. The default is 301.' }
+                uri: { type: string, description: 'The path to redirect to. Defaults to the request''s path.' }
+                authority: { type: string, description: 'The host to redirect to. Defaults to the request''s host.' }
+                scheme: { type: string, description: 'The scheme to redirect to, http or https. Defaults to the request''s scheme.' }
+                status: { type: integer, description: 'The HTTP status of the redirect: 301, 302, 303, 307 or 308. Defaults to 301.' }
             headers:
               type: object
-              description: 'Changes the headers of requests and responses.'
+              description: 'Modifies request and response headers.'
               additionalProperties: false
               properties:
-                request: { $ref: '#/components/schemas/HeaderChange', description: 'The changes to a request before it is forwarded.' }
-                response: { $ref: '#/components/schemas/HeaderChange', description: 'The changes to a response before the caller gets it.' }
+                request: { $ref: '#/components/schemas/HeaderChange', description: 'Header changes to apply before the request is forwarded.' }
+                response: { $ref: '#/components/schemas/HeaderChange', description: 'Header changes to apply before the response is returned to the caller.' }
             cors:
               type: object
-              description: 'The policy for calls that browsers make from pages of other origins.'
+              description: >-
+                The cross-origin resource sharing (CORS) policy, for calls that browsers make from pages on other
+                origins.
               additionalProperties: false
               properties:
-                allowOrigins: { type: array, items: { $ref: '#/components/schemas/StringMatch' }, description: 'The origins whose pages may call. An origin must match one entry.' }
-                allowMethods: { $ref: '#/components/schemas/Strings', description: 'The HTTP methods that these pages may use.' }
-                allowHeaders: { $ref: '#/components/schemas/Strings', description: 'The request headers that these pages may send.' }
-                exposeHeaders: { $ref: '#/components/schemas/Strings', description: 'The response headers that these pages may read.' }
-                maxAge: { $ref: '#/components/schemas/Duration', description: 'How long a browser may keep the answer to a preflight request, in whole seconds, such as 10m.' }
-                allowCredentials: { type: boolean, description: 'Let these pages send cookies and other credentials.' }
+                allowOrigins: { type: array, items: { $ref: '#/components/schemas/StringMatch' }, description: 'The origins that may make cross-origin requests. An origin must match at least one entry.' }
+                allowMethods: { $ref: '#/components/schemas/Strings', description: 'The HTTP methods that cross-origin requests may use.' }
+                allowHeaders: { $ref: '#/components/schemas/Strings', description: 'The headers that cross-origin requests may send.' }
+                exposeHeaders: { $ref: '#/components/schemas/Strings', description: 'The response headers that cross-origin pages may read.' }
+                maxAge: { $ref: '#/components/schemas/Duration', description: 'How long a browser may cache the response to a preflight request, such as 10m. Must be a whole number of seconds.' }
+                allowCredentials: { type: boolean, description: 'Allows cross-origin requests to include cookies and other credentials.' }
     OutboundIntent:
       type: object
       required: [metadata, spec]
       additionalProperties: false
       description: |
-        A service outside the mesh. Only the namespace of the group can call it, on each cluster where the app runs.
-        If external services have the same host, in one namespace of a cluster, they share a
-        ServiceEntry, and must have the same resolution, endpoints and egressGateway.
+        The external service is available only to the group's namespace, on the clusters where the app runs.
 
-        Those that also have the same port must have the same protocol, and originate TLS with the same sni or not at
-        all. Their credentials may differ if their appLabels do. The host must not be the
-        global name or the Kubernetes name of a service, or in a ServiceEntry of an Istio resource
-        on the same cluster (409).
+        External services with the same host in the same namespace and cluster share one ServiceEntry, so they must have
+        the same `resolution`, `endpoints` and `egressGateway`. If they also have the same port, they must use the same
+        protocol, and must either all originate TLS with the same `sni` or not originate TLS at all. Their credentials
+        may differ only if their `appLabel` differs.
+
+        The host must not be a service's global name or Kubernetes name, and must not appear in an IstioResource's
+        ServiceEntry on the same cluster (409).
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         warnings: { $ref: '#/components/schemas/Warnings' }
@@ -1820,74 +1969,85 @@ components:
           type: object
           required: [app, externalServiceName, port, protocol]
           additionalProperties: false
-          description: '`application` and `appName` are accepted for `app`, a string of digits for `port`.'
+          description: '`application` and `appName` are accepted as aliases for `app`. `port` may be a string of digits.'
           properties:
-            app: { $ref: '#/components/schemas/Name', description: 'The app that calls the outside service. Its placement decides which clusters get the configuration.' }
+            app: { $ref: '#/components/schemas/Name', description: 'The app that calls the external service. The app''s placement determines which clusters receive the configuration.' }
             appLabel:
               type: string
               description: |
-                The key=value label of the calling pods. It is required with certificates or credentialName, unless
-                the calls go through an egress gateway: Istio gives a secret only to sidecars that a label selects.
-                Other pods in the namespace open TLS without the credentials. With an egress gateway, their calls are
-                refused. The labels that the group states for the app are not used here.
+                The label of the calling pods, as key=value, such as `app=checkout`. The labels that the group specifies
+                for the app are not used here.
+
+                This field is required if `tls` has certificates or a `credentialName` and the calls don't go through an
+                egress gateway, because Istio provides a Secret only to sidecars that are selected by label. Other pods
+                in the namespace originate TLS without the credentials. With an egress gateway, their calls are refused.
             externalServiceName:
               type: string
-              description: A full host name, or with resolution NONE all hosts of a domain, as *.example.com.
+              description: >-
+                The fully qualified host name of the external service, such as api.example.com. With `resolution: NONE`,
+                it may be a wildcard such as *.example.com.
             port:
               $ref: '#/components/schemas/Port'
               description: |
-                The port that the app calls. The service must listen on the same port. The exception is port 80 with
-                tls SIMPLE or MUTUAL, which leads to port 443.
+                The port that the app calls. The external service must listen on the same port, with one exception:
+                calls to port 80 with TLS mode SIMPLE or MUTUAL are sent to port 443.
             protocol:
               $ref: '#/components/schemas/Protocol'
               description: |
-                The protocol of the app. With tls, it is the protocol inside TLS. TLS and HTTPS mean that the app
-                itself uses TLS, so they exclude tls SIMPLE and MUTUAL. UDP is refused.
+                The protocol that the app uses. If `tls` is set, this is the protocol inside the TLS connection. TLS and
+                HTTPS mean that the app originates TLS itself, so they can't be combined with TLS mode SIMPLE or MUTUAL.
+                UDP is not supported.
 
-                HTTP calls name their host, and TLS connections their server. Calls of other protocols are recognized
-                by their address. With resolution STATIC these are the addresses of the endpoints, which two hosts
-                can't share on one port (409). With DNS the host gets virtual addresses, to which Istio's DNS capture
-                resolves its name. So does any other host with endpoints.
+                Proxies recognize HTTP calls by host, TLS connections by server name, and all other protocols by
+                destination address. With `resolution: STATIC`, these are the endpoints' addresses, which two hosts
+                can't share on the same port (409). With `resolution: DNS`, the host is assigned virtual addresses, and
+                Istio's DNS capture resolves the host name to them. Any other host that has `endpoints` is also assigned
+                virtual addresses.
             resolution:
               type: string
               enum: [DNS, STATIC, NONE]
               default: DNS
               description: |
-                With DNS, the endpoints are looked up, or the host if there are none. STATIC requires endpoints that
-                are IP addresses. With NONE, calls go to the address that the app chooses. NONE does not work with an
-                egress gateway, or with a protocol whose calls do not name a host.
-            endpoints: { $ref: '#/components/schemas/Strings', description: 'The host names or IP addresses to which calls go. Without them, calls go to the host itself.' }
+                How the proxy finds the destination addresses.
+
+                - DNS: resolves `endpoints`, or the host if there are no endpoints.
+                - STATIC: uses `endpoints`, which must be IP addresses.
+                - NONE: sends calls to the address that the app connected to. NONE can't be used with an egress gateway,
+                  or with a protocol that carries no host name.
+            endpoints: { $ref: '#/components/schemas/Strings', description: 'The host names or IP addresses to send calls to. Defaults to the host itself.' }
             tls:
               type: object
               additionalProperties: false
               description: |
-                The TLS that the mesh uses for the calls. The server's certificate must be for the name in sni, and
-                signed by caCertificate or by the CA in the credential. Without either, it must be signed by a CA that
-                the proxy's image trusts.
+                Makes the mesh originate TLS for the app's calls. The server's certificate must be valid for the name in
+                `sni`, and be signed by `caCertificate` or by the CA in the `credentialName` Secret. If neither is set,
+                it must be signed by a CA that the proxy's image trusts.
 
-                Certificates are stored in a Secret in the namespace of the proxies that use it: that of the egress
-                gateway, or that of the group. A Secret is only delivered in a bundle. On a cluster that gets no
-                bundles, calls fail, and the status of the intent says that the Secret is missing. A sidecar gets a
-                client certificate only if its service account may list secrets in its namespace.
+                Inline certificates are stored in a Secret in the namespace of the proxies that use them: the egress
+                gateway's namespace, or else the group's. Secrets are delivered only in bundles. On a cluster that
+                receives no bundle, calls fail, and the status reports the missing Secret. A sidecar can load a client
+                certificate only if its service account may list Secrets in its namespace.
               properties:
-                mode: { type: string, x-any-case: [SIMPLE, MUTUAL, NONE], description: 'SIMPLE (the default), MUTUAL or NONE, in any case.' }
-                sni: { type: string, description: 'The server name for SNI, which the certificate must have. The default is the host.' }
-                clientCertificate: { type: string, description: 'The certificate that the proxies show with mode MUTUAL, as base64 PEM.' }
-                clientPrivateKey: { type: string, description: 'The key of clientCertificate, as base64 PEM. Responses show its fingerprint, sha256:… .' }
-                caCertificate: { type: string, description: 'The CA that must have signed the server''s certificate, as base64 PEM. It is required if there is a client certificate.' }
+                mode: { type: string, x-any-case: [SIMPLE, MUTUAL, NONE], description: 'The TLS mode: SIMPLE (the default), MUTUAL or NONE. Case-insensitive.' }
+                sni: { type: string, description: 'The server name to send in the TLS handshake (SNI). The server''s certificate must be valid for this name. Defaults to the host.' }
+                clientCertificate: { type: string, description: 'The client certificate that proxies present in mode MUTUAL, as base64-encoded PEM.' }
+                clientPrivateKey: { type: string, description: 'The private key for `clientCertificate`, as base64-encoded PEM. Responses show only its fingerprint (sha256:…).' }
+                caCertificate: { type: string, description: 'The CA certificate for verifying the server''s certificate, as base64-encoded PEM. Required if `clientCertificate` is set.' }
                 credentialName:
                   type: string
                   description: |
-                    The name of an existing secret in the namespace of the proxies that use it. It needs ca.crt, and
-                    for mode MUTUAL also tls.crt and tls.key.
+                    The name of an existing Secret in the namespace of the proxies that originate TLS. It must contain
+                    ca.crt, and for mode MUTUAL also tls.crt and tls.key.
             egressGateway:
               type: boolean
               description: |
-                Send the calls through the gateway of the cluster that has the role egress. They go to the Kubernetes
-                service with the gateway's name, in its namespace, at its https port, by mutual TLS. No call goes
-                around the gateway: on a cluster without one, calls fail, and the status of the intent says why.
-                Only the app gets through: the pods with appLabel, and with the service account that the group names for
-                the app. If neither is known, all pods of the namespace get through, or with a client certificate none.
+                Sends the calls through the cluster's egress gateway (the gateway with `role: egress`). Sidecars connect
+                with mutual TLS to the `https` port of the Kubernetes Service that has the gateway's name and namespace.
+                Calls never bypass the gateway: on a cluster without one, they fail, and the status explains why.
+
+                The gateway admits only the app's pods, identified by `appLabel` and by the service account that the
+                group specifies for the app. If neither is known, the gateway admits all pods in the namespace, or no
+                pods if a client certificate is configured.
     IstioResource:
       type: object
       required: [metadata, spec]
@@ -1902,24 +2062,25 @@ components:
           properties:
             clusters:
               type: object
-              description: 'The clusters that get the object: those in the list, and those that the selector matches.'
+              description: 'The clusters that receive the object: the clusters in `clusters`, plus those that `selector` matches.'
               additionalProperties: false
               properties:
-                clusters: { $ref: '#/components/schemas/Clusters', description: 'The clusters by name. Each named cluster must exist.' }
-                selector: { $ref: '#/components/schemas/Selector', description: 'Chooses each cluster that has all of these labels, including clusters that are added later.' }
+                clusters: { $ref: '#/components/schemas/Clusters', description: 'The clusters that receive the object, by name. Each listed cluster must exist.' }
+                selector: { $ref: '#/components/schemas/Selector', description: 'Selects every cluster that has all of these labels, including clusters that are added later.' }
             resource:
               type: object
               required: [apiVersion, kind, metadata]
               additionalProperties: false
-              description: 'The Kubernetes object. Istio''s own rules validate its spec.'
+              description: 'The Kubernetes object to deliver. Its spec is validated with Istio''s own rules.'
               properties:
                 apiVersion:
                   type: string
                   description: >-
-                    The API version. For Istio's kinds it can be any version, because Istio reads all of them alike:
-                    the object is delivered in the version that generated objects have. Kinds that are only delivered
-                    in bundles (those of the Gateway API, NetworkPolicy and DNSEndpoint) keep their version, which the
-                    chosen clusters must support.
+                    The object's API version, such as networking.istio.io/v1. For Istio's kinds, any version is
+                    accepted, because Istio treats all versions the same; the object is delivered in the version that
+                    Meshwright uses for generated objects. Kinds that are delivered only in bundles (Gateway API kinds,
+                    NetworkPolicy and DNSEndpoint) keep the version that you specify, so the selected clusters must
+                    support it.
                 kind: { type: string, description: 'The kind of the object, such as EnvoyFilter or Telemetry.' }
                 metadata:
                   type: object
@@ -1928,10 +2089,10 @@ components:
                   additionalProperties: false
                   properties:
                     name: { type: string, description: 'The name of the object in its namespace.' }
-                    namespace: { type: string, description: 'The default is the namespace of the group.' }
-                    labels: { $ref: '#/components/schemas/Labels', description: 'The labels that the object has in the clusters.' }
-                    annotations: { $ref: '#/components/schemas/StringMap', description: 'The annotations that the object has in the clusters.' }
-                spec: { type: object, description: 'The spec of the object, with the fields of its kind. `meshwright validate` checks it, and an editor does not.' }
+                    namespace: { type: string, description: 'The object''s namespace. Defaults to the group''s namespace.' }
+                    labels: { $ref: '#/components/schemas/Labels', description: 'The labels to set on the object in the clusters.' }
+                    annotations: { $ref: '#/components/schemas/StringMap', description: 'The annotations to set on the object in the clusters.' }
+                spec: { type: object, description: 'The object''s spec, with the fields that its kind defines. `meshwright validate` checks these fields, but schema validation in a text editor does not.' }
 
     # ---- access
     Generator:
@@ -1939,9 +2100,10 @@ components:
       required: [metadata, spec]
       additionalProperties: false
       description: |
-        Registers an external generator: a gRPC server that gives clusters objects of its own. The server asks it for the
-        objects of each cluster, and asks again when an intent changes that concerns the cluster. While the generator
-        fails, the clusters keep its last objects. There can be 32 of them.
+        Registers an external generator: a gRPC server that produces additional objects for clusters. The hub requests
+        each cluster's objects from the generator, and repeats the request whenever an intent that affects the cluster
+        changes. If the generator fails, clusters keep the objects that it last returned. You can register up to 32
+        generators.
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         warnings: { $ref: '#/components/schemas/Warnings' }
@@ -1951,38 +2113,40 @@ components:
           additionalProperties: false
           properties:
             host: { type: string, description: 'The host name or IP address of the generator.' }
-            port: { $ref: '#/components/schemas/Port', description: 'The port at which the generator serves gRPC.' }
+            port: { $ref: '#/components/schemas/Port', description: 'The generator''s gRPC port.' }
             priority:
               type: integer
               minimum: 0
               maximum: 1000000
               description: >-
-                Decides which generator an object belongs to that several of them give a cluster: the one with the lowest
-                number, 1 by default. With equal numbers it is the one whose name comes first.
+                Resolves conflicts when several generators produce the same object for a cluster. The generator with the
+                lowest number wins, and ties go to the name that sorts first. Defaults to 1.
             tls:
               type: object
               additionalProperties: false
               description: >-
-                How the generator is called over TLS, which is the default unless it is on the node's own machine or the
-                nodes run with --insecure plaintext-generators. An empty object is enough to ask for TLS.
+                TLS settings for connecting to the generator. TLS is used by default, unless the generator runs on the
+                same machine as the node, or the nodes run with --insecure plaintext-generators. Set an empty object to
+                enable TLS in those cases too.
               properties:
-                serverName: { type: string, description: 'The name in the generator''s certificate, if it is not `host`.' }
-                caCertificate: { type: string, description: 'The certificates of the authorities that may have issued the generator''s, as base64 PEM. By default, those of the node''s system.' }
-                clientCertificate: { type: string, description: 'The certificate that the generator is shown, as base64 PEM.' }
-                clientPrivateKey: { type: string, description: 'Its private key, as base64 PEM. Responses show its fingerprint, sha256:… .' }
-            timeout: { type: string, description: 'How long an answer may take: from 1s to 1m, by default 10s.' }
+                serverName: { type: string, description: 'The name to expect in the generator''s certificate. Defaults to `host`.' }
+                caCertificate: { type: string, description: 'The CA certificates for verifying the generator''s certificate, as base64-encoded PEM. Defaults to the node''s system roots.' }
+                clientCertificate: { type: string, description: 'The client certificate to present to the generator, as base64-encoded PEM.' }
+                clientPrivateKey: { type: string, description: 'The private key for `clientCertificate`, as base64-encoded PEM. Responses show only its fingerprint (sha256:…).' }
+            timeout: { type: string, description: 'The timeout for a request to the generator, from 1s to 1m. Defaults to 10s.' }
             refreshInterval:
               type: string
               description: >-
-                After this time, the generator is asked again although nothing has changed, because its answer may depend
-                on other things. From 10s to 24h, by default 10m.
+                How often to call the generator even if no intent has changed, because its output may depend on other
+                data. From 10s to 24h. Defaults to 10m.
     Project:
       type: object
       required: [metadata, spec]
       additionalProperties: false
       description: >-
-        The grants of a project. An editor who may not edit all projects can write only intents whose generated objects stay
-        within them, and none without this object. Admins and editors of all projects need none.
+        A project's grants define what its tenants may configure. A tenant (an editor who may not edit all projects) can
+        write only intents whose generated objects stay within the grants, and can write no intents if the project has
+        no Project object. Admins and editors of all projects don't need grants.
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         warnings: { $ref: '#/components/schemas/Warnings' }
@@ -1990,42 +2154,44 @@ components:
           type: object
           additionalProperties: false
           properties:
-            clusters: { type: array, items: { type: string }, description: 'The clusters that may get its objects, as provider/cluster, or `*` for all. At most 10,000.' }
-            clusterSelector: { $ref: '#/components/schemas/Selector', description: 'Grants the clusters that have all of these labels, in addition to those in `clusters`.' }
-            namespaces: { type: array, items: { type: string }, description: 'The namespaces that it may configure, with the host names of their services.' }
-            hostSuffixes: { type: array, items: { type: string }, description: 'The other hosts that it may give its services, inside and outside the mesh. `games.example` grants this host and all below it.' }
-            externalHosts: { type: array, items: { type: string }, description: 'The suffixes of the hosts that its own pods may call through external services and Istio resources.' }
-            cidrs: { type: array, items: { type: string }, description: 'The IP addresses that its external services and Istio resources may have.' }
-            ingressPorts: { type: array, items: { type: integer }, description: 'The ports of the ingress gateways at which it may expose plain TCP.' }
-            resourceKinds: { type: array, items: { type: string }, description: 'The kinds of its Istio resources, such as AuthorizationPolicy.' }
-            credentialNames: { type: array, items: { type: string }, description: 'The Secrets in the clusters that it may name.' }
-            jwksHosts: { type: array, items: { type: string }, description: 'The hosts from which the keys of its token issuers may be fetched.' }
-            clientProjects: { type: array, items: { type: string }, description: 'The other projects whose clients may name the groups of this project.' }
-            metricQueries: { type: array, items: { type: string }, description: 'The Prometheus queries that the `metric` of its rollouts may have, to the letter.' }
+            clusters: { type: array, items: { type: string }, description: 'The clusters that the project may configure, as provider/cluster, or `*` for all clusters. At most 10,000 entries.' }
+            clusterSelector: { $ref: '#/components/schemas/Selector', description: 'Also grants every cluster that has all of these labels, in addition to `clusters`.' }
+            namespaces: { type: array, items: { type: string }, description: 'The namespaces that the project may configure. Granting a namespace also grants the host names of its services.' }
+            hostSuffixes: { type: array, items: { type: string }, description: 'Additional host names that the project may use for its services, inside and outside the mesh. For example, `games.example` grants that host and all of its subdomains.' }
+            externalHosts: { type: array, items: { type: string }, description: 'The domain suffixes of the hosts that the project''s pods may call through external services and IstioResources.' }
+            cidrs: { type: array, items: { type: string }, description: 'The IP ranges that the project''s external services and IstioResources may use.' }
+            ingressPorts: { type: array, items: { type: integer }, description: 'The ingress gateway ports on which the project may expose plain TCP services.' }
+            resourceKinds: { type: array, items: { type: string }, description: 'The kinds that the project''s IstioResources may have, such as AuthorizationPolicy.' }
+            credentialNames: { type: array, items: { type: string }, description: 'The names of the existing Secrets in the clusters that the project may refer to.' }
+            jwksHosts: { type: array, items: { type: string }, description: 'The hosts that the project may use in `jwksUri` to fetch token issuers'' keys.' }
+            clientProjects: { type: array, items: { type: string }, description: 'Other projects whose services may declare clients from this project''s groups.' }
+            metricQueries: { type: array, items: { type: string }, description: 'The Prometheus queries that the project''s rollouts may use as their `metric`. A query must match exactly.' }
             quota:
               type: object
               additionalProperties: false
-              description: 'Limits for the viewers and editors of the project. A limit that is left out has its default.'
+              description: 'Limits for the project''s viewers and editors. Omitted limits use their defaults.'
               properties:
-                rollouts: { type: integer, description: 'The rollouts of its tenants that have not ended. The default is 4.' }
-                watches: { type: integer, description: 'The watches and waiting requests of its viewers and editors on one node. The default is 256.' }
-                addresses: { type: integer, description: 'Its services and external services that have a virtual address. The default is a 64th of the range, which is 1,024 for the default range.' }
-                intents: { type: integer, description: 'Its stored objects, with those in its running rollouts. The default is 10,000.' }
-                intentBytes: { type: integer, description: 'The size of its stored objects. The default is 32 MiB.' }
-                keySets: { type: integer, description: 'The entries of `jwt` in its intents whose keys Meshwright fetches. The default is 256.' }
+                rollouts: { type: integer, description: 'The maximum number of unfinished rollouts that the project''s tenants may have. Defaults to 4.' }
+                watches: { type: integer, description: 'The maximum number of concurrent watches and waiting requests from the project''s viewers and editors, per node. Defaults to 256.' }
+                addresses: { type: integer, description: 'The maximum number of services and external services with a virtual address. Defaults to 1/64 of the address range, which is 1,024 for the default range.' }
+                intents: { type: integer, description: 'The maximum number of stored objects, including those in running rollouts. Defaults to 10,000.' }
+                intentBytes: { type: integer, description: 'The maximum total size of the project''s stored objects, in bytes. Defaults to 32 MiB.' }
+                keySets: { type: integer, description: 'The maximum number of `jwt` entries whose keys Meshwright fetches. Defaults to 256.' }
     RoleBinding:
       type: object
       required: [metadata, spec]
       additionalProperties: false
       description: |
-        Gives a role to users and groups. `x-roles` lists for each operation the roles that allow it:
+        Grants a role to users and groups. The roles are:
 
-        - A `viewer` reads its project, and may send dry runs for it. An `editor` also writes to it. Both see the records and the status of clusters.
-        - An `installer` sends the record of its cluster, and installs its bundle.
-        - An `edge` receives the configuration of its cluster.
-        - An `admin` may do everything.
+        - `viewer`: can read its project, and send dry runs for it.
+        - `editor`: can also write to its project. Viewers and editors can both read cluster records and cluster status.
+        - `installer`: can submit its cluster's record, and install the cluster's bundle.
+        - `cluster`: can receive its cluster's configuration.
+        - `admin`: can do everything.
 
-        In `x-roles`, `editor:*` is an editor of all projects, and `any` is every authenticated caller.
+        In the REST API reference, `x-roles` lists the roles that may call each operation. There, `editor:*` means an
+        editor of all projects, and `any` means any authenticated caller.
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         warnings: { $ref: '#/components/schemas/Warnings' }
@@ -2034,21 +2200,21 @@ components:
           required: [role, subjects]
           additionalProperties: false
           properties:
-            role: { type: string, enum: [viewer, editor, installer, edge, admin], description: 'The role that the subjects get. A viewer or editor needs `project`, and an installer or edge needs `cluster`.' }
-            project: { type: string, description: 'The project of a viewer or editor, or `*` for all projects. These roles require it.' }
-            cluster: { type: string, description: 'The cluster of an installer or edge, as provider/cluster. These roles require it.' }
+            role: { type: string, enum: [viewer, editor, installer, cluster, admin], description: 'The role to grant. `viewer` and `editor` require `project`. `installer` and `cluster` require `cluster`.' }
+            project: { type: string, description: 'The project that the role applies to, or `*` for all projects. Required for the roles viewer and editor.' }
+            cluster: { type: string, description: 'The cluster that the role applies to, as provider/cluster. Required for the roles installer and edge.' }
             allow: { $ref: '#/components/schemas/Allowance' }
             subjects:
               type: array
-              description: 'The users and groups that get the role. Each entry has either `user` or `group`.'
+              description: 'The users and groups to grant the role to. Each entry specifies either `user` or `group`.'
               minItems: 1
               items:
                 type: object
                 additionalProperties: false
-                description: 'A user or a group, with its name in the credential.'
+                description: 'A user or group, named as in the caller''s credential.'
                 properties:
-                  user: { type: string, description: 'The name of a user, as the server knows it. A name from a token begins with the issuer''s URL and a #.' }
-                  group: { type: string, description: 'The name of a group in the credentials. A name from a token begins with the issuer''s URL and a #.' }
+                  user: { type: string, description: 'The user''s name, as the hub derives it from the credential. For an OIDC token, the form is ISSUER-URL#SUBJECT.' }
+                  group: { type: string, description: 'The name of a group in the caller''s credential. For an OIDC token, the form is ISSUER-URL#GROUP.' }
 
     # ---- transactions, previews, events
     Transaction:
@@ -2066,26 +2232,29 @@ components:
             additionalProperties: false
             properties:
               method: { type: string, enum: [POST, PUT, DELETE] }
-              path: { type: string, description: 'The path of an object. A POST may have the path of the collection, and the name in the body.' }
-              body: { type: object, description: 'The object. A DELETE has none.' }
-              ifMatch: { type: string, description: 'Like the header If-Match.' }
-              ifNoneMatch: { type: string, description: 'Like the header If-None-Match.' }
-              cascade: { type: boolean, description: 'Like the query parameter of DELETE.' }
+              path: { type: string, description: 'The object''s path. A POST may instead specify the collection''s path, with the name in the body.' }
+              body: { type: object, description: 'The object. Omit it for a DELETE.' }
+              ifMatch: { type: string, description: 'Equivalent to the If-Match header.' }
+              ifNoneMatch: { type: string, description: 'Equivalent to the If-None-Match header.' }
+              cascade: { type: boolean, description: 'Equivalent to the `cascade` query parameter of DELETE.' }
     ObjectState:
       type: object
       additionalProperties: false
       description: >-
-        The server-assigned state of an object, as far as the configuration of clusters depends on it.
-        It counts only in a write that creates the object, which then takes the role admin.
+        The hub-assigned state that affects the clusters' configuration. It is applied only by a write that creates the
+        object, and such a write requires the admin role.
       properties:
-        createdAt: { type: string, format: date-time, description: 'When the object was created. Istio prefers the older of two objects that conflict.' }
-        quarantinedAt: { type: string, format: date-time, description: 'Since when the cluster is quarantined.' }
-        retiredAt: { type: string, format: date-time, description: 'Since when the cluster is retired.' }
+        createdAt: { type: string, format: date-time, description: 'When the object was created. If two objects conflict, Istio prefers the older one.' }
+        quarantinedAt: { type: string, format: date-time, description: 'When the cluster was quarantined.' }
+        retiredAt: { type: string, format: date-time, description: 'When the cluster was retired.' }
         virtualAddresses:
           type: object
           additionalProperties: false
           required: [v4, v6]
-          description: 'The virtual addresses of the global name of a service, or of the host of an external service. It gets others if these are in use. Addresses in 240.240.0.0/16 and 2001:2::/48, which istiod allocates from, are refused.'
+          description: >-
+            The virtual addresses of a service's global name or of an external service's host. If they are already in
+            use, different addresses are assigned. Addresses in 240.240.0.0/16 and 2001:2::/48 are rejected, because
+            istiod allocates from these ranges.
           properties:
             v4: { type: string, description: 'The virtual IPv4 address.' }
             v6: { type: string, description: 'The virtual IPv6 address.' }
@@ -2110,7 +2279,9 @@ components:
       type: object
       required: [metadata, spec]
       additionalProperties: false
-      description: 'The last objects that a generator gave a cluster. Clients write it only with the state from an export.'
+      description: >-
+        The objects that a generator last produced for a cluster. API clients can write this kind only together with the
+        `state` from an export.
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         spec:
@@ -2120,14 +2291,14 @@ components:
           properties:
             objects:
               type: array
-              description: 'The objects that the generator gave the cluster.'
+              description: 'The objects that the generator produced for the cluster.'
               items:
                 type: object
                 required: [resource]
                 additionalProperties: false
                 properties:
-                  resource: { type: object, description: 'The Kubernetes object, as the cluster gets it.' }
-                  intents: { $ref: '#/components/schemas/Strings', description: 'The paths of the intents from which the generator made the object.' }
+                  resource: { type: object, description: 'The Kubernetes object, as the cluster receives it.' }
+                  intents: { $ref: '#/components/schemas/Strings', description: 'The paths of the intents that the generator derived the object from.' }
     TransactionResult:
       type: object
       required: [revision, results]
@@ -2144,8 +2315,8 @@ components:
             properties:
               path: { type: string }
               effect: { type: string, enum: [created, replaced, unchanged, deleted] }
-              name: { type: string, description: 'For a write of documents: the kind and the full name, such as service shop/prod/catalog.' }
-              object: { type: object, description: 'For /v2/transactions: the object after the operation, if it exists.' }
+              name: { type: string, description: 'The kind and the full name, such as service shop/prod/catalog. Set only for document writes.' }
+              object: { type: object, description: 'The object after the operation, if it still exists. Set only for /v2/transactions.' }
         running: { $ref: '#/components/schemas/RunningRollouts' }
         warnings: { $ref: '#/components/schemas/Warnings' }
     LogLevel:
@@ -2158,7 +2329,7 @@ components:
       type: object
       required: [metadata, spec]
       additionalProperties: false
-      description: 'The authority that issues the certificates of agents, and signs the configuration that they keep on their disks.'
+      description: 'The CA that issues agent certificates, and signs the configuration that agents cache on disk.'
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         warnings: { $ref: '#/components/schemas/Warnings' }
@@ -2170,13 +2341,14 @@ components:
             certificate:
               type: string
               description: >-
-                PEM of the authority's certificate. Those of earlier authorities may follow: their certificates still count.
-            privateKey: { type: string, description: 'PEM of the ECDSA P-256 key of the first certificate. Responses show its fingerprint, sha256:… .' }
+                The CA's certificate, in PEM format. It may be followed by the certificates of earlier CAs, so that the
+                agent certificates that they issued stay valid.
+            privateKey: { type: string, description: 'The ECDSA P-256 private key for the first certificate, in PEM format. Responses show only its fingerprint (sha256:…).' }
     Agent:
       type: object
       required: [metadata, spec]
       additionalProperties: false
-      description: 'The join tokens, revocations and acceptance of the agents of a cluster.'
+      description: 'The join tokens, revocations and accepted timeline of a cluster''s agents.'
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         spec:
@@ -2191,30 +2363,30 @@ components:
                 additionalProperties: false
                 properties:
                   expiresAt: { type: string, format: date-time }
-                  usedAt: { type: string, format: date-time, description: 'When an agent joined with it.' }
-                  usedBy: { type: string, description: 'The fingerprint of the key with which the agent joined, or which an admin approved.' }
-            certificatesValidFrom: { type: string, format: date-time, description: 'Certificates that were issued earlier are revoked.' }
+                  usedAt: { type: string, format: date-time, description: 'When an agent joined with this token.' }
+                  usedBy: { type: string, description: 'The fingerprint of the key that the agent joined with, or that an admin approved.' }
+            certificatesValidFrom: { type: string, format: date-time, description: 'Certificates that were issued before this time are revoked.' }
             accepted:
               type: object
-              description: 'The last acceptance. It counts while the store is on this timeline.'
+              description: 'The most recent acceptance of a timeline. It applies only while the store is on that timeline.'
               required: [timeline, at]
               additionalProperties: false
               properties:
                 timeline: { type: string }
-                at: { type: string, format: date-time, description: 'When an admin accepted. It does not cover what the cluster gets from another store afterwards.' }
+                at: { type: string, format: date-time, description: 'When an admin accepted the timeline. The acceptance doesn''t cover configuration that the cluster later receives from another store.' }
     IssuingCA:
       type: object
       required: [chain, privateKey]
       additionalProperties: false
       properties:
-        chain: { type: string, maxLength: 32768, description: 'The certificates from the issuing CA up to and including the root, in PEM format. The CA must allow one more CA below it.' }
+        chain: { type: string, maxLength: 32768, description: 'The certificate chain from the issuing CA up to and including the root, in PEM format. The CA''s path length must allow one more CA below it.' }
         privateKey: { type: string, maxLength: 32768, description: 'The key of the issuing CA, in PEM format.' }
     RotationStep:
       type: object
       additionalProperties: false
       properties:
-        leaveBehind: { type: array, maxItems: 10000, items: { type: string }, description: 'Clusters not to wait for, as provider/cluster. Calls to and from them fail until they catch up.' }
-        podsRestarted: { type: boolean, description: 'Do not wait 24 hours for pods to renew their certificates, because all were restarted after istiod loaded the latest CA.' }
+        leaveBehind: { type: array, maxItems: 10000, items: { type: string }, description: 'The clusters not to wait for, as provider/cluster. Calls to and from these clusters fail until they catch up.' }
+        podsRestarted: { type: boolean, description: 'Skips the 24-hour wait for pods to renew their certificates. Set it only if all pods were restarted after istiod loaded the latest CA.' }
     MeshCA:
       type: object
       required: [expiresAt, roots]
@@ -2223,25 +2395,25 @@ components:
         expiresAt: { type: string, format: date-time, description: 'When the issuing CA expires.' }
         roots:
           type: array
-          description: 'The roots that clusters trust, the older one first.'
+          description: 'The root certificates that clusters trust, oldest first.'
           items:
             type: object
             required: [role, fingerprint, expiresAt, certificate]
             additionalProperties: false
             properties:
-              role: { type: string, enum: [Previous, Current, Next], description: 'New CAs are issued below the current root.' }
+              role: { type: string, enum: [Previous, Current, Next], description: 'The root''s role in a rotation. New CAs are issued under the Current root.' }
               fingerprint: { type: string, description: 'The SHA-256 hash of the certificate.' }
               expiresAt: { type: string, format: date-time }
-              certificate: { type: string, description: 'In PEM format.' }
+              certificate: { type: string, description: 'The certificate, in PEM format.' }
         blockers:
           type: array
-          description: 'The clusters that delay the next step of a root rotation.'
+          description: 'The clusters that are blocking the next step of a root rotation.'
           items:
             type: object
             required: [clusters, reason]
             additionalProperties: false
             properties:
-              clusters: { $ref: '#/components/schemas/Strings', description: 'Clusters, or names in clusterGroups.' }
+              clusters: { $ref: '#/components/schemas/Strings', description: 'Cluster names, or the names of entries in `clusterGroups`.' }
               reason: { type: string }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         warnings: { $ref: '#/components/schemas/Warnings' }
@@ -2250,37 +2422,37 @@ components:
       required: [cluster, since, keys, hasAllKeys, warnings]
       additionalProperties: false
       properties:
-        cluster: { type: string, description: provider/cluster }
+        cluster: { type: string, description: 'The cluster, as provider/cluster.' }
         since: { type: string, format: date-time, description: 'When the quarantine began.' }
-        unconfirmed: { $ref: '#/components/schemas/Strings', description: 'The clusters, or names in clusterGroups, that must enforce the quarantine and have not confirmed it yet.' }
+        unacknowledged: { $ref: '#/components/schemas/Strings', description: 'The clusters that must enforce the quarantine but have not acknowledged it yet. May include the names of entries in `clusterGroups`.' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         keys:
           type: array
-          description: 'The private keys of all intents whose apps have run on the cluster, as far back as the history goes.'
+          description: 'The private keys in all intents whose apps have run on the cluster, as far back as the history goes.'
           items:
             type: object
             required: [fingerprint, intent, usedBy]
             additionalProperties: false
             properties:
-              fingerprint: { type: string, description: 'The text that intents show in the place of the key.' }
-              intent: { type: string, description: 'The path of the intent that gave the key to the cluster. It may be gone.' }
-              usedBy: { type: array, items: { type: string }, description: 'The paths of the objects that have the key now.' }
-        hasAllKeys: { type: boolean, description: 'Whether the history reaches back to the registration of the cluster.' }
-        warnings: { type: array, items: { type: string }, description: 'The ways in which the cluster may still have an effect.' }
+              fingerprint: { type: string, description: 'The fingerprint that intents show in place of the key.' }
+              intent: { type: string, description: 'The path of the intent that delivered the key to the cluster. The intent may no longer exist.' }
+              usedBy: { type: array, items: { type: string }, description: 'The paths of the objects that currently contain the key.' }
+        hasAllKeys: { type: boolean, description: 'Whether `keys` is complete, because the history goes back to the cluster''s registration.' }
+        warnings: { type: array, items: { type: string }, description: 'The ways in which the cluster may still affect the fleet.' }
     LifecycleChange:
       type: object
       required: [cluster, warnings]
       additionalProperties: false
       properties:
-        cluster: { type: string, description: provider/cluster }
-        newTrustDomain: { type: string, description: 'The trust domain that a release has assigned.' }
-        warnings: { type: array, items: { type: string }, description: 'The warnings of the write, and the role bindings that count again.' }
+        cluster: { type: string, description: 'The cluster, as provider/cluster.' }
+        newTrustDomain: { type: string, description: 'The new trust domain that was assigned when the cluster was released.' }
+        warnings: { type: array, items: { type: string }, description: 'The write''s warnings, and the role bindings that take effect again.' }
     Acceptance:
       type: object
       required: [timeline, revision, clusters]
       additionalProperties: false
       properties:
-        timeline: { type: string, description: 'The timeline that was accepted. A new store, a restore into another store and a recovery each start one.' }
+        timeline: { type: string, description: 'The timeline that was accepted. Creating a store, restoring into a different store, and recovering a store each start a new timeline.' }
         revision: { type: integer }
         clusters: { $ref: '#/components/schemas/Strings' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
@@ -2292,19 +2464,19 @@ components:
           type: object
           additionalProperties: false
           properties:
-            validFor: { type: string, description: 'How long the token can be used: from 1s to 168h, 1h by default.' }
-            replace: { type: boolean, description: 'Issue the token although an agent of the cluster is connected. That agent is revoked when the token is used.' }
+            validFor: { type: string, description: 'How long the token is valid, from 1s to 168h. Defaults to 1h.' }
+            replace: { type: boolean, description: 'Issues the token even if an agent is already connected for the cluster. That agent is revoked when the token is used.' }
     AddClusterRequest:
       type: object
       additionalProperties: false
       properties:
-        cluster: { $ref: '#/components/schemas/Cluster', description: 'The record. Its default network is the name of the cluster.' }
+        cluster: { $ref: '#/components/schemas/Cluster', description: 'The cluster record. Its `network` defaults to the cluster''s name.' }
         spec:
           type: object
           additionalProperties: false
           properties:
-            validFor: { type: string, description: 'How long the token can be used: from 1s to 168h, 1h by default.' }
-            replace: { type: boolean, description: 'Issue the token although an agent of the cluster is connected. That agent is revoked when the token is used.' }
+            validFor: { type: string, description: 'How long the token is valid, from 1s to 168h. Defaults to 1h.' }
+            replace: { type: boolean, description: 'Issues the token even if an agent is already connected for the cluster. That agent is revoked when the token is used.' }
     SharedTokenRequest:
       type: object
       required: [spec]
@@ -2317,19 +2489,19 @@ components:
           properties:
             provider: { $ref: '#/components/schemas/Name' }
             labels: { $ref: '#/components/schemas/Labels' }
-            trustDomainSuffix: { type: string, description: 'Each site has the trust domain of its name below this one. The default is the suffix of global names, such as mesh.internal.' }
-            validFor: { type: string, description: 'How long the token can be used: from 1s to 2160h, 168h by default.' }
+            trustDomainSuffix: { type: string, description: 'Each cluster''s trust domain is the cluster''s name followed by this suffix. Defaults to the suffix of global names, such as mesh.internal.' }
+            validFor: { type: string, description: 'How long the token is valid, from 1s to 2160h. Defaults to 168h.' }
     JoinToken:
       type: object
       required: [cluster, token, expiresAt]
       additionalProperties: false
       properties:
-        cluster: { type: string, description: 'The cluster, provider/cluster, or provider/* for a shared token.' }
+        cluster: { type: string, description: 'The cluster, as provider/cluster, or provider/* for a shared token.' }
         id: { type: string, description: 'The ID of a shared token.' }
-        token: { type: string, description: 'The token. It ends with the fingerprint by which the agent authenticates the hub.' }
+        token: { type: string, description: 'The token. It ends with the fingerprint that the agent uses to authenticate the hub.' }
         expiresAt: { type: string, format: date-time }
-        script: { type: string, description: 'The shell script for the site. It contains the token.' }
-        registered: { type: boolean, description: 'Whether the request has registered the cluster.' }
+        script: { type: string, description: 'The shell script to run against the cluster. It contains the token.' }
+        registered: { type: boolean, description: 'Whether this request registered the cluster.' }
         warnings: { $ref: '#/components/schemas/Warnings' }
     SharedToken:
       type: object
@@ -2345,30 +2517,34 @@ components:
       type: object
       additionalProperties: false
       description: >-
-        The changes of its cluster's record that an installer may make. It may always change ipFamilies,
-        istio.revision and istio.pathNormalization.
+        The fields of its cluster record that an installer may change. An installer may always change `ipFamilies`,
+        `istio.revision` and `istio.pathNormalization`.
       properties:
         fields:
           type: array
           items: { type: string }
-          description: 'Fields of the record, such as zone, gateways or istio.version. A version is allowed only if the record has one that is not newer.'
+          description: >-
+            The writable fields of the cluster record, such as zone, gateways or istio.version. An installer may change
+            istio.version only if the record already has a version, and may not lower it.
         gatewayCIDRs:
           type: array
           items: { type: string }
-          description: "The ranges in which the record's gateways may get new addresses. They also bound the field gateways."
+          description: >-
+            The IP ranges within which the installer may assign new gateway addresses. These ranges also apply if
+            `fields` includes gateways.
     JoinRequest:
       type: object
       required: [cluster, key, reason, address, since]
       additionalProperties: false
-      description: 'An agent that the hub refuses unless an admin approves it.'
+      description: 'A request from an agent that can''t join until an admin approves it.'
       properties:
-        cluster: { type: string, description: provider/cluster }
-        key: { type: string, description: "The fingerprint of the agent's key, which its log shows too." }
+        cluster: { type: string, description: 'The cluster, as provider/cluster.' }
+        key: { type: string, description: 'The fingerprint of the agent''s key. The agent also prints it in its log.' }
         reason: { type: string, description: 'Why the hub refuses the agent.' }
         address: { type: string, description: 'The address from which the request came.' }
         since: { type: string, format: date-time }
-        sharedToken: { type: string, description: 'The ID of its shared token.' }
-        nameTaken: { type: boolean, description: 'Whether it has a shared token, and the name of a registered cluster.' }
+        sharedToken: { type: string, description: 'The ID of the shared token that the agent used.' }
+        nameTaken: { type: boolean, description: 'Whether the agent used a shared token with the name of a cluster that is already registered.' }
         denied: { type: boolean }
     Invitation:
       type: object
@@ -2380,30 +2556,30 @@ components:
       type: object
       required: [id, address, role, leader, reachable, revision, lag, format]
       additionalProperties: false
-      description: A node of the store.
+      description: A node in the store's Raft configuration.
       properties:
         id: { type: string }
-        address: { type: string, description: 'The address at which the other members reach it.' }
+        address: { type: string, description: 'The address at which the other members reach this member.' }
         role:
           type: string
           enum: [voter, read-replica]
-          description: 'The role. A new member is a read replica until it has caught up.'
+          description: 'The member''s role. A new member is a read replica until it has caught up.'
         leader: { type: boolean }
-        reachable: { type: boolean, description: 'Whether it answered. If it did not, the fields below are absent.' }
-        missing: { type: string, description: 'Why it can''t serve.' }
-        revision: { type: integer, description: 'The last revision that it has applied.' }
-        lag: { type: integer, description: 'The number of log entries that it has not applied yet.' }
-        format: { type: integer, description: 'The newest log format that its release can read.' }
+        reachable: { type: boolean, description: 'Whether the member responded. If it did not, the remaining fields are omitted.' }
+        missing: { type: string, description: 'Why the member can''t serve requests.' }
+        revision: { type: integer, description: 'The last revision that the member has applied.' }
+        lag: { type: integer, description: 'The number of log entries that the member has not applied yet.' }
+        format: { type: integer, description: 'The newest log format that the member''s release can read.' }
     Lease:
       type: object
       required: [holder, duration]
       additionalProperties: false
-      description: 'The right to be the only client that does something.'
+      description: 'A time-limited lock that one client holds at a time.'
       properties:
         name: { type: string, readOnly: true }
-        holder: { type: string, description: 'The holder. Each process needs a name of its own.' }
+        holder: { type: string, description: 'The holder''s name. Each process must use a unique name.' }
         duration: { type: string, description: 'How long the lease lasts, from 1s to 24h.' }
-        token: { type: integer, readOnly: true, description: 'The revision at which the lease was granted. Each grant has a greater one.' }
+        token: { type: integer, readOnly: true, description: 'A fencing token: the revision at which the lease was granted. It increases with every grant.' }
         grantedAt: { type: string, format: date-time, readOnly: true }
         expiresAt: { type: string, format: date-time, readOnly: true, description: 'When the lease expires, if it is not renewed.' }
     Rollback:
@@ -2411,71 +2587,77 @@ components:
       required: [to]
       additionalProperties: false
       properties:
-        to: { type: [integer, string], description: 'A revision, or a time (RFC 3339).' }
+        to: { type: [integer, string], description: 'The point to roll back to: a revision, or a time in RFC 3339 format.' }
     RolloutStrategy:
       type: object
       required: [waves]
       additionalProperties: false
-      description: 'In which waves clusters get a change, and the conditions for the next wave.'
+      description: 'Defines the waves in which clusters receive a change, and the conditions for starting the next wave.'
       properties:
         waves:
           type: array
-          description: 'The affected clusters that no wave chooses form a last wave.'
+          description: 'The waves, in order. Affected clusters that no wave selects form an additional, final wave.'
           items:
             type: object
             additionalProperties: false
             properties:
-              percent: { type: integer, minimum: 1, maximum: 100, description: 'The share of the affected clusters that has the change after this wave.' }
-              clusters: { $ref: '#/components/schemas/Strings', description: 'Clusters by name: provider/cluster.' }
-              matchLabels: { type: object, additionalProperties: { type: string }, description: 'Clusters that have all of these labels.' }
-        soak: { type: string, description: 'How long each wave is watched after it has confirmed the change, such as 10m.' }
+              percent: { type: integer, minimum: 1, maximum: 100, description: 'The cumulative percentage of the affected clusters that have the change after this wave.' }
+              clusters: { $ref: '#/components/schemas/Strings', description: 'Selects clusters by name, as provider/cluster.' }
+              matchLabels: { type: object, additionalProperties: { type: string }, description: 'Selects the clusters that have all of these labels.' }
+        soak: { type: string, description: 'How long to observe each wave after its clusters have acknowledged the change, such as 10m.' }
         description: { type: string, description: 'The purpose of the change.' }
-        timeout: { type: string, default: 10m, description: 'A connected cluster that has not confirmed after this time has failed.' }
-        maxFailures: { type: integer, default: 0, description: 'How many clusters may fail without a rollback.' }
+        timeout: { type: string, default: 10m, description: 'How long a connected cluster may take to acknowledge the change before it counts as failed.' }
+        maxFailures: { type: integer, default: 0, description: 'The number of clusters that may fail before the rollout is rolled back.' }
         absent:
           type: object
           additionalProperties: false
-          description: 'The policy for clusters that are not connected.'
+          description: 'How to handle clusters that are not connected.'
           properties:
-            policy: { type: string, enum: [wait, skip, late], default: wait, description: 'The wave waits for it, goes on without it, or counts it as failed after the timeout.' }
-            waitFor: { type: integer, description: 'With the policy wait, a wave goes on without absent clusters once so many have confirmed.' }
-            after: { type: string, default: 2m, description: 'How long a cluster may take to reconnect before it is absent.' }
+            policy: { type: string, enum: [wait, skip, late], default: wait, description: 'With `wait`, the wave waits for an absent cluster. With `skip`, it continues without the cluster. With `late`, the cluster counts as failed after the timeout.' }
+            waitFor: { type: integer, description: 'With the policy `wait`, a wave continues without its absent clusters once this many clusters have acknowledged the change.' }
+            after: { type: string, default: 2m, description: 'How long a cluster may be disconnected before it counts as absent.' }
         metric:
           type: object
           required: [query]
           additionalProperties: false
           description: 'A Prometheus query whose values must stay in a range while a wave soaks.'
           properties:
-            query: { type: string, description: 'PromQL. $clusters stands for a regular expression of the clusters that have the change, without their providers.' }
-            min: { type: number, description: 'The lowest value that is acceptable.' }
-            max: { type: number, description: 'The highest value that is acceptable.' }
+            query: { type: string, description: 'The PromQL query. $clusters expands to a regular expression that matches the names (without providers) of the clusters that have the change.' }
+            min: { type: number, description: 'The minimum acceptable value.' }
+            max: { type: number, description: 'The maximum acceptable value.' }
     RunningRollouts:
       type: array
       items: { type: string }
-      description: 'The rollouts that were delivering some of the operations of the write already. These operations change nothing.'
+      description: >-
+        The rollouts that were already delivering some of this write's operations. Those operations have no further
+        effect.
     RolloutStep:
       type: object
       required: [wave, clusters]
       additionalProperties: false
-      description: 'Clusters that get the change together. A wave has several steps if some of its clusters depend on others.'
+      description: >-
+        A set of clusters that receive the change together. A wave is split into several steps if some of its clusters
+        depend on others.
       properties:
-        wave: { type: integer, description: 'Counts from 1.' }
+        wave: { type: integer, description: 'The wave''s number, starting at 1.' }
         clusters:
           $ref: '#/components/schemas/Strings'
-          description: 'Each is provider/cluster, or a name in clusterGroups. The list of all rollouts only counts more than three.'
+          description: >-
+            The clusters, each as provider/cluster or as the name of an entry in `clusterGroups`. In the list of all
+            rollouts, more than three clusters are shown only as a count.
         required:
           type: object
           additionalProperties: { $ref: '#/components/schemas/Strings' }
-          description: 'By phase, the clusters without which the rollout never goes on, because clients in other steps need them.'
-        startRevision: { type: integer, description: 'The revision from which the clusters get the change.' }
-        rollbackRevision: { type: integer, description: 'The revision from which they no longer do.' }
+          description: 'The clusters that the rollout never skips, because clients in other steps depend on them. Keyed by phase.'
+        startRevision: { type: integer, description: 'The revision at which the clusters start to receive the change.' }
+        rollbackRevision: { type: integer, description: 'The revision at which the change is rolled back on these clusters.' }
     Rollout:
       type: object
       required: [name, createdAt, changes, strategy, phase, since, steps, reached, events]
       additionalProperties: false
       properties:
         name: { type: string }
-        by: { type: string, description: 'Who has started it.' }
+        by: { type: string, description: 'Who started the rollout.' }
         createdAt: { type: string, format: date-time }
         changes:
           type: array
@@ -2486,16 +2668,16 @@ components:
             properties:
               method: { type: string, enum: [POST, PUT, DELETE] }
               path: { type: string }
-              object: { type: object, description: 'The object to write, until the rollout ends.' }
+              object: { type: object, description: 'The object to write. Present only until the rollout ends.' }
         strategy: { $ref: '#/components/schemas/RolloutStrategy' }
         phase: { type: string, enum: [Progressing, Soaking, Paused, RollingBack, Succeeded, RolledBack, Superseded] }
         since: { type: string, format: date-time, description: 'The time of the last event.' }
-        reason: { type: string, description: 'Why it is paused, rolled back or superseded.' }
+        reason: { type: string, description: 'Why the rollout was paused, rolled back or superseded.' }
         steps: { type: array, items: { $ref: '#/components/schemas/RolloutStep' } }
-        reached: { type: integer, description: 'How many of the steps get the change.' }
+        reached: { type: integer, description: 'The number of steps that the change has been released to.' }
         events:
           type: array
-          description: 'The latest 100, oldest first.'
+          description: 'The latest 100 events, oldest first.'
           items:
             type: object
             required: [action, revision, at]
@@ -2506,10 +2688,10 @@ components:
               at: { type: string, format: date-time }
               by: { type: string }
               reason: { type: string }
-        message: { type: string, description: 'The reason why an active rollout waits. Lists leave it out.' }
+        message: { type: string, description: 'What an active rollout is waiting for. Omitted in lists.' }
         clusters:
           type: object
-          description: 'The clusters that have got the change of an active rollout, by their names in the steps. Lists leave them out.'
+          description: 'The clusters that an active rollout has reached, keyed by the names used in `steps`. Omitted in lists.'
           additionalProperties:
             type: object
             required: [sync, health]
@@ -2520,8 +2702,11 @@ components:
               evidence:
                 type: string
                 enum: [proxies, istiod, acknowledgment]
-                description: 'How far the confirmation reaches: the agent has checked the proxies, the agent has read the objects back from istiod, or istiod or an installer has acknowledged them.'
-        warnings: { $ref: '#/components/schemas/Strings', description: 'The warnings of the write that has started it.' }
+                description: >-
+                  How thoroughly delivery was verified. `proxies`: the agent checked the proxies. `istiod`: the agent
+                  read the objects back from istiod. `acknowledgment`: istiod or an installer only acknowledged the
+                  objects.
+        warnings: { $ref: '#/components/schemas/Strings', description: 'The warnings from the write that started the rollout.' }
         running: { $ref: '#/components/schemas/RunningRollouts' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
     FoundObject:
@@ -2532,7 +2717,7 @@ components:
         path: { type: string }
         kind: { type: string }
         description: { type: string }
-        absence: { type: string, enum: [InRollout, Deleted], description: 'Why the store has no object at the path. A stored object lacks this field.' }
+        absence: { type: string, enum: [InRollout, Deleted], description: 'Why the object is not in the store. Omitted for stored objects.' }
     Table:
       type: object
       required: [columns, rows]
@@ -2540,14 +2725,14 @@ components:
       properties:
         columns:
           type: array
-          description: 'The columns. A page without rows has none.'
+          description: 'The columns. Empty if the page has no rows.'
           items:
             type: object
             required: [name]
             additionalProperties: false
             properties:
               name: { type: string, description: 'The heading, such as Host.' }
-              wide: { type: boolean, description: 'Narrow tables leave the column out.' }
+              wide: { type: boolean, description: 'Whether the column is shown only in wide output.' }
         rows:
           type: array
           description: 'The objects, ordered by path.'
@@ -2557,8 +2742,8 @@ components:
             additionalProperties: false
             properties:
               path: { type: string, description: 'The path of the object.' }
-              cells: { type: array, description: 'The items of each column, such as the ports of a service.', items: { type: array, items: { type: string } } }
-              state: { type: string, description: 'The state of a cluster, or the worst state of an intent on any cluster. An intent that concerns no cluster has none.' }
+              cells: { type: array, description: 'A list of values for each column, such as a service''s ports.', items: { type: array, items: { type: string } } }
+              state: { type: string, description: 'The cluster''s state, or the intent''s worst state on any cluster. Omitted for an intent that affects no cluster.' }
         silentMembers: { $ref: '#/components/schemas/SilentMembers' }
     AuditEntry:
       type: object
@@ -2567,7 +2752,7 @@ components:
       properties:
         revision: { type: integer }
         at: { type: string, format: date-time }
-        by: { type: string, description: 'Who made the change. It is absent if the server did not authenticate callers.' }
+        by: { type: string, description: 'Who made the change. Omitted if authentication was disabled.' }
         path: { type: string }
         effect: { type: string, enum: [created, replaced, deleted] }
     HistoryEntry:
@@ -2577,10 +2762,10 @@ components:
       properties:
         revision: { type: integer }
         at: { type: string, format: date-time }
-        by: { type: string, description: 'Like in the audit.' }
+        by: { type: string, description: 'Who made the change. Omitted if authentication was disabled.' }
         path: { type: string }
         effect: { type: string, enum: [created, replaced, deleted] }
-        before: { type: object, description: 'The object before the change, if it existed. A rollback takes its resourceVersion.' }
+        before: { type: object, description: 'The object before the change, if it existed. To roll back to this version, specify its resourceVersion.' }
         after: { type: object, description: 'The object after the change, if it still exists.' }
     ObjectRef:
       type: object
@@ -2598,7 +2783,7 @@ components:
       properties:
         objects:
           type: array
-          description: 'The objects that the write would change, as far as the caller may read them.'
+          description: 'The objects that the write would change, limited to those that the caller may read.'
           items:
             type: object
             required: [path, effect]
@@ -2608,7 +2793,9 @@ components:
               effect: { type: string, enum: [created, replaced, deleted] }
         documents:
           type: array
-          description: 'The documents that contain these objects, as YAML. The text is empty if the document does not exist.'
+          description: >-
+            The documents that contain these objects, as YAML. `before` or `after` is empty if the document does not
+            exist at that point.
           items:
             type: object
             required: [name, before, after]
@@ -2619,13 +2806,13 @@ components:
               after: { type: string }
         traffic:
           type: array
-          description: 'The effects of the write on calls. It is empty if nobody calls differently.'
+          description: 'The write''s effects on calls. Empty if no call changes.'
           items: { $ref: '#/components/schemas/TrafficChange' }
-        needsConfirmation: { $ref: '#/components/schemas/Strings', description: 'The effects for which the write is refused unless it has confirm=true.' }
-        notes: { $ref: '#/components/schemas/Strings', description: 'The effects that belong to no declared call: other ports of the pods that close or open, and services whose identity other clusters do not check.' }
+        needsConfirmation: { $ref: '#/components/schemas/Strings', description: 'The effects that cause the write to be rejected unless it is sent with confirm=true.' }
+        notes: { $ref: '#/components/schemas/Strings', description: 'Effects that are not tied to a declared call: other pod ports that open or close, and services whose identity other clusters can''t verify.' }
         drains:
           type: array
-          description: 'The services whose open connections end, because proxies replace their listeners.'
+          description: 'The services whose open connections would be closed, because proxies replace their listeners.'
           items:
             type: object
             required: [intent, host, clusters, text]
@@ -2633,8 +2820,8 @@ components:
             properties:
               intent: { type: string, description: 'The path of the service.' }
               host: { type: string }
-              clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the service.' }
-              text: { type: string, description: 'The same in one sentence, with the reason.' }
+              clusters: { $ref: '#/components/schemas/Strings', description: 'The affected clusters that run the service.' }
+              text: { type: string, description: 'A one-sentence summary, including the reason.' }
         steps: { type: array, items: { $ref: '#/components/schemas/RolloutStep' }, description: 'The steps of the rollout that the write would start.' }
         running: { $ref: '#/components/schemas/RunningRollouts' }
         revision: { type: integer, description: 'The revision on which the preview is based.' }
@@ -2645,7 +2832,7 @@ components:
             required: [cluster, added, changed, removed]
             additionalProperties: false
             properties:
-              cluster: { type: string, description: 'provider/cluster, or the name of one of the clusterGroups if more than three clusters change alike.' }
+              cluster: { type: string, description: 'The cluster, as provider/cluster. If more than three clusters have identical changes, the name of an entry in `clusterGroups`.' }
               added: { type: array, items: { $ref: '#/components/schemas/Manifest' } }
               changed:
                 type: array
@@ -2657,11 +2844,11 @@ components:
                     kind: { type: string }
                     namespace: { type: string }
                     name: { type: string }
-                    patch: { type: object, description: 'A JSON merge patch (RFC 7396). After 512 KiB of a preview it is left out, added objects have only their names, and a warning says so.' }
+                    patch: { type: object, description: 'A JSON merge patch (RFC 7396). Once a preview exceeds 512 KiB, patches are omitted, added objects contain only their names, and the response includes a warning.' }
               removed: { type: array, items: { $ref: '#/components/schemas/ObjectRef' } }
               delivery:
                 type: object
-                description: 'Present if the cluster would receive its objects through another channel.'
+                description: 'Present if the cluster''s delivery channel would change.'
                 required: [from, to]
                 additionalProperties: false
                 properties:
@@ -2671,21 +2858,23 @@ components:
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
     ClusterGroups:
       type: array
-      description: 'The answer says the same of all clusters in a group, and has the name of the group in the place of theirs.'
+      description: >-
+        Named groups of clusters. If the same information applies to many clusters, the response uses a group's name
+        instead of listing the clusters.
       items:
         type: object
         required: [name, clusters]
         additionalProperties: false
         properties:
-          name: { type: string, description: 'A description such as "300 clusters with tier=shop", which is unique in the answer.' }
-          clusters: { $ref: '#/components/schemas/Strings', description: 'The members, each as provider/cluster.' }
+          name: { type: string, description: 'A descriptive name that is unique within the response, such as "300 clusters with tier=shop".' }
+          clusters: { $ref: '#/components/schemas/Strings', description: 'The group''s clusters, each as provider/cluster.' }
     Traffic:
       type: object
       required: [nodes, calls]
       additionalProperties: false
       properties:
         nodes: { type: array, items: { $ref: '#/components/schemas/TrafficNode' } }
-        note: { type: string, description: 'Which configuration the graph shows. It is missing if the clusters have confirmed the current one.' }
+        note: { type: string, description: 'Explains which configuration the graph shows. Omitted if the clusters have acknowledged the current configuration.' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         drawing:
           type: object
@@ -2697,16 +2886,18 @@ components:
             required: [from, to, host, port, protocol, intent, ways]
             additionalProperties: false
             properties:
-              from: { type: string, description: 'The id of the calling node.' }
+              from: { type: string, description: 'The ID of the calling node.' }
               identity: { type: string, description: 'The identity of the callers: namespace/account, or namespace/* for any service account.' }
-              to: { type: string, description: 'The id of the called node.' }
-              host: { type: string, description: 'The name by which the service is called. For per-cluster names it begins with {cluster}.{provider}.' }
+              to: { type: string, description: 'The ID of the called node.' }
+              host: { type: string, description: 'The host name that callers use. For per-cluster names, it starts with {cluster}.{provider}.' }
               port: { type: integer }
               protocol: { type: string }
               intent: { type: string, description: 'The path of the intent that describes the service.' }
               ways:
                 type: array
-                description: 'How the service is called. Callers on different clusters may do it in different ways.'
+                description: >-
+                  How the calls are routed, secured and authorized. There are several entries if this differs between
+                  the callers' clusters.
                 items: { $ref: '#/components/schemas/TrafficWay' }
     TrafficNode:
       type: object
@@ -2717,49 +2908,54 @@ components:
         kind:
           type: string
           enum: [app, anyApp, plaintext, outside, host]
-          description: 'An app of a group; all apps that are not declared as clients; workloads without a sidecar; callers outside the mesh; or a service outside the mesh.'
+          description: >-
+            The node's type. `app`: an app in a group. `anyApp`: all apps that are not declared as clients. `plaintext`:
+            workloads without a sidecar. `outside`: callers outside the mesh. `host`: an external service.
         name: { type: string }
         group: { type: string, description: 'The path of the app''s group.' }
-        clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters where the app calls or is called, or the name of one of the clusterGroups.' }
+        clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters on which the app makes or serves calls, or the name of an entry in `clusterGroups`.' }
     TrafficWay:
       type: object
       required: [clusters, possible, summary]
       additionalProperties: false
       properties:
-        clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the callers, or the name of one of the clusterGroups.' }
+        clusters: { $ref: '#/components/schemas/Strings', description: 'The callers'' clusters, or the name of an entry in `clusterGroups`.' }
         possible: { type: boolean, description: 'Whether any call succeeds.' }
-        summary: { $ref: '#/components/schemas/Strings', description: 'The rest in words, such as "GET /items is allowed".' }
+        summary: { $ref: '#/components/schemas/Strings', description: 'A human-readable summary of the other fields, such as "GET /items is allowed".' }
         problems: { $ref: '#/components/schemas/Strings', description: 'Why calls are not possible.' }
         access:
           type: array
-          description: 'The permissions of callers. There are several elements if this depends on the cluster of the service.'
+          description: >-
+            The callers' permissions. There are several entries if the permissions differ between the serving clusters.
           items:
             type: object
             required: [allow]
             additionalProperties: false
             properties:
-              clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the service, named as in a share.' }
+              clusters: { $ref: '#/components/schemas/Strings', description: 'The serving clusters, named as in `routes[].shares[].clusters`.' }
               allow: { type: array, items: { $ref: '#/components/schemas/TrafficPermission' } }
               deny: { type: array, items: { $ref: '#/components/schemas/TrafficPermission' } }
               audit:
                 type: object
                 required: [allow]
                 additionalProperties: false
-                description: 'The permissions that dry-run policies, such as those of authorization `audit`, would give if they were enforced. It is absent if they would refuse no call.'
+                description: >-
+                  The permissions that dry-run policies, such as those from `authorization: audit`, would grant if they
+                  were enforced. Omitted if they would refuse no call.
                 properties:
                   allow: { type: array, items: { $ref: '#/components/schemas/TrafficPermission' } }
                   deny: { type: array, items: { $ref: '#/components/schemas/TrafficPermission' } }
         routes:
           type: array
-          description: 'Where the calls go. The first route that matches a call decides.'
+          description: 'Where the calls go. The first matching route applies.'
           items:
             type: object
             additionalProperties: false
             properties:
-              rule: { type: string, description: 'The path of the routing rule, if one decides.' }
-              when: { $ref: '#/components/schemas/Strings', description: 'A call has to match one of these.' }
+              rule: { type: string, description: 'The path of the route object that applies, if any.' }
+              when: { $ref: '#/components/schemas/Strings', description: 'The route''s match conditions. A call must meet at least one.' }
               redirect: { type: boolean }
-              byName: { type: boolean, description: 'The caller chooses one of the clusters, by a per-cluster name.' }
+              byName: { type: boolean, description: 'Whether the caller selects one of the clusters by using a per-cluster name.' }
               shares:
                 type: array
                 items:
@@ -2767,35 +2963,41 @@ components:
                   required: [weight, clusters, tls]
                   additionalProperties: false
                   properties:
-                    weight: { type: integer, description: 'The share of the calls in percent.' }
+                    weight: { type: integer, description: 'The percentage of the calls.' }
                     version: { $ref: '#/components/schemas/StringMap' }
                     clusters:
                       type: array
-                      description: 'The clusters in the order in which they are used: the next element counts only when all instances of those before it fail. The caller''s own cluster is called own. The name of one of the clusterGroups stands for its members, apart from the caller''s cluster and those of earlier elements.'
+                      description: >-
+                        The destination clusters in failover order. An element is used only when all instances in the
+                        earlier elements have failed. `own` means the caller's own cluster. The name of an entry in
+                        `clusterGroups` stands for that group's clusters, except the caller's cluster and the clusters
+                        in earlier elements.
                       items: { $ref: '#/components/schemas/Strings' }
-                    tls: { type: string, enum: [MUTUAL, SIMPLE, NONE], description: 'The TLS that the mesh opens.' }
-                    refused: { type: boolean, description: 'The service refuses these calls, although it accepts others: without mutual TLS they have no identity.' }
-        gateways: { type: array, description: 'The gateways that calls may pass.', items: { type: string, enum: [eastwest, ingress, egress] } }
-        decidedBy: { $ref: '#/components/schemas/Strings', description: 'The policies of Istio resources and generators without which the access would be another one.' }
+                    tls: { type: string, enum: [MUTUAL, SIMPLE, NONE], description: 'The kind of TLS that the mesh originates.' }
+                    refused: { type: boolean, description: 'Whether the service refuses this share of the calls although it accepts others, because calls without mutual TLS have no identity.' }
+        gateways: { type: array, description: 'The gateways that calls may pass through.', items: { type: string, enum: [eastwest, ingress, egress] } }
+        decidedBy: { $ref: '#/components/schemas/Strings', description: 'The policies from IstioResources and generators that change the callers'' access.' }
         notEvaluated: { $ref: '#/components/schemas/TrafficUnevaluated' }
     TrafficUnevaluated:
       type: array
-      description: 'The objects whose effect on the calls is not known. The other members hold only apart from these.'
+      description: >-
+        The objects whose effect on the calls can't be evaluated. The other fields don't take these objects into
+        account.
       items:
         type: object
         required: [text]
         additionalProperties: false
         properties:
-          intent: { type: string, description: 'The path of the intent that gives the object, if the caller may read it.' }
+          intent: { type: string, description: 'The path of the intent that the object comes from, if the caller may read it.' }
           text: { type: string, description: 'The name of the object and its possible effect.' }
     TrafficPermission:
       type: object
       additionalProperties: false
-      description: 'Calls that match all of these. Without any member it is every call.'
+      description: 'Describes the calls that match all of these fields. An empty object matches every call.'
       properties:
         methods: { $ref: '#/components/schemas/Strings' }
         paths: { $ref: '#/components/schemas/Strings' }
-        users: { $ref: '#/components/schemas/Strings', description: 'Issuer and subject of the tokens, one of which is needed.' }
+        users: { $ref: '#/components/schemas/Strings', description: 'The accepted tokens, by issuer and subject. A call must present one of them.' }
         when:
           type: array
           items:
@@ -2815,28 +3017,30 @@ components:
         to: { $ref: '#/components/schemas/TrafficNode' }
         host: { type: string }
         port: { type: integer }
-        clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the callers, or the name of one of the clusterGroups.' }
+        clusters: { $ref: '#/components/schemas/Strings', description: 'The callers'' clusters, or the name of an entry in `clusterGroups`.' }
         identity: { type: string, description: 'The identity of the callers: namespace/account, or namespace/* for any service account.' }
         effect:
           type: string
           enum: [possible, impossible, different, stillPossible, notEvaluated]
-          description: 'The effect on the calls. With stillPossible, they succeed although the intents no longer allow them.'
+          description: >-
+            The effect on the calls. `stillPossible` means that the calls succeed even though the intents no longer
+            allow them.
         notEvaluated: { $ref: '#/components/schemas/TrafficUnevaluated' }
-        aspects: { type: array, description: 'The respects in which the calls differ, if they stay possible.', items: { type: string, enum: [access, routes, security] } }
-        now: { $ref: '#/components/schemas/Strings', description: 'The facts that hold only after the change.' }
-        before: { $ref: '#/components/schemas/Strings', description: 'The facts that held only before the change, or why the calls become impossible.' }
-        text: { type: string, description: 'The change in words.' }
+        aspects: { type: array, description: 'The aspects of the calls that change, if the calls remain possible.', items: { type: string, enum: [access, routes, security] } }
+        now: { $ref: '#/components/schemas/Strings', description: 'Statements that are true only after the change.' }
+        before: { $ref: '#/components/schemas/Strings', description: 'Statements that were true only before the change, or the reasons why the calls become impossible.' }
+        text: { type: string, description: 'A human-readable description of the change.' }
     Verdict:
       type: string
       enum: [allowed, refused, unknown]
-      description: 'Whether a call succeeds. It is also unknown if only some of the calls are refused.'
+      description: 'Whether the call succeeds. The verdict is also `unknown` if some calls are refused and others are not.'
     Cause:
       type: string
-      description: 'The reason for a verdict. A hop that merely passes the call on has none.'
+      description: 'The reason for a verdict. Omitted for a hop that only forwards the call.'
       enum:
-        [Client, Peer, SharedIdentity, Open, Audit, NotAClient, NoAccessPoint, Denied, ClientNotPlaced, ServiceNotPlaced, UnknownName,
+        [Client, Peer, SharedIdentity, Open, Audit, NotAClient, NoMatchingRule, Denied, ClientNotPlaced, ServiceNotPlaced, UnknownName,
          OutOfScope, SidecarScope, NoGateway, NoGatewayRoute, NoEndpoints, Aborted, Redirected, TLSMode, Identity, BypassesWaypoint, Quarantined, RawPolicy,
-         Outdated, DependsOnRequest, NeedsToken, Condition, NotEvaluated, UndeclaredHost, NotConfirmed, UnknownRevision, TooManyClusters,
+         Outdated, DependsOnRequest, NeedsToken, Condition, NotEvaluated, UndeclaredHost, NotAcknowledged, UnknownRevision, TooManyClusters,
          NoDNSCapture, NoReadyPod, NoKubernetesService, WrongPort, GatewayDown, NoSidecar, DifferentRoots, TrustDomain, ServiceAccount,
          ProxyOutOfSync, ForeignPolicy, WrongLabels, CAExpired, Misconfigured]
     Outcome:
@@ -2846,81 +3050,83 @@ components:
       properties:
         verdict: { $ref: '#/components/schemas/Verdict' }
         cause: { $ref: '#/components/schemas/Cause' }
-        message: { type: string, description: 'The reason in words.' }
-        decidedBy: { type: string, description: 'The path of the intent, Istio resource or cluster that decides, if the caller may read it.' }
-        fix: { type: string, description: 'The command or edit that helps.' }
+        message: { type: string, description: 'A human-readable explanation.' }
+        decidedBy: { type: string, description: 'The path of the intent, IstioResource or cluster that determines the verdict, if the caller may read it.' }
+        fix: { type: string, description: 'A suggested command or edit.' }
     Hop:
       type: object
       required: [kind, cluster, verdict, message]
       additionalProperties: false
       properties:
-        kind: { type: string, enum: [name, route, gateway, tls, policy], description: 'The step of the call.' }
-        cluster: { type: string, description: 'The cluster whose configuration or facts decide.' }
+        kind: { type: string, enum: [name, route, gateway, tls, policy], description: 'The stage of the call that this hop describes.' }
+        cluster: { type: string, description: 'The cluster whose configuration or facts determine this hop''s verdict.' }
         verdict: { $ref: '#/components/schemas/Verdict' }
         cause: { $ref: '#/components/schemas/Cause' }
-        message: { type: string, description: 'The reason in words.' }
-        decidedBy: { type: string, description: 'The path of the intent, Istio resource or cluster that decides, if the caller may read it.' }
-        fix: { type: string, description: 'The command or edit that helps.' }
+        message: { type: string, description: 'A human-readable explanation.' }
+        decidedBy: { type: string, description: 'The path of the intent, IstioResource or cluster that determines the verdict, if the caller may read it.' }
+        fix: { type: string, description: 'A suggested command or edit.' }
     Explanation:
       type: object
       required: [client, cluster, host, port, protocol, verdict, message, destinations, clusters]
       additionalProperties: false
       properties:
         client: { type: string, description: 'The app, as PROJECT/GROUP/APP.' }
-        identity: { type: string, description: 'Its namespace and service account, or * for an account that no intent states.' }
-        cluster: { type: string, description: 'The cluster of the client.' }
-        service: { type: string, description: 'The path of the service or external service. An undeclared host has none.' }
+        identity: { type: string, description: 'The app''s namespace and service account. The service account is * if no intent specifies it.' }
+        cluster: { type: string, description: 'The client''s cluster.' }
+        service: { type: string, description: 'The path of the service or external service. Omitted for an undeclared host.' }
         host: { type: string, description: 'The global name of the service, or the host outside the mesh.' }
         port: { type: integer, description: 'The called port.' }
         protocol: { type: string, description: 'The protocol of the port.' }
-        method: { type: string, description: 'The method, if proxies see it.' }
-        path: { type: string, description: 'The path, if proxies see it.' }
+        method: { type: string, description: 'The HTTP method, if proxies can see it.' }
+        path: { type: string, description: 'The request path, if proxies can see it.' }
         verdict: { $ref: '#/components/schemas/Verdict' }
         cause: { $ref: '#/components/schemas/Cause' }
-        message: { type: string, description: 'The reason in words.' }
-        decidedBy: { type: string, description: 'The path of the intent, Istio resource or cluster that decides, if the caller may read it.' }
-        fix: { type: string, description: 'The command or edit that helps.' }
-        document: { type: string, description: 'A document in YAML with which the intents would allow the call. It has only new objects.' }
+        message: { type: string, description: 'A human-readable explanation.' }
+        decidedBy: { type: string, description: 'The path of the intent, IstioResource or cluster that determines the verdict, if the caller may read it.' }
+        fix: { type: string, description: 'A suggested command or edit.' }
+        document: { type: string, description: 'A YAML document that would allow the call if you applied it. It contains only new objects.' }
         destinations:
           type: array
-          description: 'The ways that the call may take.'
+          description: 'The destinations that the call may reach.'
           items:
             type: object
             required: [hops]
             additionalProperties: false
             properties:
-              cluster: { type: string, description: 'The cluster of the service. It is absent if the call reaches none.' }
-              alike: { type: integer, description: 'The number of further clusters with an equal configuration.' }
-              version: { type: object, additionalProperties: { type: string }, description: 'The labels of the pods that a routing rule chooses.' }
-              failover: { type: boolean, description: 'The cluster gets the call only if nearer ones fail.' }
-              hops: { type: array, items: { $ref: '#/components/schemas/Hop' }, description: 'The steps in order. They may end at one that refuses.' }
-        omitted: { type: integer, description: 'The number of further clusters that the call may reach.' }
+              cluster: { type: string, description: 'The serving cluster. Omitted if the call reaches no cluster.' }
+              alike: { type: integer, description: 'The number of additional clusters with an equivalent configuration.' }
+              version: { type: object, additionalProperties: { type: string }, description: 'The labels of the pods that a route selects.' }
+              failover: { type: boolean, description: 'Whether the cluster receives the call only if nearer clusters fail.' }
+              hops: { type: array, items: { $ref: '#/components/schemas/Hop' }, description: 'The hops, in order. The list may stop at a hop that refuses the call.' }
+        omitted: { type: integer, description: 'The number of additional clusters that the call may reach but that are not listed.' }
         clusters:
           type: array
-          description: "The configuration by which each cluster was judged, the client's first."
+          description: 'The configuration against which each cluster was evaluated, starting with the client''s cluster.'
           items:
             type: object
             required: [cluster, revision, current, health]
             additionalProperties: false
             properties:
-              cluster: { type: string, description: provider/cluster }
-              revision: { type: integer, description: 'The revision that it has confirmed, or 0.' }
-              current: { type: boolean, description: 'It has its current configuration.' }
-              message: { type: string, description: 'Why its configuration is unknown. It is judged by the intents then.' }
+              cluster: { type: string, description: 'The cluster, as provider/cluster.' }
+              revision: { type: integer, description: 'The revision that the cluster has acknowledged, or 0.' }
+              current: { type: boolean, description: 'Whether the cluster has its current configuration.' }
+              message: { type: string, description: 'Why the cluster''s configuration is unknown. In that case, the cluster is evaluated against the latest intents.' }
               health: { $ref: '#/components/schemas/HealthCondition' }
         pending:
           type: object
-          description: 'The outcome once all clusters have the stored intents and the running rollouts. It is absent if these alter nothing.'
+          description: >-
+            The outcome once all clusters have received the stored intents and the running rollouts. Omitted if nothing
+            would change.
           required: [verdict, message, hops]
           additionalProperties: false
           properties:
             verdict: { $ref: '#/components/schemas/Verdict' }
             cause: { $ref: '#/components/schemas/Cause' }
-            message: { type: string, description: 'The reason in words.' }
-            decidedBy: { type: string, description: 'The path of the intent, Istio resource or cluster that decides, if the caller may read it.' }
-            fix: { type: string, description: 'The command or edit that helps.' }
+            message: { type: string, description: 'A human-readable explanation.' }
+            decidedBy: { type: string, description: 'The path of the intent, IstioResource or cluster that determines the verdict, if the caller may read it.' }
+            fix: { type: string, description: 'A suggested command or edit.' }
             hops: { type: array, items: { $ref: '#/components/schemas/Hop' }, description: 'The hops that change.' }
-        notes: { $ref: '#/components/schemas/Strings', description: 'Assumptions and limits of the answer.' }
+        notes: { $ref: '#/components/schemas/Strings', description: 'Assumptions and limitations that apply to this explanation.' }
     Callers:
       type: object
       required: [service, host, callers]
@@ -2937,16 +3143,16 @@ components:
             required: [client, clusters, port, verdict, message]
             additionalProperties: false
             properties:
-              client: { type: string, description: 'The app, as PROJECT/GROUP/APP, or * for the apps of other namespaces.' }
-              identity: { type: string, description: 'Its namespace and service account.' }
-              clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the app, or the name of one of the clusterGroups.' }
+              client: { type: string, description: 'The app, as PROJECT/GROUP/APP, or * for apps in other namespaces.' }
+              identity: { type: string, description: 'The app''s namespace and service account.' }
+              clusters: { $ref: '#/components/schemas/Strings', description: 'The app''s clusters, or the name of an entry in `clusterGroups`.' }
               port: { type: integer, description: 'The called port.' }
               verdict: { $ref: '#/components/schemas/Verdict' }
               cause: { $ref: '#/components/schemas/Cause' }
-              message: { type: string, description: 'The reason in words.' }
-              decidedBy: { type: string, description: 'The path of the intent, Istio resource or cluster that decides, if the caller may read it.' }
-              fix: { type: string, description: 'The command or edit that helps.' }
-              pending: { $ref: '#/components/schemas/Outcome', description: 'The outcome after the pending changes, if it is another one.' }
+              message: { type: string, description: 'A human-readable explanation.' }
+              decidedBy: { type: string, description: 'The path of the intent, IstioResource or cluster that determines the verdict, if the caller may read it.' }
+              fix: { type: string, description: 'A suggested command or edit.' }
+              pending: { $ref: '#/components/schemas/Outcome', description: 'The outcome after the pending changes, if it differs.' }
     Outage:
       type: object
       required: [cluster, services, calls]
@@ -2964,11 +3170,11 @@ components:
             properties:
               intent: { type: string }
               host: { type: string }
-              clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters where the service still runs, or the name of one of the clusterGroups. Without any, it is lost.' }
-              text: { type: string, description: 'The loss in one sentence.' }
+              clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters on which the service still runs, or the name of an entry in `clusterGroups`. If empty, the service becomes unavailable.' }
+              text: { type: string, description: 'A one-sentence summary of the impact.' }
         calls:
           type: array
-          description: 'The impact on calls from other clusters that this one answers.'
+          description: 'The impact on the calls that this cluster serves for other clusters.'
           items:
             type: object
             required: [from, host, port, clusters, effect, to, text]
@@ -2977,13 +3183,16 @@ components:
               from: { $ref: '#/components/schemas/TrafficNode' }
               host: { type: string }
               port: { type: integer }
-              clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the callers, or the name of one of the clusterGroups.' }
+              clusters: { $ref: '#/components/schemas/Strings', description: 'The callers'' clusters, or the name of an entry in `clusterGroups`.' }
               effect:
                 type: string
                 enum: [fail, someFail, failOver, stay]
-                description: 'All fail; some fail; clusters answer them that did not before; or those answer them that already answer a part.'
-              to: { $ref: '#/components/schemas/Strings', description: 'The clusters that answer the calls then, named as in a share of the graph.' }
-              text: { type: string, description: 'The loss in one sentence.' }
+                description: >-
+                  The effect on the calls. `fail`: all calls fail. `someFail`: some calls fail. `failOver`: the calls
+                  move to clusters that did not serve them before. `stay`: the calls move to clusters that already serve
+                  some of them.
+              to: { $ref: '#/components/schemas/Strings', description: 'The clusters that serve the calls instead, named as in the traffic graph''s `shares[].clusters`.' }
+              text: { type: string, description: 'A one-sentence summary of the impact.' }
     Manifest:
       type: object
       required: [apiVersion, kind, metadata]
@@ -3002,11 +3211,13 @@ components:
         items: { type: array, items: { $ref: '#/components/schemas/Manifest' } }
     ProjectObjects:
       type: object
-      description: "The objects that come only from one project's intents, without Secrets. This is not a bundle, and can't be installed."
+      description: >-
+        The objects that are generated exclusively from one project's intents, excluding Secrets. This is not a bundle,
+        and can't be installed.
       required: [cluster, project, objects]
       additionalProperties: false
       properties:
-        cluster: { type: string, description: provider/cluster }
+        cluster: { type: string, description: 'The cluster, as provider/cluster.' }
         project: { type: string }
         objects: { type: array, items: { $ref: '#/components/schemas/Manifest' } }
     BundleRevision:
@@ -3016,8 +3227,8 @@ components:
       properties:
         revision: { type: integer, description: 'The revision at which the bundle changed.' }
         at: { type: string, format: date-time }
-        hash: { type: string, description: 'The ETag that the bundle has had since, as JSON.' }
-        objects: { type: integer, description: 'The number of its objects.' }
+        hash: { type: string, description: 'The ETag of the bundle''s JSON representation from this revision on.' }
+        objects: { type: integer, description: 'The number of objects in the bundle.' }
     BundleReport:
       type: object
       required: [revision, hash]
@@ -3027,7 +3238,7 @@ components:
         hash: { type: string, maxLength: 200, description: 'The ETag of the bundle.' }
         objects:
           type: array
-          description: 'Objects that are not listed count as applied.'
+          description: 'Per-object results. Objects that are not listed are considered applied.'
           items:
             type: object
             required: [kind, name, state]
@@ -3037,12 +3248,14 @@ components:
               namespace: { type: string }
               name: { type: string }
               state: { type: string, enum: [Applied, Failed, Deleted] }
-              message: { type: string, description: 'Why it failed.' }
-              pending: { type: boolean, description: 'With the state Failed: the object only waits for its waypoint.' }
+              message: { type: string, description: 'Why the object failed.' }
+              pending: { type: boolean, description: 'Set together with the state Failed if the object is only waiting for its waypoint.' }
         repairs: { $ref: '#/components/schemas/Repairs' }
     Repairs:
       type: array
-      description: 'The objects that somebody changed or deleted in the cluster during the last day, and that were restored. The store keeps the first ten, which are the newest.'
+      description: >-
+        The objects that were changed or deleted in the cluster during the last day, and then restored. List the newest
+        first, because the store keeps only the first ten.
       items:
         type: object
         required: [kind, name, at]
@@ -3051,23 +3264,23 @@ components:
           kind: { type: string }
           namespace: { type: string }
           name: { type: string }
-          message: { type: string, description: 'How it was changed, and by which tool.' }
-          at: { type: string, format: date-time, description: 'The time of the repair, by the clock of the cluster.' }
+          message: { type: string, description: 'How the object was changed, and by which tool.' }
+          at: { type: string, format: date-time, description: 'When the object was repaired, according to the cluster''s clock.' }
     InstallerReport:
       type: object
       required: [state, revision, at, failed, objects]
       additionalProperties: false
-      description: 'The last report of the agent or installer that applies the bundle. It is missing if there is none.'
+      description: 'The latest report from the agent or installer that applies the bundle. Omitted if there has been no report.'
       properties:
-        state: { type: string, enum: [Rejected, Pending, InSync], description: 'Pending means that the bundle has changed since, that objects wait for a waypoint, or that there is an error.' }
-        error: { type: string, description: 'Why the agent can''t apply any object now.' }
+        state: { type: string, enum: [Rejected, Pending, InSync], description: 'Pending means that the bundle has changed since the report, that objects are waiting for a waypoint, or that `error` is set.' }
+        error: { type: string, description: 'Why the agent currently can''t apply any objects.' }
         repairs: { $ref: '#/components/schemas/Repairs' }
         revision: { type: integer, description: 'The store revision of the bundle.' }
-        at: { type: string, format: date-time, description: 'When this was reported. A report without news renews the time once an hour.' }
+        at: { type: string, format: date-time, description: 'When the report was received. If nothing changes, this time is refreshed once an hour.' }
         failed: { type: integer, description: 'The number of objects that could not be applied or deleted.' }
         objects:
           type: array
-          description: 'The first of these objects, as far as the caller may know of them.'
+          description: 'The first of the failed objects, limited to those that the caller may see.'
           items:
             type: object
             required: [kind, name]
@@ -3077,38 +3290,39 @@ components:
               namespace: { type: string }
               name: { type: string }
               message: { type: string }
-              pending: { type: boolean, description: 'The object only waits for its waypoint.' }
+              pending: { type: boolean, description: 'Whether the object is only waiting for its waypoint.' }
     AgentReport:
       type: object
       required: [version, revision, at, istiods, objects, used, unused]
       additionalProperties: false
       description: |
-        The last report of the cluster's agent: the objects that its istiods really use. An istiod
-        acknowledges everything, even objects that it drops. The report is missing if the cluster has no agent.
+        The latest report from the cluster's agent, which shows the objects that the cluster's istiods actually use. An
+        acknowledgment from istiod is not sufficient, because istiod also acknowledges objects that it drops. Omitted if
+        the cluster has no agent.
       properties:
         version: { type: string, description: 'The version of the agent.' }
-        refusal: { type: string, description: 'Why the hub refuses the stream of the agent, although it accepts its certificate.' }
-        clockSkewSeconds: { type: integer, description: "The agent's clock minus the hub's, in whole minutes." }
-        onlyRelays: { type: boolean, description: 'The agent has no permissions in the API server of the cluster, and applies no objects there.' }
+        refusal: { type: string, description: 'Why the hub refuses the agent''s stream even though the agent''s certificate is valid.' }
+        clockSkewSeconds: { type: integer, description: 'The agent''s clock minus the hub''s clock, in seconds, with a resolution of one minute.' }
+        onlyRelays: { type: boolean, description: 'Whether the agent only relays xDS, because it has no permissions to apply objects in the cluster''s API server.' }
         revision: { type: integer, description: 'The store revision of the configuration that the report is about.' }
-        at: { type: string, format: date-time, description: 'When this was reported. A report without news renews the time once an hour, and new numbers of proxies once a minute.' }
+        at: { type: string, format: date-time, description: 'When the report was received. If nothing changes, this time is refreshed once an hour. Changed proxy counts refresh it at most once a minute.' }
         istiods:
           type: array
-          description: 'The istiods that the agent could ask.'
+          description: 'The istiods that the agent was able to query.'
           items:
             type: object
             required: [name, version, proxies, syncedProxies]
             additionalProperties: false
             properties:
               name: { type: string }
-              version: { type: string, description: 'Its release.' }
-              proxies: { type: integer, description: 'The number of proxies that are connected to it.' }
-              syncedProxies: { type: integer, description: 'The number of these proxies that have its newest configuration.' }
-        objects: { type: integer, description: 'The number of objects that the istiods were sent.' }
-        used: { type: integer, description: 'The number of objects that all istiods use as they were sent, 0 if the agent could ask none.' }
+              version: { type: string, description: 'The istiod''s release.' }
+              proxies: { type: integer, description: 'The number of proxies that are connected to this istiod.' }
+              syncedProxies: { type: integer, description: 'The number of connected proxies that have this istiod''s latest configuration.' }
+        objects: { type: integer, description: 'The number of objects that were sent to the istiods.' }
+        used: { type: integer, description: 'The number of objects that all istiods use unchanged. It is 0 if the agent could not query any istiod.' }
         unused:
           type: array
-          description: 'The first twenty of the others, as far as the caller may know of them.'
+          description: 'The first twenty objects that are not used as sent, limited to those that the caller may see.'
           items:
             type: object
             required: [kind, name, state]
@@ -3121,13 +3335,13 @@ components:
                 type: string
                 enum: [Dropped, Shadowed]
                 description: >-
-                  Dropped: istiod ignores the object, or a part of it. Shadowed: it uses an object of the same name
-                  from another source, such as the cluster's own API server.
+                  Dropped: istiod ignores all or part of the object. Shadowed: istiod uses an object with the same name
+                  from another source, such as the cluster's API server.
               message: { type: string, description: 'The reason, and the fix.' }
-        surplus: { type: integer, description: 'The number of objects of Meshwright that an istiod has although the configuration does not.' }
-        surplusObjects:
+        extraneous: { type: integer, description: 'The number of extraneous objects: Meshwright objects that an istiod has, but that are not in the cluster''s configuration.' }
+        extraneousObjects:
           type: array
-          description: 'The first twenty of them, if the caller may read the bundle.'
+          description: 'The first twenty extraneous objects, if the caller may read the bundle.'
           items:
             type: object
             required: [kind, name]
@@ -3136,22 +3350,24 @@ components:
               kind: { type: string }
               namespace: { type: string }
               name: { type: string }
-              message: { type: string, description: 'Its source, and the fix.' }
+              message: { type: string, description: 'Where the object comes from, and how to fix it.' }
         dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'Whether sidecars, ztunnels or both are connected to the istiods.' }
-        heldBack: { type: string, description: 'Why the agent keeps an older configuration. It is missing if the agent has the current one.' }
-        hold:
+        pauseReason: { type: string, description: 'Why the agent has paused updates and keeps an older configuration. Omitted if the agent has the current configuration.' }
+        pausedUpdate:
           type: object
-          description: 'The effect of an update that the agent holds back until an admin accepts it.'
+          description: 'The effect of the update that the agent has paused until an admin accepts it.'
           required: [timeline, created, replaced, deleted, objects]
           additionalProperties: false
           properties:
-            timeline: { type: string, description: 'The timeline of the store that has sent the update.' }
+            timeline: { type: string, description: 'The timeline of the store that sent the update.' }
             created: { type: integer, description: 'The number of objects that the update would create.' }
             replaced: { type: integer }
             deleted: { type: integer }
             objects:
               type: array
-              description: 'The first twenty of these objects, if the caller may read the whole bundle. Authorization policies come first.'
+              description: >-
+                The first twenty affected objects, if the caller may read the whole bundle. Authorization policies are
+                listed first.
               items:
                 type: object
                 required: [effect, kind, name]
@@ -3161,8 +3377,8 @@ components:
                   kind: { type: string }
                   namespace: { type: string }
                   name: { type: string }
-        ackError: { type: string, description: 'Why the istiods have not acknowledged the configuration to the agent. It is missing if they have.' }
-        readError: { type: string, description: 'Why the agent could not ask an istiod which objects it uses. It is missing if it could ask all, or is not told to ask any.' }
+        ackError: { type: string, description: 'Why the istiods have not acknowledged the configuration to the agent. Omitted if they have acknowledged it.' }
+        readError: { type: string, description: 'Why the agent could not query an istiod for the objects that it uses. Omitted if all queries succeeded, or if the agent is not configured to query istiod.' }
     Event:
       type: object
       required: [revision, path, type]
@@ -3187,11 +3403,13 @@ components:
       required: [type]
       additionalProperties: false
       properties:
-        type: { type: string, description: group/Kind }
+        type: { type: string, description: 'The resource type, as group/Kind.' }
         state:
           type: string
           enum: [Rejected, Unverified, Pending, Sent, InSync]
-          description: 'The state of the current version, in the words of the status of an intent. The types of a connection leave it out.'
+          description: >-
+            The state of the current version, with the same meaning as in an intent's status. Omitted in the
+            per-connection list of types.
         wanted: { type: string, description: 'The version that the cluster should have.' }
         sent: { $ref: '#/components/schemas/VersionAt' }
         acknowledged: { $ref: '#/components/schemas/VersionAt' }
@@ -3207,18 +3425,27 @@ components:
       type: object
       required: [state]
       additionalProperties: false
-      description: 'Whether a cluster has its configuration, or the part of it that belongs to an intent or a rollout.'
+      description: >-
+        Whether a cluster has its configuration, or the part of the configuration that belongs to an intent or a
+        rollout.
       properties:
         state:
           type: string
           enum: [Quarantined, Rejected, Unverified, Incomplete, Pending, Sent, Disconnected, NeverSeen, Unknown, InSync, Planned, Retired]
           description: |
-            Quarantined: an admin has shut the cluster out. Rejected: the cluster rejects or ignores a part of the configuration.
-            Unverified: nothing shows that the istiod behind the agent has it, or that the bundle was applied.
-            Incomplete: a part could not be generated. Pending: the cluster has not confirmed it yet. Sent: it is pending, and has left the hub.
-            Disconnected: the cluster is not connected. NeverSeen: it never was.
-            Planned: the cluster is planned, and is not connected. Retired: an admin has retired it.
-            Unknown: this node has not built the configuration yet, or the history no longer tells. InSync: the cluster has confirmed it.
+            - Quarantined: an admin has quarantined the cluster.
+            - Rejected: the cluster rejects or ignores part of the configuration.
+            - Unverified: there is no evidence that istiod has received the configuration from the agent, or that the
+              bundle was applied.
+            - Incomplete: part of the configuration could not be generated.
+            - Pending: the cluster has not acknowledged the configuration yet.
+            - Sent: the hub has sent the configuration, but the cluster has not acknowledged it yet.
+            - Disconnected: the cluster is not connected.
+            - NeverSeen: the cluster has never connected.
+            - Unknown: this node has not built the configuration yet, or the history no longer has the information.
+            - InSync: the cluster has acknowledged the configuration.
+            - Planned: the cluster is marked as planned, and is not connected.
+            - Retired: an admin has retired the cluster.
         message: { type: string, description: 'The reason for the state.' }
     HealthCondition:
       type: object
@@ -3230,8 +3457,10 @@ components:
           type: string
           enum: [Degraded, Progressing, Unknown, Healthy]
           description: |
-            Degraded: calls fail, or bypass a policy. Progressing: pods are starting, or proxies are receiving a change.
-            Unknown: facts are missing or old, or an object applies whose effect the hub does not know. Healthy: all checks pass.
+            - Degraded: calls fail, or bypass a policy.
+            - Progressing: pods are starting, or proxies are receiving a change.
+            - Unknown: facts are missing or stale, or the hub can't evaluate an object that applies.
+            - Healthy: all checks pass.
         reason: { type: string, description: 'The checks that cause the state, separated by commas.' }
         message: { type: string, description: "A summary of these checks. The cluster's diagnosis has the details." }
     Connectivity: { type: string, enum: [Connected, Disconnected, NeverSeen] }
@@ -3240,7 +3469,7 @@ components:
       required: [types]
       additionalProperties: false
       properties:
-        types: { type: integer, description: 'The number of resource types whose current version is not acknowledged. A bundle that its installer has not applied as a whole counts as one.' }
+        types: { type: integer, description: 'The number of resource types whose current version has not been acknowledged. A bundle that the installer has not fully applied counts as one type.' }
         oldestRevision: { type: integer, description: 'The store revision of the oldest version that is not acknowledged.' }
     IntentProblem:
       type: object
@@ -3252,7 +3481,9 @@ components:
     SilentMembers:
       type: array
       items: { type: string }
-      description: 'Members that did not answer. The status of clusters that are connected to them may be incomplete.'
+      description: >-
+        The members that did not respond. The status of the clusters that are connected to these members may be
+        incomplete.
     ClusterFinding:
       type: object
       required: [level, check, message, intent]
@@ -3261,28 +3492,33 @@ components:
         level:
           type: string
           enum: [Error, Progressing, Unknown, Warning, Info]
-          description: 'Error: calls fail, or get around a policy. Unknown: a fact is missing or old. Warning: calls may fail later, or take a longer way. Progressing: it should go away by itself. Info: it is normal, such as an app without pods.'
+          description: >-
+            Error: calls fail, or bypass a policy. Unknown: a fact is missing or stale. Warning: calls may fail later,
+            or take a longer path. Progressing: the condition should resolve by itself. Info: the condition is normal,
+            such as an app without pods.
         check: { type: string, description: 'The name of the check, such as DNSCapture.' }
         message: { type: string }
         fix: { type: string }
-        intent: { type: string, description: "The path of the intent that needs the fact, or of the cluster's record." }
+        intent: { type: string, description: 'The path of the intent or cluster record that the finding affects.' }
     Diagnosis:
       type: object
       required: [cluster, sync, health, findings]
       additionalProperties: false
       properties:
-        cluster: { type: string, description: provider/cluster }
+        cluster: { type: string, description: 'The cluster, as provider/cluster.' }
         sync: { $ref: '#/components/schemas/SyncCondition' }
         health: { $ref: '#/components/schemas/HealthCondition' }
-        reportedAt: { type: string, format: date-time, description: 'When the agent last confirmed the facts. Without news, that is stored once an hour.' }
-        findings: { type: array, items: { $ref: '#/components/schemas/ClusterFinding' }, description: 'The worst first.' }
+        reportedAt: { type: string, format: date-time, description: 'When the agent last reported the facts. If nothing changes, this time is refreshed once an hour.' }
+        findings: { type: array, items: { $ref: '#/components/schemas/ClusterFinding' }, description: 'The findings, most severe first.' }
         hidden: { type: integer, description: 'The number of findings about intents that the caller may not read.' }
         facts:
           type: object
-          description: "The agent's observations, for callers who may read the cluster's bundle. Fields that are false or empty are left out."
+          description: >-
+            The agent's observations. Present only for callers who may read the cluster's bundle. Fields that are false
+            or empty are omitted.
           properties:
-            meshes: { type: array, items: { type: object }, description: 'The release and the mesh configuration of the istiods. Equal ones appear once.' }
-            kubernetes: { type: object, description: "The istiods' pods, the SHA-256 fingerprints of the root certificates, the localities of the nodes, and the namespaces, pods and Services of the intents." }
+            meshes: { type: array, items: { type: object }, description: 'Each istiod''s release and mesh configuration, without duplicates.' }
+            kubernetes: { type: object, description: 'The istiod pods, the root certificates'' SHA-256 fingerprints, the Kubernetes nodes'' localities, and the namespaces, pods and Services that the intents refer to.' }
             errors: { type: array, items: { type: string }, description: 'Why some facts are missing.' }
     Analysis:
       type: object
@@ -3304,32 +3540,32 @@ components:
               name: { type: string }
               message: { type: string }
               intent: { type: string, description: 'The path of the intent that the object comes from.' }
-              clusters: { type: array, items: { type: string }, description: 'The clusters on which it is wrong, each as provider/cluster, or the name of one of the clusterGroups.' }
+              clusters: { type: array, items: { type: string }, description: 'The affected clusters, each as provider/cluster or as the name of an entry in `clusterGroups`.' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
-        leftOut: { type: integer, description: 'How many clusters were not analyzed, because there are too many objects. Analyze them one by one.' }
+        leftOut: { type: integer, description: 'The number of clusters that were skipped because there are too many objects. Analyze these clusters individually.' }
     ClusterStatus:
       type: object
       required: [cluster, sync, health, revision, delivery, connectivity, connections, types, lag, problems, warnings]
       additionalProperties: false
       properties:
         silentMembers: { $ref: '#/components/schemas/SilentMembers' }
-        cluster: { type: string, description: provider/cluster }
+        cluster: { type: string, description: 'The cluster, as provider/cluster.' }
         sync: { $ref: '#/components/schemas/SyncCondition' }
         health: { $ref: '#/components/schemas/HealthCondition' }
-        revision: { type: integer, description: 'The store revision at which the configuration of the cluster last changed, or the revision at which the node started, if that is later.' }
+        revision: { type: integer, description: 'The store revision at which the cluster''s configuration last changed, or the revision at which the node started, whichever is later.' }
         delivery: { type: string, enum: [xds, bundle, both] }
         connectivity: { $ref: '#/components/schemas/Connectivity' }
         since: { type: string, format: date-time }
-        viaAgent: { type: boolean, description: "Whether an agent is connected. The acknowledgments in types are then the agent's, and its report has the state of istiod." }
+        viaAgent: { type: boolean, description: 'Whether an agent is connected. If so, the acknowledgments in `types` come from the agent, and `agent` shows the state of istiod.' }
         connections:
           type: array
           items:
             type: object
             required: [since, types]
-            description: 'One open connection. The client itself reports its identity.'
+            description: 'An open connection. The identity is self-reported by the client.'
             properties:
-              member: { type: string, description: 'The node that the client is connected to, by its address in the list of members.' }
-              confirmedRevision: { type: integer, description: 'The revision of the last configuration that this istiod had exactly.' }
+              member: { type: string, description: 'The address of the node that the client is connected to, as shown in the list of members.' }
+              acknowledgedRevision: { type: integer, description: 'The revision of the last configuration that this istiod fully acknowledged.' }
               since: { type: string, format: date-time }
               types: { type: array, items: { $ref: '#/components/schemas/TypeStatus' } }
         types: { type: array, items: { $ref: '#/components/schemas/TypeStatus' } }
@@ -3338,8 +3574,9 @@ components:
         refusals:
           type: array
           description: >-
-            The xDS connections that the hub has refused since the cluster was last connected: the latest for each reason, with verified
-            clients first. Refusals never change the state, and a node forgets them when it restarts.
+            The xDS connections that the hub has refused since the cluster was last connected. The list has the latest
+            attempt for each reason, with verified clients first. Refused connections never change the cluster's state,
+            and the list is cleared when the node restarts.
           items:
             type: object
             required: [at, reason, address, verified]
@@ -3349,20 +3586,22 @@ components:
               reason: { type: string, description: 'Why the connection was refused, and what to do.' }
               address: { type: string, description: 'The address of the client.' }
               member: { type: string, description: 'The node that refused the connection.' }
-              verified: { type: boolean, description: 'Whether the client had a credential of the cluster. Otherwise, it could be anybody.' }
-        joinRequests: { type: array, items: { $ref: '#/components/schemas/JoinRequest' }, description: 'The agents of the cluster that the hub refuses.' }
-        ignoredFields: { type: array, items: { type: string }, description: "The fields that were ignored in the installer's last write of the record, and that still have a different value." }
+              verified: { type: boolean, description: 'Whether the client presented one of the cluster''s credentials. If not, the client could be anyone.' }
+        joinRequests: { type: array, items: { $ref: '#/components/schemas/JoinRequest' }, description: 'The cluster''s agents that the hub has not allowed to join.' }
+        ignoredFields: { type: array, items: { type: string }, description: 'The fields that were ignored in the installer''s last write of the cluster record, and whose stored value still differs from the installer''s.' }
         pending:
           type: object
-          required: [confirmedRevision]
+          required: [acknowledgedRevision]
           additionalProperties: false
-          description: 'The changes from the last configuration that the cluster has confirmed to the current one. It is missing if there are none.'
+          description: >-
+            The changes between the last configuration that the cluster acknowledged and its current configuration.
+            Omitted if there are none.
           properties:
-            confirmedRevision: { type: integer, description: 'The bundle of this revision has the confirmed objects. It is 0 if the cluster has confirmed none.' }
+            acknowledgedRevision: { type: integer, description: 'The revision of the last configuration that the cluster acknowledged, or 0 if it has acknowledged none.' }
             message: { type: string, description: 'Why the changes are unknown.' }
-            intents: { $ref: '#/components/schemas/Strings', description: 'The paths of the intents whose objects differ, as far as the caller may know of them. A service stands for its clients and routes.' }
-            calls: { type: array, items: { $ref: '#/components/schemas/TrafficChange' }, description: 'How the changes of these intents affect calls from and to the cluster.' }
-            tooManyCalls: { type: boolean, description: 'The calls are left out, because there are too many to compare.' }
+            intents: { $ref: '#/components/schemas/Strings', description: 'The paths of the intents whose objects have changed, limited to those that the caller may see. Changes to clients and routes are listed under their service.' }
+            calls: { type: array, items: { $ref: '#/components/schemas/TrafficChange' }, description: 'How the pending changes affect calls from and to the cluster.' }
+            tooManyCalls: { type: boolean, description: 'Whether `calls` is omitted because there are too many calls to compare.' }
             clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         lag: { $ref: '#/components/schemas/Lag' }
         problems: { type: array, items: { $ref: '#/components/schemas/IntentProblem' } }
@@ -3373,11 +3612,11 @@ components:
         findings:
           type: array
           items: { $ref: '#/components/schemas/ClusterFinding' }
-          description: 'The findings about the facts of a cluster that has an agent, as in its diagnosis.'
+          description: 'The findings from the facts that the cluster''s agent reports, as in the cluster''s diagnosis.'
         dnsNames:
           type: array
           items: { $ref: '#/components/schemas/DNSNameStatus' }
-          description: 'The external names that lead to the cluster, if the server itself publishes them: at most one page.'
+          description: 'The external names that resolve to the cluster, if the hub publishes them itself. Limited to one page.'
     IntentStatus:
       type: object
       required: [path, revision, clusters, warnings]
@@ -3387,12 +3626,14 @@ components:
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         path: { type: string }
         revision: { type: integer }
-        message: { type: string, description: 'Why no cluster, or no cluster of the callers, gets anything.' }
+        message: { type: string, description: 'Why the intent produces no configuration for any cluster, or for any of the callers'' clusters.' }
         deleted:
           type: object
           required: [revision, at]
           additionalProperties: false
-          description: 'The deletion of the intent. The status then lists only the clusters on which the intent is still in force.'
+          description: >-
+            Present if the intent was deleted. The status then lists only the clusters on which the intent is still in
+            effect.
           properties:
             revision: { type: integer }
             at: { type: string, format: date-time }
@@ -3400,7 +3641,9 @@ components:
         sameService:
           type: array
           items: { type: string }
-          description: 'The paths of the other services that describe the same Kubernetes Service. Objects that the service has only once are generated from all of them.'
+          description: >-
+            The paths of the other services that describe the same Kubernetes Service. Objects that these services share
+            are generated from all of them.
         clusters:
           type: array
           items:
@@ -3408,14 +3651,16 @@ components:
             required: [cluster, sync, health, objects, problems]
             additionalProperties: false
             properties:
-              cluster: { type: string, description: 'provider/cluster, or a name in clusterGroups.' }
+              cluster: { type: string, description: 'The cluster, as provider/cluster, or the name of an entry in `clusterGroups`.' }
               sync: { $ref: '#/components/schemas/SyncCondition' }
               health: { $ref: '#/components/schemas/HealthCondition' }
-              findings: { type: array, items: { $ref: '#/components/schemas/ClusterFinding' }, description: 'The findings that concern the intent. A group of clusters has none.' }
-              offline: { type: boolean, description: 'The cluster is Disconnected or NeverSeen. It is set only with skipOffline=true.' }
-              stillInForce:
+              findings: { type: array, items: { $ref: '#/components/schemas/ClusterFinding' }, description: 'The findings that affect the intent. Omitted for a group of clusters.' }
+              offline: { type: boolean, description: 'Whether the cluster is Disconnected or NeverSeen. Set only with skipOffline=true.' }
+              stillInEffect:
                 type: array
-                description: 'Earlier objects of the intent, whose removal the cluster has not confirmed.'
+                description: >-
+                  The intent's former objects that are still in effect, because the cluster has not acknowledged their
+                  removal.
                 items: { $ref: '#/components/schemas/ObjectRef' }
               objects: { type: array, items: { $ref: '#/components/schemas/ObjectRef' } }
               problems: { type: array, items: { $ref: '#/components/schemas/IntentProblem' } }
@@ -3426,12 +3671,14 @@ components:
         dnsNames:
           type: array
           items: { $ref: '#/components/schemas/DNSNameStatus' }
-          description: 'The external names of the services at or below the path, if the server itself publishes them: at most one page.'
+          description: >-
+            The external names of the services at or below the path, if the hub publishes them itself. Limited to one
+            page.
     DNSNameStatus:
       type: object
       required: [name, records, state]
       additionalProperties: false
-      description: 'The state of an external name at its name server, which the server updates itself (RFC 2136).'
+      description: 'The state of an external name on a name server that the hub updates directly (RFC 2136).'
       properties:
         name: { type: string }
         records:
@@ -3448,9 +3695,10 @@ components:
           type: string
           enum: [Published, Pending, Failed]
           description: |
-            Published: the name server has the records. Pending: they are on their way, or the name server can't be
-            reached. Failed: the name server refuses them, or somebody else has made records of this name.
-        message: { type: string, description: 'The problem, and its fix.' }
+            Published: the name server has the records. Pending: the update is in progress, or the name server is
+            unreachable. Failed: the name server rejects the records, or someone else has created records with this
+            name.
+        message: { type: string, description: 'The problem, and how to fix it.' }
         since: { type: string, format: date-time }
     RestoreResult:
       type: object
@@ -3463,20 +3711,20 @@ components:
           required: [store, revision]
           additionalProperties: false
           properties:
-            store: { type: string, description: 'The id of the store that the backup was made from.' }
+            store: { type: string, description: 'The ID of the store that the backup was taken from.' }
             revision: { type: integer, description: 'The revision of the backup.' }
-        created: { type: integer, description: 'The number of objects that only the backup had.' }
-        replaced: { type: integer, description: 'The number of objects that were different in the backup.' }
-        deleted: { type: integer, description: 'The number of objects that the backup did not have.' }
+        created: { type: integer, description: 'The number of objects that were created, because they existed only in the backup.' }
+        replaced: { type: integer, description: 'The number of objects that were replaced, because they differed from the backup.' }
+        deleted: { type: integer, description: 'The number of objects that were deleted, because they were not in the backup.' }
         warnings: { $ref: '#/components/schemas/Strings' }
-        needsConfirmation: { $ref: '#/components/schemas/Strings', description: 'In a dry run, the effects for which the restore is refused unless it has confirm=true.' }
+        needsConfirmation: { $ref: '#/components/schemas/Strings', description: 'In a dry run, the effects that cause the restore to be rejected unless it is sent with confirm=true.' }
     FleetStatus:
       type: object
       required: [member, revision, builtRevision, objects, clusters, needsAttention]
       additionalProperties: false
       properties:
         silentMembers: { $ref: '#/components/schemas/SilentMembers' }
-        member: { type: string, description: 'The node that answers, by its address in the list of members.' }
+        member: { type: string, description: 'The address of the responding node, as shown in the list of members.' }
         revision: { type: integer }
         builtRevision: { type: integer, description: 'The revision for which the configuration of all clusters has been built.' }
         objects: { type: object, description: 'The number of objects of each kind.', additionalProperties: { type: integer } }
@@ -3489,32 +3737,32 @@ components:
             connected: { type: integer }
             disconnected: { type: integer }
             neverSeen: { type: integer }
-            behind: { type: integer, description: 'Clusters that have a lag, in whichever state.' }
+            behind: { type: integer, description: 'The number of clusters that lag behind, regardless of their state.' }
             withProblems: { type: integer }
-            needsAttention: { type: integer, description: 'Clusters that are not InSync, or are Degraded.' }
+            needsAttention: { type: integer, description: 'The number of clusters that are not InSync, or are Degraded.' }
             health: { type: object, additionalProperties: { type: integer }, description: 'The number of clusters in each health state.' }
             unknown:
               type: integer
               description: >-
-                Clusters for which this node has not built the configuration yet, because it has just started or they are new.
-                They do not count as behind or as having problems.
+                The number of clusters whose configuration this node has not built yet, because the node has just
+                started or the clusters are new. They are not counted in `behind` or `withProblems`.
         needsAttention:
           type: array
-          description: 'The first clusters that need attention: the worst states first, and then by name.'
+          description: 'The first clusters that need attention, sorted by severity and then by name.'
           items:
             type: object
             required: [cluster, sync, health, lag]
             additionalProperties: false
             properties:
-              cluster: { type: string, description: 'provider/cluster, or a name in clusterGroups.' }
+              cluster: { type: string, description: 'The cluster, as provider/cluster, or the name of an entry in `clusterGroups`.' }
               sync: { $ref: '#/components/schemas/SyncCondition' }
               health: { $ref: '#/components/schemas/HealthCondition' }
-              lag: { $ref: '#/components/schemas/Lag', description: 'A group has the largest lag of its clusters.' }
+              lag: { $ref: '#/components/schemas/Lag', description: 'For a group of clusters, the largest lag of any cluster in the group.' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         oldestUnacknowledgedRevision: { type: integer }
         orchestrators:
           type: array
-          description: 'Whether the configured orchestrators know that the node that answers is ready.'
+          description: 'The state of the responding node''s readiness notifications to each configured orchestrator.'
           items: { $ref: '#/components/schemas/OrchestratorReport' }
     FleetEvent:
       type: object
@@ -3522,7 +3770,7 @@ components:
       additionalProperties: false
       properties:
         revision: { type: integer, description: 'The revision of the store.' }
-        all: { type: boolean, description: 'Whether the event has all clusters: any other no longer exists.' }
+        all: { type: boolean, description: 'Whether this event lists all clusters. If so, any cluster that is not listed no longer exists.' }
         clusters: { type: array, items: { $ref: '#/components/schemas/ClusterState' }, description: 'The clusters whose state has changed.' }
         removed: { type: array, items: { type: string }, description: 'The clusters that no longer exist, as provider/cluster.' }
         silentMembers: { $ref: '#/components/schemas/SilentMembers' }
@@ -3530,12 +3778,12 @@ components:
       type: object
       required: [cluster, sync, health]
       additionalProperties: false
-      description: 'The state of a cluster in a line. The status of the cluster says more.'
+      description: 'A summary of a cluster''s state. See the cluster''s status for details.'
       properties:
-        cluster: { type: string, description: provider/cluster }
+        cluster: { type: string, description: 'The cluster, as provider/cluster.' }
         sync: { $ref: '#/components/schemas/SyncCondition' }
         health: { $ref: '#/components/schemas/HealthCondition' }
-        since: { type: string, format: date-time, description: 'Since when the cluster has been connected, or disconnected.' }
+        since: { type: string, format: date-time, description: 'When the cluster last connected or disconnected.' }
         region: { type: string }
         zone: { type: string }
         labels: { $ref: '#/components/schemas/Labels' }
@@ -3546,16 +3794,16 @@ components:
       required: [issuer, clientId, scopes]
       additionalProperties: false
       properties:
-        issuer: { type: string, description: 'The URL of the provider, whose discovery document has the endpoints.' }
+        issuer: { type: string, description: 'The provider''s URL. The endpoints are listed in its discovery document.' }
         clientId: { type: string, description: 'The ID of a public client, which has no secret.' }
-        scopes: { type: array, items: { type: string }, description: 'The scopes to request, as far as the provider supports them.' }
+        scopes: { type: array, items: { type: string }, description: 'The scopes to request, if the provider supports them.' }
     Caller:
       type: object
       required: [roles]
       additionalProperties: false
       properties:
-        name: { type: string, description: 'It is absent if the server does not authenticate callers.' }
-        groups: { type: array, items: { type: string }, description: 'The groups of the caller, as role bindings name them.' }
+        name: { type: string, description: 'The caller''s name. Omitted if authentication is disabled.' }
+        groups: { type: array, items: { type: string }, description: 'The caller''s groups, in the form that role bindings use.' }
         roles:
           type: array
           items:
@@ -3563,7 +3811,7 @@ components:
             required: [role]
             additionalProperties: false
             properties:
-              role: { type: string, enum: [viewer, editor, installer, edge, admin] }
+              role: { type: string, enum: [viewer, editor, installer, cluster, admin] }
               project: { type: string, description: 'The project that the role is for, or * for all.' }
               cluster: { type: string, description: 'The cluster that the role is for, as provider/cluster.' }
         expiresAt: { type: string, format: date-time, description: 'When the credential expires.' }
@@ -3573,8 +3821,8 @@ components:
       additionalProperties: false
       properties:
         name: { type: string, description: 'The URL of the orchestrator, or of the registration at EMCO.' }
-        event: { type: string, enum: [ready, stopping], description: 'The last event that the node reported. It is absent before the node was ready.' }
-        taken: { type: boolean, description: 'Whether the orchestrator has taken the event.' }
+        event: { type: string, enum: [ready, stopping], description: 'The last event that the node reported. Omitted until the node is ready.' }
+        taken: { type: boolean, description: 'Whether the orchestrator accepted the event.' }
         attempts: { type: integer, description: 'The number of attempts to report the event.' }
         at: { type: string, format: date-time, description: 'The time of the last attempt.' }
         error: { type: string, description: 'Why the last attempt failed.' }
@@ -3598,16 +3846,16 @@ components:
         detail: { type: string }
         errors:
           type: array
-          description: 'Everything that is wrong with the request.'
+          description: 'All errors that were found in the request.'
           items:
             type: object
             required: [field, message]
             additionalProperties: false
             properties:
               field: { type: string, description: 'The JSON pointer of the field in the body, a field path such as spec.clients[0].allow in a document, or ?name for a query parameter.' }
-              file: { type: string, description: 'The name of the file in the form.' }
-              line: { type: integer, description: 'The line in the stream of documents, counted from 1.' }
-              document: { type: integer, description: 'The number of the document in its stream, counted from 1.' }
+              file: { type: string, description: 'The name of the file in the multipart form.' }
+              line: { type: integer, description: 'The line number in the document stream, starting at 1.' }
+              document: { type: integer, description: 'The document''s position in its stream, starting at 1.' }
               message: { type: string }
-        outcome: { const: unknown, description: The write may or may not have been carried out. }
+        outcome: { const: unknown, description: 'Present if the write may or may not have been applied.' }
         requestId: { type: string }

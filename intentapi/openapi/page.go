@@ -20,7 +20,7 @@ var pageTemplate string
 //go:embed page.css
 var pageStyle string
 
-// PagePolicy is the Content-Security-Policy of the page: nothing but its own style.
+// PagePolicy is the page's Content-Security-Policy, which allows only the page's own inline style.
 var PagePolicy = func() string {
 	sum := sha256.Sum256([]byte(pageStyle))
 	return "default-src 'none'; style-src 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
@@ -72,7 +72,7 @@ func containsWord(list any, word string) bool {
 	return slices.Contains(items, any(word))
 }
 
-// entriesOf returns the schema of the values of a map, nil if the schema is not of a map.
+// entriesOf returns the schema of a map's values, or nil if schema does not describe a map.
 func entriesOf(schema map[string]any) any {
 	entries, _ := schema["additionalProperties"].(map[string]any)
 	if len(entries) == 0 {
@@ -81,13 +81,13 @@ func entriesOf(schema map[string]any) any {
 	return entries
 }
 
-// The document uses these two marks of Markdown.
+// These are the only two Markdown constructs that the document uses.
 var (
 	codeMark = regexp.MustCompile("`([^`]+)`")
 	boldMark = regexp.MustCompile(`\*\*([^*]+)\*\*`)
 )
 
-// formatText turns a text of the document into paragraphs.
+// formatText converts a description from the document to HTML paragraphs.
 func formatText(text any) template.HTML {
 	if text == nil {
 		return ""
@@ -95,7 +95,7 @@ func formatText(text any) template.HTML {
 	return "<p>" + template.HTML(strings.ReplaceAll(string(formatLine(text)), "\n\n", "</p>\n<p>")) + "</p>"
 }
 
-// formatLine turns a text of the document into HTML.
+// formatLine converts a description from the document to inline HTML.
 func formatLine(text any) template.HTML {
 	s, _ := text.(string)
 	s = template.HTMLEscapeString(strings.TrimSpace(s))

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestPage checks that the page has every operation and schema, that its links lead
-// somewhere, and that it loads nothing.
+// TestPage checks that the page lists every operation and schema, has no broken links, and loads no external
+// resources.
 func TestPage(t *testing.T) {
 	document, err := Load()
 	if err != nil {

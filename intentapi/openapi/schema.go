@@ -10,29 +10,30 @@ import (
 
 // Schema is a JSON schema whose references are resolved.
 //
-// [Document.Check] enforces only its form: types, properties, and required properties. Ranges
-// and enumerations are for readers, because [intent.Object.Validate] explains a wrong value better.
+// [Document.Check] enforces only the structure: types, properties, and required properties. Ranges and
+// enumerations are only documentation, because [intent.Object.Validate] produces better errors for invalid
+// values.
 type Schema struct {
 	Types         []string           `yaml:"-"` // empty: any type
 	Properties    map[string]*Schema `yaml:"-"`
 	PropertyNames []string           `yaml:"-"` // in the order of the document
 	Required      []string
-	Items         *Schema   `yaml:"-"` // of a list
-	AnyOf         []*Schema `yaml:"-"` // only in the short form, which Check is not for
+	Items         *Schema   `yaml:"-"` // the schema of a list's items
+	AnyOf         []*Schema `yaml:"-"` // used only in the short form, which Check does not validate
 
 	Description, Pattern      string
 	Enum                      []string
-	AnyCase                   []string `yaml:"x-any-case"` // like Enum, for values in upper or lower case
+	AnyCase                   []string `yaml:"x-any-case"` // like Enum, but case-insensitive
 	Default, Minimum, Maximum string
 	MaxLength                 string `yaml:"maxLength"`
 	MinItems                  string `yaml:"minItems"`
 	MinProperties             string `yaml:"minProperties"`
 	ReadOnly                  bool   `yaml:"readOnly"`
 
-	additional *Schema // of unlisted properties; nil: they are refused
+	additional *Schema // the schema of unlisted properties; if nil, they are rejected
 }
 
-// anything is the schema of every value.
+// anything is the schema that accepts every value.
 var anything = func() *Schema {
 	s := &Schema{}
 	s.additional = s
@@ -73,15 +74,15 @@ func (r schemaReader) readNamed(name string) (s *Schema, err error) {
 	if !exists {
 		return nil, fmt.Errorf("the schema %s is not in components", name)
 	}
-	r.named[name] = &Schema{} // before it is read, because it may refer to itself
+	r.named[name] = &Schema{} // register it before reading it, because it may refer to itself
 	if r.named[name], err = r.read(&definition, r.named[name]); err != nil {
 		return nil, fmt.Errorf("schema %s: %w", name, err)
 	}
 	return r.named[name], nil
 }
 
-// readReference returns the shared schema of a reference, or a copy if the reference has its own description. So
-// a schema that refers to itself must not describe that reference.
+// readReference returns the shared schema that reference points to, or a copy if the reference has its own
+// description. Therefore a recursive reference must not have a description.
 func (r schemaReader) readReference(reference, description string) (*Schema, error) {
 	shared, err := r.readNamed(strings.TrimPrefix(reference, schemaPrefix))
 	if err != nil || description == "" {

@@ -14,26 +14,26 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// The schema of a short document is that of its REST body, with the differences that its [document.Form]
-// declares. So a new field of a spec needs no change here.
+// A short document's schema is derived from the schema of its REST body, with the differences that its
+// [document.Form] declares. Adding a field to a spec therefore requires no change here.
 
-// summaries says what the documents of each kind are for.
+// summaries describes the purpose of each kind of document.
 var summaries = map[intent.Kind]string{
 	intent.KindCluster:         "A Kubernetes cluster with Istio: its labels, its network and its gateways.",
-	intent.KindProject:         "The grants and the quota of a project's editors.",
+	intent.KindProject:         "A project's grants and quota, which limit what its editors can do.",
 	intent.KindLogicalCloud:    "A namespace that several groups of a project share, as in EMCO.",
 	intent.KindGroup:           "A namespace, and the clusters on which its apps run.",
-	intent.KindTrafficGroup:    "A named set of intents within a group. Other documents create it if it is absent.",
+	intent.KindTrafficGroup:    "A named set of intents within a group. It is created automatically when another document needs it.",
 	intent.KindService:         "A service that others may call, with all its clients and routes.",
-	intent.KindClient:          "An app that may call a service, with all its access points.",
-	intent.KindAccessPoint:     "Calls that a client may make, or may not make.",
-	intent.KindRoutingRule:     "How calls of a service are routed: splits, retries, timeouts and more.",
+	intent.KindClient:          "An app that may call a service, and the calls that it may make.",
+	intent.KindAccessPoint:     "Calls that a client is allowed or forbidden to make.",
+	intent.KindRoutingRule:     "How calls to a service are routed: traffic splits, retries, timeouts and more.",
 	intent.KindExternalService: "A service outside the mesh that an app calls.",
-	intent.KindIstioResource:   "Any other Istio object, and the clusters that get it.",
-	intent.KindRoleBinding:     "A role for users and groups.",
-	intent.KindGenerator:       "A gRPC server that gives clusters objects of its own.",
-	intent.KindGeneratorResult: "The last objects of a generator for one cluster. Only an export has it.",
-	intent.KindAgentCA:         "The CA that issues the certificates of agents.",
+	intent.KindIstioResource:   "Any other Istio object, and the clusters that receive it.",
+	intent.KindRoleBinding:     "Grants a role to users and groups.",
+	intent.KindGenerator:       "An external gRPC server that generates additional objects for clusters.",
+	intent.KindGeneratorResult: "The objects that a generator last returned for one cluster. This kind appears only in exports.",
+	intent.KindAgentCA:         "The CA that issues the agents' certificates.",
 }
 
 // ShortForm returns the schema of the documents of a form.
@@ -42,19 +42,19 @@ func (d *Document) ShortForm(form *document.Form) (*Schema, error) {
 	if err != nil {
 		return nil, err
 	}
-	metadata := newObject("The name of the object and its place, and data for people and tools.")
+	metadata := newObject("The object's name, the objects that it belongs to, and descriptive data for people and tools.")
 	for _, scope := range form.Scopes {
 		metadata.add(scope.Field, &Schema{Types: []string{"string"}, Description: scope.Description, Default: scope.Default, Pattern: d.scopePattern()}, scope.Default == "")
 	}
 	d.addMetadata(metadata)
 	state := shorten(d.schemas["ObjectState"])
 	if len(form.Children()) > 0 {
-		state.add("within", &Schema{Types: []string{"object"}, additional: shorten(d.schemas["ObjectState"]), Description: "The states of the objects within this one."}, false)
+		state.add("within", &Schema{Types: []string{"object"}, additional: shorten(d.schemas["ObjectState"]), Description: "The states of the objects that this object contains."}, false)
 	}
-	state.Description = "`meshwright export` writes it. " + state.Description
+	state.Description = "Written by `meshwright export`. " + state.Description
 
 	s := newObject(summaries[form.Kind])
-	s.add("apiVersion", &Schema{Types: []string{"string"}, Enum: []string{document.APIVersion}, Description: "The version of the notation."}, true)
+	s.add("apiVersion", &Schema{Types: []string{"string"}, Enum: []string{document.APIVersion}, Description: "The version of the document format."}, true)
 	s.add("kind", &Schema{Types: []string{"string"}, Enum: []string{form.Name}, Description: "The kind of the document."}, true)
 	s.add("metadata", metadata, len(metadata.Required) > 0)
 	s.add("spec", spec, len(spec.Required) > 0)
@@ -62,7 +62,7 @@ func (d *Document) ShortForm(form *document.Form) (*Schema, error) {
 	return s, nil
 }
 
-// scopePattern matches names that slashes join.
+// scopePattern returns a pattern that matches slash-separated names.
 func (d *Document) scopePattern() string {
 	name := strings.Trim(d.schemas["Name"].Pattern, "^$")
 	return "^" + name + "(/" + name + ")*$"
@@ -102,7 +102,7 @@ func (d *Document) shortSpec(form *document.Form) (*Schema, error) {
 		s.Description = strings.TrimSpace(s.Description) + " Default: " + def.Description + "."
 		spec.add(def.Field, s, false)
 	}
-	if form.Kind == intent.KindService { // further ports have the same default
+	if form.Kind == intent.KindService { // additional ports have the same default
 		spec.Properties["ports"].Items.add("protocol", spec.Properties["protocol"], false)
 	}
 	for _, child := range form.Children() {
@@ -111,14 +111,14 @@ func (d *Document) shortSpec(form *document.Form) (*Schema, error) {
 			return nil, err
 		}
 		name := shorten(d.schemas["Name"])
-		name.Description = "The name of the entry, which is unique in its list. " + name.Description
+		name.Description = "The entry's name, which must be unique in its list. " + name.Description
 		entry.PropertyNames = slices.Insert(entry.PropertyNames, 0, "name")
 		entry.add("name", name, true)
 		d.addMetadata(entry)
-		description := entry.Description + "\n\nThe list is complete: applying the document deletes a stored entry that no document describes."
+		description := entry.Description + "\n\nApplying the document replaces the whole list: stored entries that no document describes are deleted."
 		if child.Kind == intent.KindClient {
 			entry = &Schema{AnyOf: []*Schema{name, entry}}
-			description += " An entry that is only a name may make every call."
+			description += " A client that is given only as a name is allowed to make all calls."
 		}
 		spec.add(child.List, &Schema{Types: []string{"array"}, Items: entry, Description: description}, false)
 	}
@@ -131,15 +131,17 @@ func newObject(description string) *Schema {
 
 // add adds or replaces a property.
 func (s *Schema) add(name string, property *Schema, isRequired bool) {
-	if s.Properties[name] = property; !slices.Contains(s.PropertyNames, name) {
+	s.Properties[name] = property
+	if !slices.Contains(s.PropertyNames, name) {
 		s.PropertyNames = append(s.PropertyNames, name)
 	}
-	if s.Required = slices.DeleteFunc(s.Required, func(known string) bool { return known == name }); isRequired {
+	s.Required = slices.DeleteFunc(s.Required, func(known string) bool { return known == name })
+	if isRequired {
 		s.Required = append(s.Required, name)
 	}
 }
 
-// shorten returns a deep copy of a schema, without the fields and the words that only REST has.
+// shorten returns a deep copy of s without the fields and the wording that apply only to the REST API.
 func shorten(s *Schema) *Schema {
 	if s == nil || s == anything {
 		return s
@@ -161,13 +163,12 @@ func shorten(s *Schema) *Schema {
 	return &out
 }
 
-// restWords translates descriptions. The short form has no aliases and no HTTP statuses.
+// restWords rewrites descriptions for the short form, which has no aliases and no HTTP status codes.
 var restWords = []struct {
 	pattern     *regexp.Regexp
 	replacement string
 }{
 	{regexp.MustCompile("^(Accepted aliases|`application` and|EMCO's clients also send)(.|\n)*?(\n\n|$)"), ""},
 	{regexp.MustCompile(`\s+\(4\d\d\)|\s+with 409`), ""},
-	{regexp.MustCompile(`is a 409`), "is refused"},
 	{regexp.MustCompile(`See InboundSpec`), "See the description of spec"},
 }

@@ -40,9 +40,9 @@ func expandSources() ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// formatParameters writes the parameters of an operation. A string argument is a list of names
-// in components/parameters, or a path, which stands for its variables. Other arguments are
-// ignored, so that (and CONDITION "name") makes a parameter optional.
+// formatParameters formats an operation's parameters. A string argument is either a list of names in
+// components/parameters, or a path whose variables are the parameters. Other arguments are ignored, so that
+// (and CONDITION "name") includes a parameter conditionally.
 func formatParameters(arguments ...any) string {
 	out := "parameters:"
 	add := func(name string) { out += "\n        - { $ref: '#/components/parameters/" + name + "' }" }
@@ -66,7 +66,7 @@ func formatHeaders(names ...string) string {
 	return out
 }
 
-// problemNames has the names in components/responses by HTTP status.
+// problemNames maps HTTP statuses to their names in components/responses.
 var problemNames = map[int]string{
 	400: "Malformed", 401: "Unauthorized", 403: "Forbidden", 404: "NotFound", 406: "NotAcceptable",
 	409: "Conflict", 410: "Gone", 412: "PreconditionFailed", 413: "TooLarge", 415: "UnsupportedMediaType",

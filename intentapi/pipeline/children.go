@@ -8,10 +8,10 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// pruneChildren appends operations that delete the children of replaced objects, unless they are written too. The deletions
-// need no other role than the write of their root.
+// pruneChildren appends operations that delete the children of replaced objects, unless the write includes
+// those children. The deletions require only the role for writing the replaced object.
 func pruneChildren(_ context.Context, w *write) error {
-	if len(w.Replaced) == 0 || len(w.command.Ops) == 0 { // a repeated request has no operations
+	if len(w.Replaced) == 0 || len(w.command.Ops) == 0 { // a retried request has no operations
 		return nil
 	}
 	cascades := map[intent.Path]bool{} // contains the paths of all operations
@@ -31,7 +31,8 @@ func pruneChildren(_ context.Context, w *write) error {
 	return nil
 }
 
-// listBelow returns the sorted paths of the objects below some roots, including those that only a rollout contains.
+// listBelow returns the sorted paths of the descendants of roots, including objects that exist only in a
+// rollout.
 func listBelow(st *state.State, roots []intent.Path) (paths []intent.Path) {
 	for _, root := range roots {
 		for o := range st.Children(root) {

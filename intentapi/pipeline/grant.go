@@ -14,8 +14,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/grant"
 )
 
-// preferMissingGrant returns the error for a command that the rules have rejected. Their reason could reveal the
-// hosts and groups of other projects, so a tenant's missing grant takes precedence.
+// preferMissingGrant returns the error to report for a command that the rules rejected with err. err could
+// reveal other projects' hosts and groups, so if a tenant is missing a grant, that error takes precedence.
 func (w *write) preferMissingGrant(err error) error {
 	rejection, ok := errors.AsType[*intent.Error](err)
 	if !ok || !w.command.Confined || rejection.Kind == intent.Precondition || rejection.Kind == intent.Forbidden {
@@ -24,7 +24,7 @@ func (w *write) preferMissingGrant(err error) error {
 	return cmp.Or(grant.CheckOperations(w.state, w.command.Ops), err)
 }
 
-// checkIntentGrants rejects a tenant's intents that need more than their project is granted.
+// checkIntentGrants rejects a tenant's intents that exceed their project's grants.
 func checkIntentGrants(_ context.Context, w *write) error {
 	if !w.command.Confined {
 		return nil
@@ -32,9 +32,9 @@ func checkIntentGrants(_ context.Context, w *write) error {
 	return cmp.Or(grant.CheckIntents(w.diff.New, w.changingOps()), checkAmendedRollouts(w.diff.New, w.command.Ops, w.diff.Changes))
 }
 
-// checkAmendedRollouts checks the rest of each tenant's rollout that a write takes objects out of. The rest
-// may have fit only together with these, such as an intent with the move of its group. A deletion takes
-// out everything below its object too, so it needs no check.
+// checkAmendedRollouts checks the remainder of each tenant rollout from which a write removes objects. The
+// remainder may have been within the grants only together with those objects, such as an intent together with
+// the move of its group. A deletion also removes all of its object's descendants, so it needs no check.
 func checkAmendedRollouts(next *state.State, ops []intent.Op, changes []state.Change) error {
 	if !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Object != nil }) {
 		return nil
@@ -47,8 +47,8 @@ func checkAmendedRollouts(next *state.State, ops []intent.Op, changes []state.Ch
 		if !is.Confined || is.Progress.Phase.IsFinal() || reflect.DeepEqual(was.Ops, is.Ops) {
 			continue
 		}
-		if grant.CheckIntents(next.WithRollout(c.New), is.Ops) != nil { // its text could name objects of another project
-			return intent.Errorf(intent.Forbidden, "the write takes objects out of rollout %s, whose rest would then need more than its project is granted: abort the rollout first", c.Path.Name())
+		if grant.CheckIntents(next.WithRollout(c.New), is.Ops) != nil { // don't return that error, which could name another project's objects
+			return intent.Errorf(intent.Forbidden, "this change would remove objects from rollout %s, and the rest of that rollout would then exceed its project's grants; abort the rollout first", c.Path.Name())
 		}
 	}
 	return nil
@@ -63,7 +63,8 @@ func checkObjectGrants(ctx context.Context, w *write) error {
 }
 
 // checkRolloutGrants rejects a tenant's metric query that is not granted. It also rejects an action that would
-// continue a change which its author could no longer make, whoever requests the action.
+// continue a rollout whose author is no longer allowed to make the change, regardless of who requests the
+// action.
 func checkRolloutGrants(ctx context.Context, w *write) error {
 	c := &w.command
 	switch {
@@ -82,8 +83,8 @@ func checkRolloutGrants(ctx context.Context, w *write) error {
 	return nil
 }
 
-// changingOps returns the operations of a command, without the objects of those that change nothing. So a
-// tenant can apply a folder again after one of its intents has lost a grant.
+// changingOps returns the command's operations, with Object cleared in those that change nothing. This lets a
+// tenant reapply a directory even after one of its intents has lost a grant.
 func (w *write) changingOps() []intent.Op {
 	if w.decision.Repeated {
 		return nil

@@ -14,18 +14,18 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// Consent says which losses the author of a write accepts.
+// Consent specifies which losses of authorization policies or routes a write's author has confirmed.
 type Consent struct {
 	ToAll     bool
 	ToObjects []intent.Path // see [traffic.Losses]; a restore needs ToAll
 
-	// IsImplied turns all losses into warnings. It is for requests that only delete objects which they name,
+	// IsImplied turns all losses into warnings. It is for requests that only delete explicitly named objects,
 	// and for EMCO's clients, which can't confirm.
 	IsImplied bool
 }
 
-// guardLosses rejects a write that removes protection or routes from a cluster, or that restores a backup over
-// newer objects, unless its author consents.
+// guardLosses rejects a write that removes authorization policies or routes from a cluster, or that restores a
+// backup over newer objects, unless its author has confirmed that.
 func guardLosses(ctx context.Context, w *write) error {
 	isGuarded := w.command.Kind == rules.Transact || w.command.Kind == rules.Restore
 	if !isGuarded || w.Consent.ToAll {
@@ -36,7 +36,7 @@ func guardLosses(ctx context.Context, w *write) error {
 		return err
 	}
 	for _, service := range report.Retired {
-		w.warnings = append(w.warnings, document.Name(service)+" is retired: its callers lose their routes, and no policy protects any of its pods that still run")
+		w.warnings = append(w.warnings, document.Name(service)+" is being removed: its callers lose their routes, and any of its pods that still run are left without an authorization policy")
 	}
 	losses := report.Lines()
 	if w.command.Kind == rules.Restore {
@@ -50,38 +50,38 @@ func guardLosses(ctx context.Context, w *write) error {
 	case w.DryRun:
 		w.losses = losses
 	case w.command.Kind == rules.Restore:
-		p := problem.Unconfirmed(losses)
+		p := problem.Unacknowledged(losses)
 		p.Detail = "the restore would undo later changes: confirm it with --confirm or ?confirm=true"
 		return p
 	default:
-		return problem.Unconfirmed(losses)
+		return problem.Unacknowledged(losses)
 	}
 	return nil
 }
 
-// maxUndoneWrites limits the objects that the guard names for a restore.
+// maxUndoneWrites limits the number of objects that guardLosses lists for a restore.
 const maxUndoneWrites = 50
 
-// undoneWrites returns a sentence for each object of a user that a restore deletes, reverts or brings back.
-// Objects that an unrelated store receives for the first time undo nothing.
+// undoneWrites returns a message for each user object that a restore deletes, reverts or recreates. Creating an
+// object in an unrelated store does not undo anything, so it is not listed.
 func undoneWrites(d *diff.Diff, backup *state.State) (out []string) {
 	isRelated := d.Old.Timeline().IsRelated(backup.Timeline())
 	for _, c := range d.Changes {
 		switch {
 		case c.Path.Kind() == intent.KindRollout && state.IsActiveRollout(c.Old) && !state.IsActiveRollout(c.New):
-			out = append(out, "rollout "+c.Path.Name()+" would end")
+			out = append(out, "rollout "+c.Path.Name()+" would be canceled")
 		case !slices.Contains(intent.Kinds, c.Path.Kind()):
 		case c.New == nil:
 			out = append(out, document.Name(c.Path)+" would be deleted")
 		case c.Old != nil:
 			out = append(out, document.Name(c.Path)+" would be reverted")
 		case isRelated:
-			out = append(out, document.Name(c.Path)+" would be created again")
+			out = append(out, document.Name(c.Path)+" would be recreated")
 		}
 	}
 	slices.Sort(out)
 	if more := len(out) - maxUndoneWrites; more > 0 {
-		out = append(out[:maxUndoneWrites], fmt.Sprintf("%d more objects would change", more))
+		out = append(out[:maxUndoneWrites], fmt.Sprintf("other changed objects: %d", more))
 	}
 	return out
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// stages run in order, against one State, and any of them can reject the write. If a concurrent write
-// changes something that they have read, all of them run again.
+// stages run in order against one State, and any stage can reject the write. If a concurrent write changes
+// something that they have read, all stages run again.
 var stages = []func(context.Context, *write) error{
 	// Complete the operations.
 	pruneChildren,
@@ -28,17 +28,18 @@ var stages = []func(context.Context, *write) error{
 	checkObjectGrants,
 	checkRolloutGrants,
 
-	// Decide how the clusters receive it, and whether the author must confirm.
+	// Decide how the change is delivered, and whether the author must confirm it.
 	planRollout,
 	guardLosses,
 }
 
-// warners run once the write is committed, or at the end of a dry run. They can't reject it.
+// warners produce warnings after the write is committed, or at the end of a dry run. They can't reject the
+// write.
 var warners = []func(context.Context, *write) ([]string, error){
 	lintIntents,
 	warnOfSuccessor,
 	warnOfNewTimeline,
-	warnOfHeldClusters,
+	warnOfPausedClusters,
 	warnOfFacts,
 	warnOfGrants,
 	warnOfUnencryptedKeys,
@@ -46,11 +47,11 @@ var warners = []func(context.Context, *write) ([]string, error){
 	warnOfAmendedRollouts,
 }
 
-// Submit decides a write and commits it, unless it is a dry run.
+// Submit runs a write through the stages and commits it, unless it is a dry run.
 //
-// If the write is rejected, the error is an [intent.Error], a [problem.Problem], or that of operations.
-// Other errors are those of [state.Writer.Update]. The result is never nil: with an error, only its
-// Command is set, as far as the write got.
+// If the write is rejected, the error is an [intent.Error], a [problem.Problem], or the error that operations
+// returned. Other errors come from [state.Writer.Update]. The result is never nil. After an error, only its
+// Command is set, to whatever the stages had built so far.
 func (p *Pipeline) Submit(ctx context.Context, caller Caller, operations Operations, options Options) (*Result, error) {
 	w := &write{}
 	applied, err := p.Store.Update(ctx, caller.priority(p.Store.State(), options), func(st *state.State) (*state.Outcome, error) {
@@ -92,7 +93,8 @@ type Pipeline struct {
 	Store Store
 	Now   func() time.Time
 
-	// HasSuccessor reports whether an agent has recently said that the store was replaced. It may be nil.
+	// HasSuccessor reports whether an agent has recently reported that this store was replaced by another
+	// store. It may be nil.
 	HasSuccessor func() bool
 
 	// WarnUnencryptedKeys is true if the store does not encrypt private keys on disk.

@@ -24,7 +24,7 @@ var (
 	inWaves = Options{Strategy: &waves.Strategy{Waves: []waves.Wave{{Percent: 100}}}}
 )
 
-// hub is a pipeline with a service on cluster c0, and its client on c1.
+// hub is a pipeline whose store contains a service on cluster c0 and the service's client on cluster c1.
 type hub struct {
 	*fleettest.MemoryStore
 	*Pipeline
@@ -73,8 +73,8 @@ func TestConcurrentUpdatesLoseNothing(t *testing.T) {
 	}
 }
 
-// TestIndependentWritesDontConflict commits one write while another is being decided. A check that reads
-// too much would make such writes take turns.
+// TestIndependentWritesDontConflict commits one write while another is being evaluated. If an admission check
+// read more state than it needs, such independent writes would conflict and be serialized.
 func TestIndependentWritesDontConflict(t *testing.T) {
 	cluster := func(i int) []intent.Op {
 		return []intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(i), fleettest.ClusterSpec(i))}
@@ -102,7 +102,7 @@ func TestWriteDuringRollout(t *testing.T) {
 	second := fleettest.PutOp(t, service+"/clients/d", fleettest.ClientSpec())
 	for name, test := range map[string]struct {
 		ops  func(hub) []intent.Op
-		want string // the phases of all rollouts, and the objects that were stored at once
+		want string // the phases of all rollouts, and the objects that were stored immediately
 	}{
 		"the same change": {func(h hub) []intent.Op { return []intent.Op{h.allow("PUT")} }, "Progressing"},
 		"a revert":        {func(h hub) []intent.Op { return []intent.Op{h.allow("GET")} }, "Superseded"},
@@ -138,13 +138,13 @@ func TestWriteDuringRollout(t *testing.T) {
 	}
 }
 
-func TestHeldClusterWarning(t *testing.T) {
+func TestPausedClusterWarning(t *testing.T) {
 	for cluster, want := range [][]string{
-		{"the write may not reach edge/c0, where an agent holds back updates until the lost changes are written again: see `meshwright cluster accept --help`"},
+		{"this change may not reach c0, where updates are paused until the changes that the store lost are written again; see `meshwright cluster accept --help`"},
 		nil, // the client's objects don't change
 	} {
 		h := newHub(t)
-		report := intent.ClusterStatus{Cluster: fleettest.ClusterPath(cluster), Agent: &intent.AgentStatus{Report: &intent.AgentReport{HeldBack: "lost writes"}}}
+		report := intent.ClusterStatus{Cluster: fleettest.ClusterPath(cluster), Agent: &intent.AgentStatus{Report: &intent.AgentReport{PauseReason: "lost writes"}}}
 		if err := h.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{report}}); err != nil {
 			t.Fatal(err)
 		}
@@ -158,12 +158,13 @@ func TestRetiredServiceWarning(t *testing.T) {
 	group := fleettest.GroupSpec("shop", 0, 1)
 	group.Placements = group.Placements[1:]
 	got := newHub(t).mustSubmit(Options{}, fleettest.RemoveOp(service), fleettest.PutOp(t, fleettest.GroupPath(0), group)).Warnings
-	if want := []string{document.Name(service) + " is retired: its callers lose their routes, and no policy protects any of its pods that still run"}; !slices.Equal(got, want) {
+	if want := []string{document.Name(service) + " is being removed: its callers lose their routes, and any of its pods that still run are left without an authorization policy"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
-// TestQuarantineIgnoresIntents commits other writes while a quarantine is being decided. None of them may delay it.
+// TestQuarantineIgnoresIntents commits other writes while a quarantine is being evaluated. These writes must
+// not delay the quarantine.
 func TestQuarantineIgnoresIntents(t *testing.T) {
 	h, attempts := newHub(t), 0
 	report := intent.ClusterStatus{Cluster: fleettest.ClusterPath(1), Snapshot: &intent.Acknowledgment{Version: "v", Revision: 1}}
@@ -182,7 +183,8 @@ func TestQuarantineIgnoresIntents(t *testing.T) {
 	}
 }
 
-// TestOversizedRollout checks that a small request can't create a rollout that no snapshot could contain.
+// TestOversizedRollout checks that a small request can't create a rollout that is too large to fit in a
+// snapshot.
 func TestOversizedRollout(t *testing.T) {
 	h, long := newHub(t), strings.Repeat("x", 55)
 	for i := range 200 {

@@ -14,8 +14,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
-// leaveDeletionsToRollouts marks the deletions that an active rollout is carrying out, if the write
-// asks for a rollout itself: its author does not want them at once.
+// leaveDeletionsToRollouts marks the deletions that an active rollout is already delivering, so that they stay
+// in that rollout. It applies only if the write itself requests a rollout, in which case its author does not
+// want them to take effect immediately.
 func leaveDeletionsToRollouts(_ context.Context, w *write) error {
 	if w.Strategy == nil {
 		return nil
@@ -32,10 +33,11 @@ func leaveDeletionsToRollouts(_ context.Context, w *write) error {
 	return nil
 }
 
-// replaceRollouts handles a write that asks for a rollout while other rollouts change the same objects or services.
+// replaceRollouts handles a write that requests a rollout while other rollouts are changing the same objects or
+// services.
 //
-// A write that only reverts their change or revokes access takes effect at once. Any other write replaces them, as a
-// new revision of a Deployment does.
+// A write that only reverts their change or revokes access takes effect immediately. Any other write replaces
+// those rollouts, as a new revision of a Deployment does.
 func replaceRollouts(ctx context.Context, w *write) error {
 	if w.Strategy == nil || w.decision.Repeated {
 		return nil
@@ -50,23 +52,24 @@ func replaceRollouts(ctx context.Context, w *write) error {
 	}
 	if w.onlyRevokes() {
 		w.Strategy = nil
-		w.warnings = append(w.warnings, "the write only reverts a change or revokes access, so it does not wait for rollout "+competing[0].Path.Name())
+		w.warnings = append(w.warnings, "this change takes effect immediately, because it only reverts a change or revokes access; it does not wait for rollout "+competing[0].Path.Name())
 		return nil
 	}
 
 	if slices.ContainsFunc(w.diff.Changes, func(c state.Change) bool { return c.New == nil && isRevocation(w.diff, c.Old) }) {
-		w.warnings = append(w.warnings, "the write has other changes too, so it revokes access in waves: write an urgent revocation separately")
+		w.warnings = append(w.warnings, "this change revokes access in waves, because it also contains other changes; to revoke access immediately, apply the revocation separately")
 	}
 	for _, o := range competing {
 		if !w.supersede(o) {
-			return intent.Errorf(intent.Conflict, "rollout %s changes the same objects or services: wait for it to end, or abort it", o.Path.Name())
+			return intent.Errorf(intent.Conflict, "rollout %s is changing the same objects or services; wait for it to finish, or abort it", o.Path.Name())
 		}
 	}
 	return applyRules(ctx, w)
 }
 
-// supersedeRepeatedRollouts makes a write that asks for a rollout replace the rollouts that it repeats and
-// builds on, and reports whether there are any. The write can then refer to objects that only these rollouts contain.
+// supersedeRepeatedRollouts makes a write that requests a rollout replace the rollouts whose changes it repeats
+// and depends on, and reports whether there are any. The write can then refer to objects that exist only in
+// those rollouts.
 func (w *write) supersedeRepeatedRollouts() bool {
 	if w.Strategy == nil || len(w.command.Supersedes) > 0 {
 		return false
@@ -76,7 +79,7 @@ func (w *write) supersedeRepeatedRollouts() bool {
 			w.supersede(o.Rollout)
 		}
 	}
-	for i := range slices.Backward(w.command.Supersedes) { // a folder also repeats unrelated rollouts
+	for i := range slices.Backward(w.command.Supersedes) { // applying a whole directory also repeats unrelated rollouts; keep those
 		trial := w.command
 		trial.Supersedes = slices.Delete(slices.Clone(trial.Supersedes), i, i+1)
 		if _, err := rules.Decide(w.state, trial); err == nil {
@@ -86,8 +89,9 @@ func (w *write) supersedeRepeatedRollouts() bool {
 	return len(w.command.Supersedes) > 0
 }
 
-// supersede makes the write replace a rollout. It returns false unless the write describes all objects of the
-// rollout, so that nobody drops a change by accident, or a change that they may not write.
+// supersede makes the write replace rollout o. It returns false unless the write includes all of the rollout's
+// objects, so that a caller can't drop a change by accident, or drop a change that they are not allowed to
+// write.
 func (w *write) supersede(o *intent.Object) bool {
 	own := intent.RolloutSpec{Ops: w.command.Ops}
 	if slices.ContainsFunc(o.RolloutSpec().Ops, func(op intent.Op) bool { return !own.Writes(op.Path) }) {
@@ -109,7 +113,8 @@ func (w *write) competingRollouts(inWaves *diff.Diff) []*intent.Object {
 	return slices.DeleteFunc(competing, func(o *intent.Object) bool { return slices.Contains(w.command.Supersedes, o.Path) })
 }
 
-// onlyRevokes reports whether the operations change no stored intent, except by deletions that only take access away.
+// onlyRevokes reports whether the only changes that the operations make to stored intents are deletions that
+// revoke access.
 func (w *write) onlyRevokes() bool {
 	return !slices.ContainsFunc(w.command.Ops, func(op intent.Op) bool {
 		was, is := w.diff.Old.Stored(op.Path), w.diff.New.Stored(op.Path)
@@ -117,7 +122,8 @@ func (w *write) onlyRevokes() bool {
 	})
 }
 
-// isRevocation reports whether a deleted object is a client or an access point without which no further call is allowed.
+// isRevocation reports whether deleted is a client or an access point whose deletion allows no additional
+// calls.
 func isRevocation(d *diff.Diff, deleted *intent.Object) bool {
 	if deleted.Kind() != intent.KindClient && deleted.Kind() != intent.KindAccessPoint {
 		return false
@@ -132,7 +138,8 @@ func isRevocation(d *diff.Diff, deleted *intent.Object) bool {
 	return is != nil && intent.RestrictsCallers(is) && d.Old.ListsAddresses(was) == d.New.ListsAddresses(is)
 }
 
-// planRollout turns the write into the start of a rollout, if it asks for one and changes any cluster's objects.
+// planRollout turns the write into the start of a rollout, if it requests one and changes any cluster's
+// objects.
 func planRollout(ctx context.Context, w *write) error {
 	if w.Strategy == nil || w.decision.Repeated {
 		return nil
@@ -142,7 +149,7 @@ func planRollout(ctx context.Context, w *write) error {
 		return err
 	}
 	if len(immediate) > 0 {
-		w.warnings = append(w.warnings, "the change to "+nameObjects(intent.PathsOf(immediate))+" can't be delivered in waves, and takes effect at once")
+		w.warnings = append(w.warnings, "the change to "+nameObjects(intent.PathsOf(immediate))+" cannot be delivered in waves, and takes effect immediately")
 	}
 	steps, warnings, err := rollout.Plan(ctx, inWaves, w.Strategy)
 	if err != nil {
@@ -153,10 +160,10 @@ func planRollout(ctx context.Context, w *write) error {
 			return nil
 		}
 		if slices.ContainsFunc(w.diff.Changes, isSuperseded) {
-			return intent.Errorf(intent.Conflict, "another rollout changes the same objects: wait for it to end, or abort it")
+			return intent.Errorf(intent.Conflict, "another rollout is changing the same objects; wait for it to finish, or abort it")
 		}
 		if inWaves == w.diff {
-			w.warnings = append(w.warnings, "no cluster's objects change, so the write needs no rollout")
+			w.warnings = append(w.warnings, "no rollout is needed, because no cluster's objects change")
 		}
 		return nil
 	}
@@ -183,9 +190,9 @@ func (w *write) diffInWaves() (*diff.Diff, []intent.Op, error) {
 	return diff.New(first.Next, w.diff.New, first.Next.ChangesTo(w.diff.New, rest)), immediate.Ops, nil
 }
 
-// nameObjects names the first of some objects, and counts the others.
+// nameObjects returns the name of the first object in paths, followed by the number of remaining objects.
 func nameObjects(paths []intent.Path) string {
-	name := "the " + document.Name(paths[0])
+	name := document.Name(paths[0])
 	if len(paths) > 1 {
 		name += fmt.Sprintf(" and %d more", len(paths)-1)
 	}
@@ -198,7 +205,7 @@ func warnOfAmendedRollouts(_ context.Context, w *write) (out []string, _ error) 
 		return nil, nil
 	}
 	for _, p := range w.command.Supersedes {
-		out = append(out, "the write replaces rollout "+p.Name()+": its clusters lose its change until their wave is reached again")
+		out = append(out, "this change replaces rollout "+p.Name()+"; the clusters that received that rollout's change revert it until the new rollout reaches their wave")
 	}
 	overlaps := rules.Overlaps(w.state, w.command.Ops)
 	name := func(indexes []int) string {
@@ -213,24 +220,24 @@ func warnOfAmendedRollouts(_ context.Context, w *write) (out []string, _ error) 
 			continue
 		}
 		if was, is := c.Old.RolloutSpec().Progress, c.New.RolloutSpec().Progress; was.Phase != waves.RollingBack && is.Phase == waves.RollingBack {
-			out = append(out, "rollout "+c.Path.Name()+" is rolled back: "+is.Reason)
+			out = append(out, "rollout "+c.Path.Name()+" is being rolled back: "+is.Reason)
 		}
 		var o rules.Overlap
 		if i := slices.IndexFunc(overlaps, func(o rules.Overlap) bool { return o.Rollout.Path == c.Path }); i >= 0 {
 			o = overlaps[i]
 		}
-		outcome := "the rest of the rollout goes on"
+		outcome := "the rest of the rollout continues"
 		if isSuperseded(c) {
-			outcome = "the rollout ends, and no cluster keeps anything else of it"
+			outcome = "the rollout is canceled, and its other changes are reverted on all clusters"
 		}
 		if len(o.Overriding) > 0 {
-			out = append(out, fmt.Sprintf("the write takes %s out of rollout %s, and all clusters get the write at once; %s", name(o.Overriding), c.Path.Name(), outcome))
+			out = append(out, fmt.Sprintf("this change overrides %s in rollout %s, and takes effect on all clusters immediately; %s", name(o.Overriding), c.Path.Name(), outcome))
 		}
 		if len(o.Withdrawing) > 0 {
-			out = append(out, fmt.Sprintf("only rollout %s had %s, which its clusters lose at once; %s", c.Path.Name(), name(o.Withdrawing), outcome))
+			out = append(out, fmt.Sprintf("rollout %s was still creating %s, which this change immediately removes from the clusters that the rollout has reached; %s", c.Path.Name(), name(o.Withdrawing), outcome))
 		}
 		if len(o.Overriding)+len(o.Withdrawing) == 0 && isSuperseded(c) {
-			out = append(out, "the write contradicts rollout "+c.Path.Name()+" and ends it: all clusters lose its change at once")
+			out = append(out, "this change conflicts with rollout "+c.Path.Name()+" and cancels it; the rollout's change is immediately reverted on all clusters")
 		}
 	}
 	return out, nil

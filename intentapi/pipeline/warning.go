@@ -17,8 +17,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/lint"
 )
 
-// lintIntents warns of legal but unwise settings, and of problems on some clusters. A write that changes nothing
-// gets the current warnings, because those of the first write are not stored.
+// lintIntents warns about valid but risky settings, and about problems on individual clusters. For a write that
+// changes nothing, it computes the current warnings, because the original write's warnings are not stored.
 func lintIntents(ctx context.Context, w *write) ([]string, error) {
 	switch {
 	case w.SkipLint || !w.isValidated():
@@ -44,29 +44,31 @@ func warnOfNewTimeline(_ context.Context, w *write) ([]string, error) {
 	if w.decision.Outcome.Fork == nil {
 		return nil, nil
 	}
-	return []string{"an agent that has later changes keeps them, and gets no updates, until you write them again or run `meshwright cluster accept`"}, nil
+	return []string{"an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster accept`"}, nil
 }
 
-// warnOfHeldClusters names the clusters whose objects the write changes, but whose agents are holding back updates.
-func warnOfHeldClusters(ctx context.Context, w *write) ([]string, error) {
-	if w.command.Kind == rules.Quarantine || !w.mayAffectHeldCluster() { // the response to a quarantine names them all
+// warnOfPausedClusters warns about the clusters whose objects the write changes, but whose agents have paused
+// updates.
+func warnOfPausedClusters(ctx context.Context, w *write) ([]string, error) {
+	if w.command.Kind == rules.Quarantine || !w.mayAffectPausedCluster() { // the response to a quarantine already lists them
 		return nil, nil
 	}
 	changed, err := w.diff.ChangedClusters(ctx)
-	held := slices.DeleteFunc(changed, func(cluster intent.Path) bool { return !w.state.IsHeld(cluster) })
+	held := slices.DeleteFunc(changed, func(cluster intent.Path) bool { return !w.state.HasPausedUpdates(cluster) })
 	if err != nil || len(held) == 0 {
 		return nil, err
 	}
 	names := w.state.DescribeClusters(held)
-	if w.command.Confined { // the caller may not be allowed to know them
+	if w.command.Confined { // a tenant may not be allowed to see their names
 		names = "some clusters"
 	}
-	return []string{"the write may not reach " + names + ", where an agent holds back updates until the lost changes are written again: see `meshwright cluster accept --help`"}, nil
+	return []string{"this change may not reach " + names + ", where updates are paused until the changes that the store lost are written again; see `meshwright cluster accept --help`"}, nil
 }
 
-// mayAffectHeldCluster is much cheaper than comparing the objects.
-func (w *write) mayAffectHeldCluster() bool {
-	return w.state.HasAcknowledgments("") && slices.ContainsFunc(state.UniteClusters(w.clustersOfUnits()...), w.state.IsHeld)
+// mayAffectPausedCluster reports whether the write may affect a cluster with paused updates. It is much cheaper
+// than comparing the clusters' objects.
+func (w *write) mayAffectPausedCluster() bool {
+	return w.state.HasAcknowledgments("") && slices.ContainsFunc(state.UniteClusters(w.clustersOfUnits()...), w.state.HasPausedUpdates)
 }
 
 // clustersOfUnits returns the clusters of each intent that the write may affect, before and after the write.
@@ -79,7 +81,8 @@ func (w *write) clustersOfUnits() (lists [][]intent.Path) {
 	return lists
 }
 
-// These limit the clusters whose facts a write is compared with, and the resulting warnings. The status covers all clusters.
+// maxCheckedClusters limits the clusters whose facts are checked against a write, and maxFactWarnings limits
+// the resulting warnings. The status covers all clusters.
 const maxCheckedClusters, maxFactWarnings = 100, 10
 
 // warnOfFacts warns if the facts that agents have reported contradict the written objects.
@@ -90,7 +93,7 @@ func warnOfFacts(_ context.Context, w *write) (out []string, _ error) {
 	written := state.ChangedPaths(w.diff.Changes)
 	records := slices.DeleteFunc(slices.Clone(written), func(p intent.Path) bool { return p.Kind() != intent.KindCluster })
 	lists := append(w.clustersOfUnits(), records)
-	slices.SortStableFunc(lists, func(a, b []intent.Path) int { return cmp.Compare(len(a), len(b)) }) // a data center before its shops
+	slices.SortStableFunc(lists, func(a, b []intent.Path) int { return cmp.Compare(len(a), len(b)) }) // check small placements, such as a data center, before large ones
 
 	evaluator, isChecked, isListed := health.NewEvaluator(w.diff.New, time.Now(), nil), map[intent.Path]bool{}, map[string]bool{}
 	for _, list := range lists {
@@ -102,7 +105,7 @@ func warnOfFacts(_ context.Context, w *write) (out []string, _ error) {
 			isChecked[cluster] = true
 			for _, message := range evaluator.Errors(cluster, written, canSee) {
 				if !isListed[message] && len(out) < maxFactWarnings {
-					out, isListed[message] = append(out, cluster.ClusterName()+" reports: "+message), true
+					out, isListed[message] = append(out, cluster.ShortClusterName()+" reports: "+message), true
 				}
 			}
 		}
@@ -125,7 +128,7 @@ func warnOfGrants(_ context.Context, w *write) ([]string, error) {
 func warnOfUnencryptedKeys(_ context.Context, w *write) (out []string, _ error) {
 	for _, op := range w.command.Ops {
 		if w.WarnUnencryptedKeys && codec.HasPrivateKey(op.Object) {
-			out = append(out, document.Name(op.Path)+": its private key is not encrypted in the store's files and backups: start the nodes with --encryption-key-file")
+			out = append(out, document.Name(op.Path)+": its private key is stored unencrypted in the data directory and in backups; start the nodes with --encryption-key-file")
 		}
 	}
 	return out, nil
@@ -138,15 +141,16 @@ func warnOfIgnoredFields(_ context.Context, w *write) ([]string, error) {
 	return IgnoredFieldWarnings(w.diff.New, w.command.Ops[0].Path), nil
 }
 
-// IgnoredFieldWarnings tells the author of a registration which fields were ignored.
+// IgnoredFieldWarnings returns a warning that lists the fields that were ignored in a cluster's registration,
+// if any.
 func IgnoredFieldWarnings(st *state.State, cluster intent.Path) []string {
 	fields := st.IgnoredFields(cluster)
 	if len(fields) == 0 {
 		return nil
 	}
-	remedy := "an admin can update the cluster's record, or allow the change in the installer's role binding"
+	remedy := "an admin can update the cluster record, or make the fields writable in the installer's role binding"
 	if len(st.RolloutsAt(cluster)) > 0 {
-		remedy = "a rollout is changing the cluster's record, so try again when it has ended"
+		remedy = "a rollout is changing the cluster record; try again when it has finished"
 	}
 	return []string{"ignored the installer's change to " + strings.Join(fields, ", ") + ": " + remedy}
 }

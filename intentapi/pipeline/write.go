@@ -24,7 +24,8 @@ type Caller struct {
 	Required []intent.RoleRequirement // the roles that the write needs
 	Tenant   intent.Path              // the project or cluster within which idempotency keys are unique, or ""
 
-	// CanRead and CanSee limit the intents, and their effects on a cluster, that messages may name. nil allows all.
+	// CanRead and CanSee restrict which intents, and which of their effects on a cluster, messages may mention.
+	// A nil function allows everything.
 	CanRead func(intent.Path) bool
 	CanSee  func(cluster intent.Path, intents ...intent.Path) bool
 }
@@ -39,7 +40,7 @@ func (c Caller) priority(st *state.State, options Options) state.Priority {
 	return state.TenantPriority
 }
 
-// Operations returns the command of a write, without its time and author. It is called for each attempt, so it can
+// Operations returns a write's command, without its time and author. It is called for each attempt, so it can
 // derive new objects from the stored objects. It must read them only from the given State.
 type Operations func(*state.State) (rules.Command, error)
 
@@ -80,7 +81,7 @@ type Result struct {
 	rules.Result
 	Command  rules.Command // with the operations and the rollout plan that the stages have added
 	Diff     *diff.Diff    // the effect of the write once all clusters have received it
-	Losses   []string      // for which a dry run would need consent
+	Losses   []string      // the losses that would require confirmation, for a dry run
 	Warnings []string
 }
 
@@ -100,7 +101,7 @@ type write struct {
 
 // newCommand gets the command from operations, and adds the author and the options.
 func (w *write) newCommand(operations Operations) error {
-	// The roles come first, because an error of operations can reveal the stored objects.
+	// Check the roles first, because an error from operations can reveal stored objects.
 	author := rules.Command{By: w.caller.Name, Authorization: w.caller.Authorization(w.caller.Required...)}
 	if err := rules.Authorize(w.state, author); err != nil {
 		return err
@@ -130,7 +131,8 @@ func (w *write) newCommand(operations Operations) error {
 // applyRules applies the command to a copy of the state, and starts the diff that the later stages read.
 func applyRules(_ context.Context, w *write) (err error) {
 	if w.Strategy != nil || w.command.Kind == rules.ControlRollout {
-		// With w.state, a write to any app on the same clusters would conflict with this one.
+		// Don't read from w.state here. If we did, any write to an app on the same clusters would conflict with
+		// this write.
 		w.command.HealthProblems = health.NewEvaluator(w.Store.State(), time.Now(), nil).Problems
 	}
 	w.decision, err = rules.Decide(w.state, w.command)
@@ -152,8 +154,9 @@ func validateObjects(ctx context.Context, w *write) error {
 	return admission.Validate(ctx, w.diff, w.caller.CanRead)
 }
 
-// isValidated reports whether the write can give clusters objects that were never validated. The changes of a rollout
-// or a backup were validated before, and nothing may delay the start of a quarantine.
+// isValidated reports whether the write must be validated, because it can deliver objects that were never
+// validated. The changes in a rollout or a backup were validated earlier, and nothing may delay the start of a
+// quarantine.
 func (w *write) isValidated() bool {
 	c := &w.command
 	return c.Kind == rules.Transact || c.Kind == rules.Quarantine && c.Quarantine.IsRelease
@@ -167,7 +170,8 @@ func (w *write) result(applied state.Result) *Result {
 	return r
 }
 
-// hideOtherProjects replaces the sentences of a conflict that name an object which the caller may not read.
+// hideOtherProjects replaces the messages in a conflict error that mention an object that the caller may not
+// read.
 func (w *write) hideOtherProjects(err error) error {
 	rejection, ok := errors.AsType[*intent.Error](err)
 	if !ok || rejection.Kind != intent.Conflict {
@@ -180,12 +184,12 @@ func (w *write) hideOtherProjects(err error) error {
 
 	hidden := *rejection
 	if slices.ContainsFunc(rejection.Mentions, isUnreadable) {
-		hidden.Detail, hidden.Mentions = "it conflicts with an intent that you may not read: change it, or ask an admin", nil
+		hidden.Detail, hidden.Mentions = "this change conflicts with an intent that you lack permission to read; revise the change, or ask an admin", nil
 	}
 	hidden.Violations = slices.Clone(rejection.Violations)
 	for i, v := range hidden.Violations {
 		if slices.ContainsFunc(v.Mentions, isUnreadable) {
-			hidden.Violations[i] = field.Violation{Field: v.Field, Message: "is claimed by an intent that you may not read: choose another, or ask an admin"}
+			hidden.Violations[i] = field.Violation{Field: v.Field, Message: "is already used by an intent that you lack permission to read; choose another value, or ask an admin"}
 		}
 	}
 	hidden.Violations = slices.CompactFunc(hidden.Violations, func(a, b field.Violation) bool { return a.Field == b.Field && a.Message == b.Message })

@@ -5,8 +5,8 @@ import (
 	"net/netip"
 )
 
-// ParseHost returns the host of a host:port. Unlike [net.SplitHostPort], it refuses a port that
-// does not exist.
+// ParseHost returns the host part of addr, which has the form host:port. Unlike [net.SplitHostPort], it rejects
+// an invalid port.
 func ParseHost(addr string) (string, error) {
 	host, port, err := net.SplitHostPort(addr)
 	if err == nil {
@@ -15,8 +15,8 @@ func ParseHost(addr string) (string, error) {
 	return host, err
 }
 
-// IsLocalHost reports whether a host is this machine, so that connections to it
-// use no network.
+// IsLocalHost reports whether host is localhost or a loopback address, so that connections to it never leave
+// the machine.
 func IsLocalHost(host string) bool {
 	addr, err := netip.ParseAddr(host)
 	return host == "localhost" || err == nil && addr.IsLoopback()

@@ -11,31 +11,31 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// MaxAgentClockSkew is how much the clocks of hubs may differ. A certificate that is valid
-// from a little later than now is accepted.
+// MaxAgentClockSkew is the clock difference tolerated between hub nodes. An agent certificate is accepted up to
+// this long before it becomes valid.
 const MaxAgentClockSkew = 5 * time.Minute
 
-// ErrRevoked is the error for a certificate that was revoked.
-const ErrRevoked CredentialError = "the client certificate was revoked: start the agent with a new join token, or approve it"
+// ErrRevoked is returned for a revoked certificate.
+const ErrRevoked CredentialError = "the client certificate was revoked: start the agent with a new join token, or approve its join request"
 
-// ErrAgentExpired is the error for the certificate of an agent that has expired.
-const ErrAgentExpired CredentialError = "the agent's certificate has expired: start the agent with a new join token, or approve it"
+// ErrAgentExpired is returned for an expired agent certificate.
+const ErrAgentExpired CredentialError = "the agent's certificate has expired: start the agent with a new join token, or approve its join request"
 
-// AgentName is the name of a cluster's agents, a SPIFFE ID.
+// AgentName returns the SPIFFE ID of a cluster's agents.
 func AgentName(cluster intent.Path) string {
-	return "spiffe://" + edgeTrustDomain + edgePath + cluster.ClusterName()
+	return "spiffe://" + agentTrustDomain + clusterIDPrefix + cluster.ClusterName()
 }
 
-// IdentifyAgent returns the identity in a client certificate that the CA has issued.
-// [Identity.IsRevoked] says whether the certificate still counts.
+// IdentifyAgent verifies that the CA issued certificate to an agent, and returns the agent's identity. It does
+// not check for revocation; use [Identity.IsRevoked] for that.
 func (a *CA) IdentifyAgent(certificate *x509.Certificate, now time.Time) (*Identity, error) {
 	id, err := identityFromCertificate(certificate)
 	if err != nil {
 		return nil, err
 	}
-	// A CA that somebody has brought may have issued certificates for other purposes.
-	if id.edgeCluster == "" || !strings.HasPrefix(id.Name, "spiffe://"+edgeTrustDomain+"/") {
-		return nil, CredentialError("the client certificate is not that of an agent")
+	// A user-supplied CA may also have issued certificates for other purposes.
+	if id.certifiedCluster == "" || !strings.HasPrefix(id.Name, "spiffe://"+agentTrustDomain+"/") {
+		return nil, CredentialError("the client certificate is not an agent certificate")
 	}
 	cas := x509.NewCertPool()
 	for _, c := range a.Certificates {
@@ -50,20 +50,20 @@ func (a *CA) IdentifyAgent(certificate *x509.Certificate, now time.Time) (*Ident
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 		return nil, ErrAgentExpired
 	case err != nil:
-		return nil, CredentialError("the client certificate is of no authority that this server trusts")
+		return nil, CredentialError("the client certificate was not issued by a CA that this hub trusts")
 	}
 	id.agentCA = chains[0][len(chains[0])-1]
 	return id, nil
 }
 
-// IsRevoked reports whether a certificate that gives the role edge does not count any more,
-// by the content of a store: its cluster is quarantined, or had a revocation after it was issued. The
-// certificate of an agent is also revoked when its cluster is deleted, and when it is not of
-// the current CA, which is nil if there is none.
+// IsRevoked reports whether a certificate that grants the cluster role has been revoked according to st. It is
+// revoked if its cluster is quarantined or retired, or if the cluster's certificates were revoked after it was
+// issued. An agent certificate is also revoked if its cluster was deleted or if it was not issued by ca, the
+// current agent CA. ca is nil if the store has no agent CA.
 func (i *Identity) IsRevoked(st *state.State, ca *CA) bool {
-	cluster := intent.ParseClusterName(i.edgeCluster)
+	cluster := intent.ParseClusterName(i.certifiedCluster)
 	switch {
-	case i.edgeCluster == "":
+	case i.certifiedCluster == "":
 		return false
 	case st.IsShutOut(cluster):
 		return true
@@ -75,15 +75,15 @@ func (i *Identity) IsRevoked(st *state.State, ca *CA) bool {
 	return st.Get(cluster) == nil || i.issuedAt.Before(st.AgentCertificatesValidFrom(cluster))
 }
 
-// EdgeCluster returns the cluster for which the certificate itself gives the role edge, or
-// "".
-func (i *Identity) EdgeCluster() intent.Path { return intent.ParseClusterName(i.edgeCluster) }
+// CertifiedCluster returns the cluster for which the certificate itself grants the cluster role, or "" if there is
+// none.
+func (i *Identity) CertifiedCluster() intent.Path { return intent.ParseClusterName(i.certifiedCluster) }
 
 // IssuedAt returns the start of the certificate's validity.
 func (i *Identity) IssuedAt() time.Time { return i.issuedAt }
 
-// IsAgentOf reports whether the identity is that of a cluster's own agent. The role edge is not
-// enough for that, and neither is a certificate of another CA.
+// IsAgentOf reports whether the identity belongs to the cluster's own agent. The cluster role alone is not
+// sufficient: the certificate must come from the agent CA.
 func (i *Identity) IsAgentOf(cluster intent.Path) bool {
-	return i.agentCA != nil && i.EdgeCluster() == cluster
+	return i.agentCA != nil && i.CertifiedCluster() == cluster
 }

@@ -16,36 +16,36 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// CredentialError is the error for a credential that is missing or not valid. Its text
-// is shown to the caller, and reveals nothing of the credential's content.
+// CredentialError reports a missing or invalid credential. Its message is shown to the caller, and reveals
+// nothing about the credential's contents.
 type CredentialError string
 
-// Error returns the text.
+// Error returns the message.
 func (e CredentialError) Error() string { return string(e) }
 
-// ErrNoCredential is the error for a caller without a credential.
-const ErrNoCredential CredentialError = "the request has no credential: use a client certificate, or a token in the header Authorization: Bearer"
+// ErrNoCredential is returned when the caller presents no credential.
+const ErrNoCredential CredentialError = "the request has no credential: use a client certificate, or send a token in an Authorization: Bearer header"
 
 const errExpired CredentialError = "the credential has expired"
 
-// ErrKeysUnavailable says that a token can't be checked now, because the keys of its
-// issuer could not be fetched yet.
-var ErrKeysUnavailable = errors.New("the keys of the token's issuer can't be fetched now: try again")
+// ErrKeysUnavailable is returned when a token can't be verified because its issuer's keys could not be fetched
+// yet.
+var ErrKeysUnavailable = errors.New("the token issuer's keys are currently unavailable: try again")
 
-// Config says which credentials are accepted.
+// Config specifies which credentials are accepted.
 type Config struct {
-	Issuers   []string // URLs of OIDC issuers; without one, only certificates are accepted
-	Audiences []string // a token must be for one of them
-	JWKS      string   // URL or file of the only issuer's JWKS; "": the issuer's metadata has the URL
-	Admins    []string // names of identities that may do everything
+	Issuers   []string // OIDC issuer URLs; if empty, only certificates are accepted
+	Audiences []string // a token must have one of these audiences
+	JWKS      string   // URL or file of the JWKS, for a single issuer; if "", the URL is read from the issuer's metadata
+	Admins    []string // names of identities that have all permissions
 	Logger    *slog.Logger
 	Now       func() time.Time
 
-	// These fields concern only the first issuer, at which people sign in. Further issuers are
-	// usually Kubernetes clusters, whose tokens have no other name than the subject.
-	ClientID    string // of the public client for signing in, which is an audience too; "": none
-	NameClaim   string // "": sub
-	GroupsClaim string // "": groups
+	// These fields apply only to the first issuer, which users sign in to. Additional issuers are usually
+	// Kubernetes clusters, whose tokens identify the caller only by subject.
+	ClientID    string // optional ID of the public client used for sign-in; also accepted as an audience
+	NameClaim   string // default sub
+	GroupsClaim string // default groups
 }
 
 // Authenticator authenticates callers.
@@ -55,17 +55,17 @@ type Authenticator struct {
 	tokens  *lru.Cache[[sha256.Size]byte, verifiedToken]
 }
 
-// New returns an Authenticator. It fetches no keys: the first token does.
+// New returns an Authenticator. Issuer keys are fetched lazily, when the first token is verified.
 func New(config Config) (*Authenticator, error) {
 	if config.Logger == nil || config.Now == nil {
-		return nil, errors.New("access config: Logger and Now must be given")
+		return nil, errors.New("access config: Logger and Now are required")
 	}
 	if err := config.Validate(); err != nil {
 		return nil, err
 	}
 	tokens, err := lru.New[[sha256.Size]byte, verifiedToken](maxCachedTokens)
 	if err != nil {
-		return nil, fmt.Errorf("make the token cache: %w", err)
+		return nil, fmt.Errorf("create the token cache: %w", err)
 	}
 	a := &Authenticator{config: config, issuers: map[string]*issuerKeys{}, tokens: tokens}
 	for _, issuer := range config.Issuers {
@@ -81,25 +81,25 @@ func (c Config) Validate() error {
 			return fmt.Errorf("issuer: %w", err)
 		}
 		if strings.ContainsAny(issuer, "?#") {
-			return fmt.Errorf("issuer: %q must have no query and no fragment", issuer)
+			return fmt.Errorf("issuer: %q must not have a query or fragment", issuer)
 		}
 	}
 	switch {
 	case len(c.Issuers) == 0 && c.ClientID+c.NameClaim+c.GroupsClaim != "":
-		return errors.New("a client ID and the claims for names and groups belong to an issuer: configure one")
+		return errors.New("a client ID, name claim or groups claim requires an issuer: configure an issuer")
 	case slices.ContainsFunc(c.Issuers, func(issuer string) bool { return len(c.claimRules(issuer).audiences) == 0 }):
-		return errors.New("an issuer needs an audience: without one, tokens for any other service would be accepted")
+		return errors.New("an issuer requires an audience: without one, tokens intended for any other service would be accepted")
 	case c.JWKS != "" && len(c.Issuers) != 1:
-		return errors.New("keys belong to one issuer: configure exactly one issuer with them")
+		return errors.New("a JWKS requires exactly one issuer")
 	case isURL(c.JWKS):
 		return CheckURL(c.JWKS)
 	}
 	return nil
 }
 
-// Authenticate authenticates a caller by its TLS connection, which is nil for
-// plaintext, and its Authorization headers. A token takes precedence over a
-// certificate. The error is a [CredentialError] or [ErrKeysUnavailable].
+// Authenticate identifies a caller from its TLS connection state, which is nil for plaintext, and the values of
+// its Authorization headers. A token takes precedence over a certificate. The error is a [CredentialError] or
+// [ErrKeysUnavailable].
 func (a *Authenticator) Authenticate(ctx context.Context, connection *tls.ConnectionState, authorization []string) (*Identity, error) {
 	id, err := a.readCredential(ctx, connection, authorization)
 	if err != nil {
@@ -113,16 +113,16 @@ func (a *Authenticator) Authenticate(ctx context.Context, connection *tls.Connec
 	return &copied, nil
 }
 
-// AcceptsTokens reports whether there is an issuer whose tokens are accepted.
+// AcceptsTokens reports whether any token issuer is configured.
 func (a *Authenticator) AcceptsTokens() bool { return len(a.issuers) > 0 }
 
-// Login says how people sign in. It returns false if the configuration has no client for that.
+// Login returns the settings that users need to sign in. It returns false if no client ID is configured.
 func (a *Authenticator) Login() (response.Login, bool) {
 	if a.config.ClientID == "" {
 		return response.Login{}, false
 	}
 	issuer := a.config.Issuers[0]
-	// Some providers release the groups only for a scope with the name of their claim.
+	// Some providers include the groups claim only if a scope of the same name is requested.
 	scopes := []string{"openid", "profile", "email", a.config.claimRules(issuer).groupsClaim}
 	return response.Login{Issuer: issuer, ClientID: a.config.ClientID, Scopes: scopes}, true
 }
@@ -135,7 +135,7 @@ func (a *Authenticator) readCredential(ctx context.Context, connection *tls.Conn
 	case len(authorization) == 1:
 		scheme, token, _ := strings.Cut(authorization[0], " ")
 		if !strings.EqualFold(scheme, "Bearer") {
-			return nil, CredentialError("the Authorization header must be Bearer and a token")
+			return nil, CredentialError("the Authorization header must have the form Bearer TOKEN")
 		}
 		return a.identityFromToken(ctx, strings.TrimSpace(token))
 	case connection != nil && len(connection.VerifiedChains) > 0:

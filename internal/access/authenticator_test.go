@@ -27,7 +27,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// clock is a clock that the test sets.
+// clock is a fake clock that the test advances manually.
 type clock struct {
 	mu  sync.Mutex // guards now
 	now time.Time
@@ -56,7 +56,7 @@ func newAuthenticator(t testing.TB, change func(*access.Config)) *access.Authent
 	return v
 }
 
-// authenticateToken returns the name of the identity in a token, or the error.
+// authenticateToken returns the name of the token's identity, or the error message if authentication fails.
 func authenticateToken(t *testing.T, v *access.Authenticator, token string) string {
 	t.Helper()
 	id, err := v.Authenticate(t.Context(), nil, []string{"Bearer " + token})
@@ -86,25 +86,25 @@ func TestTokens(t *testing.T) {
 	good := issuer.Token("alice")
 	parts := strings.Split(good, ".")
 	none := base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"none","kid":"`+key.KeyID+`"}`)) + "." + parts[1] + "."
-	const noSignature = "the token is not a JWT that is signed with a known asymmetric algorithm"
+	const noSignature = "the token is not a JWT signed with a supported asymmetric algorithm"
 
 	for name, test := range map[string]struct{ token, want string }{
 		"good":                       {good, issuer.URL + "#alice"},
 		"one of several":             {set("aud", []string{"x", accesstest.Audience}), issuer.URL + "#alice"},
 		"expired":                    {set("exp", time.Now().Add(-time.Second).Unix()), "the credential has expired"},
 		"expired for long":           {set("exp", time.Now().Add(-time.Hour).Unix()), "the credential has expired"},
-		"never expires":              {without("exp"), "the token never expires, and only tokens that do are accepted"},
+		"never expires":              {without("exp"), "the token has no expiration time, which is required"},
 		"not yet valid":              {set("nbf", time.Now().Add(time.Hour).Unix()), "the token is not valid yet"},
 		"wrong audience":             {set("aud", "x"), "the token is for another audience"},
 		"no audience":                {without("aud"), "the token is for another audience"},
-		"wrong issuer":               {set("iss", "https://login.example"), "the token's issuer is not one that this server accepts"},
-		"no issuer":                  {without("iss"), "the token's issuer is not one that this server accepts"},
-		"no subject":                 {without("sub"), "the token's subject is missing or has characters that no name may have"},
-		"subject with a line end":    {set("sub", "alice\nadmin"), "the token's subject is missing or has characters that no name may have"},
-		"claims of wrong types":      {set("exp", "soon"), "the token's claims can't be read"},
-		"signed with another key":    {accesstest.Sign(t, jose.ES256, jose.JSONWebKey{KeyID: key.KeyID, Key: foreign}, issuer.Claims("alice")), "the token's signature is wrong"},
+		"wrong issuer":               {set("iss", "https://login.example"), "the token's issuer is not accepted by this hub"},
+		"no issuer":                  {without("iss"), "the token's issuer is not accepted by this hub"},
+		"no subject":                 {without("sub"), "the token's subject is missing or contains characters that are not allowed in a name"},
+		"subject with a line end":    {set("sub", "alice\nadmin"), "the token's subject is missing or contains characters that are not allowed in a name"},
+		"claims of wrong types":      {set("exp", "soon"), "the token's claims cannot be parsed"},
+		"signed with another key":    {accesstest.Sign(t, jose.ES256, jose.JSONWebKey{KeyID: key.KeyID, Key: foreign}, issuer.Claims("alice")), "the token's signature is invalid"},
 		"signed with an unknown key": {accesstest.Sign(t, jose.ES256, jose.JSONWebKey{KeyID: "x", Key: foreign}, issuer.Claims("alice")), "the token is signed with a key that its issuer does not publish"},
-		"signature of another token": {parts[0] + "." + strings.Split(set("sub", "admin"), ".")[1] + "." + parts[2], "the token's signature is wrong"},
+		"signature of another token": {parts[0] + "." + strings.Split(set("sub", "admin"), ".")[1] + "." + parts[2], "the token's signature is invalid"},
 		"HS256 by the public key":    {accesstest.Sign(t, jose.HS256, asSecret, issuer.Claims("alice")), noSignature},
 		"alg none":                   {none, noSignature},
 		"alg none, signed":           {none + parts[2], noSignature},
@@ -160,8 +160,8 @@ func TestKeyRotation(t *testing.T) {
 	step("an issuer that went away", third, alice, 3)
 }
 
-// TestKeysAreFetchedOnce sends many new tokens at once. None may be refused because
-// another one has just caused a fetch.
+// TestKeysAreFetchedOnce authenticates many requests with a new token concurrently. No request may be refused
+// because another request has just triggered a key fetch.
 func TestKeysAreFetchedOnce(t *testing.T) {
 	issuer := accesstest.NewIssuer(t)
 	v := newAuthenticator(t, func(c *access.Config) { c.Issuers = []string{issuer.URL} })
@@ -200,8 +200,8 @@ func connection(pair tls.Certificate) *tls.ConnectionState {
 	return &tls.ConnectionState{PeerCertificates: chain, VerifiedChains: [][]*x509.Certificate{chain}}
 }
 
-// TestCertificates checks the name of the identity in a certificate, and that it
-// can't be the name of a token's identity.
+// TestCertificates checks the identity name that is derived from a certificate, and that it can't collide with
+// the name of a token's identity.
 func TestCertificates(t *testing.T) {
 	ca := accesstest.NewCA(t)
 	uri := func(s string) *url.URL {
@@ -220,11 +220,11 @@ func TestCertificates(t *testing.T) {
 		"common name":       {x509.Certificate{Subject: pkix.Name{CommonName: "alice"}}, "alice"},
 		"SPIFFE ID":         {x509.Certificate{Subject: pkix.Name{CommonName: "alice"}, URIs: []*url.URL{uri("spiffe://mesh.example/a")}}, "spiffe://mesh.example/a"},
 		"other URI":         {x509.Certificate{Subject: pkix.Name{CommonName: "alice"}, URIs: []*url.URL{uri("urn:uuid:1")}}, "alice"},
-		"two SPIFFE IDs":    {x509.Certificate{URIs: []*url.URL{uri("spiffe://a/b"), uri("spiffe://a/c")}}, "the client certificate has several SPIFFE IDs, and must have one"},
+		"two SPIFFE IDs":    {x509.Certificate{URIs: []*url.URL{uri("spiffe://a/b"), uri("spiffe://a/c")}}, "the client certificate has several SPIFFE IDs, but only one is allowed"},
 		"illegal SPIFFE ID": {x509.Certificate{URIs: []*url.URL{uri("spiffe://a/b?c")}}, "the client certificate has an invalid SPIFFE ID: path segment characters are limited to letters, numbers, dots, dashes, and underscores"},
 		"no name":           {x509.Certificate{}, nobody},
 		"a token's name":    {x509.Certificate{Subject: pkix.Name{CommonName: "https://login.example#alice"}}, nobody},
-		"a SPIFFE ID's":     {x509.Certificate{Subject: pkix.Name{CommonName: "spiffe://mesh.example/edge/acme/a"}}, nobody},
+		"a SPIFFE ID's":     {x509.Certificate{Subject: pkix.Name{CommonName: "spiffe://mesh.example/cluster/acme/a"}}, nobody},
 		"expired":           {x509.Certificate{Subject: pkix.Name{CommonName: "alice"}, NotAfter: time.Now().Add(-time.Minute)}, "the credential has expired"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -242,8 +242,7 @@ func TestCertificates(t *testing.T) {
 	}
 }
 
-// TestCredentialPrecedence checks which credential is used when a request has several or
-// none.
+// TestCredentialPrecedence checks which credential is used when a request has several credentials or none.
 func TestCredentialPrecedence(t *testing.T) {
 	issuer, ca := accesstest.NewIssuer(t), accesstest.NewCA(t)
 	v := newAuthenticator(t, func(c *access.Config) { c.Issuers = []string{issuer.URL} })
@@ -258,8 +257,8 @@ func TestCredentialPrecedence(t *testing.T) {
 		"certificate":            {alice, nil, "alice"},
 		"token":                  {nil, []string{bob}, issuer.URL + "#bob"},
 		"both":                   {alice, []string{bob}, issuer.URL + "#bob"},
-		"certificate, bad token": {alice, []string{"Bearer x"}, "the token is not a JWT that is signed with a known asymmetric algorithm"},
-		"certificate, password":  {alice, []string{"Basic YTpi"}, "the Authorization header must be Bearer and a token"},
+		"certificate, bad token": {alice, []string{"Bearer x"}, "the token is not a JWT signed with a supported asymmetric algorithm"},
+		"certificate, password":  {alice, []string{"Basic YTpi"}, "the Authorization header must have the form Bearer TOKEN"},
 		"two tokens":             {nil, []string{bob, bob}, "the request has more than one Authorization header"},
 		"unverified certificate": {unverified, nil, access.ErrNoCredential.Error()},
 		"none":                   {&tls.ConnectionState{}, nil, access.ErrNoCredential.Error()},
@@ -285,20 +284,20 @@ func TestCredentialPrecedence(t *testing.T) {
 func TestAuthorization(t *testing.T) {
 	ca := accesstest.NewCA(t)
 	v := newAuthenticator(t, func(c *access.Config) { c.Admins = []string{"root"} })
-	edge, err := url.Parse("spiffe://mesh.example/edge/acme/a")
+	clusterID, err := url.Parse("spiffe://mesh.example/cluster/acme/a")
 	if err != nil {
 		t.Fatal(err)
 	}
-	bundle := intent.RoleRequirement{Roles: []intent.Role{intent.Edge, intent.Admin}, Cluster: "acme/a"}
+	bundle := intent.RoleRequirement{Roles: []intent.Role{intent.ClusterRole, intent.Admin}, Cluster: "acme/a"}
 	for name, test := range map[string]struct {
 		certificate x509.Certificate
 		required    intent.RoleRequirement
 		want        *state.Authorization
 	}{
-		"admin":        {x509.Certificate{Subject: pkix.Name{CommonName: "root"}}, bundle, nil},
-		"edge":         {x509.Certificate{URIs: []*url.URL{edge}}, bundle, nil},
-		"another edge": {x509.Certificate{URIs: []*url.URL{edge}}, intent.RoleRequirement{Roles: bundle.Roles, Cluster: "acme/b"}, &state.Authorization{Required: []intent.RoleRequirement{{Roles: bundle.Roles, Cluster: "acme/b"}}}},
-		"user":         {x509.Certificate{Subject: pkix.Name{CommonName: "alice", Organization: []string{"ops"}}}, bundle, &state.Authorization{Groups: []string{"ops"}, Required: []intent.RoleRequirement{bundle}}},
+		"admin":           {x509.Certificate{Subject: pkix.Name{CommonName: "root"}}, bundle, nil},
+		"cluster":         {x509.Certificate{URIs: []*url.URL{clusterID}}, bundle, nil},
+		"another cluster": {x509.Certificate{URIs: []*url.URL{clusterID}}, intent.RoleRequirement{Roles: bundle.Roles, Cluster: "acme/b"}, &state.Authorization{Required: []intent.RoleRequirement{{Roles: bundle.Roles, Cluster: "acme/b"}}}},
+		"user":            {x509.Certificate{Subject: pkix.Name{CommonName: "alice", Organization: []string{"ops"}}}, bundle, &state.Authorization{Groups: []string{"ops"}, Required: []intent.RoleRequirement{bundle}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			id, err := v.Authenticate(t.Context(), connection(ca.ClientCertificate(&test.certificate)), nil)
@@ -345,13 +344,12 @@ func FuzzToken(f *testing.F) {
 	})
 }
 
-// FuzzCertificate checks that no identity from a certificate has a name that one
-// from a token could have, and that it has the role edge only for the cluster in its
-// SPIFFE ID.
+// FuzzCertificate checks that a certificate's identity name can never collide with a token's identity name, and
+// that the identity has the cluster role only for the cluster in its SPIFFE ID.
 func FuzzCertificate(f *testing.F) {
 	f.Add("alice", "admins", "")
-	f.Add("https://a#b", "https://a#b", "spiffe://a/edge/acme/shop-1")
-	f.Add("", "", "spiffe://a/edge/acme/shop-1/x")
+	f.Add("https://a#b", "https://a#b", "spiffe://a/cluster/acme/shop-1")
+	f.Add("", "", "spiffe://a/cluster/acme/shop-1/x")
 	v := newAuthenticator(f, func(*access.Config) {})
 	f.Fuzz(func(t *testing.T, common, organization, id string) {
 		leaf := &x509.Certificate{Subject: pkix.Name{CommonName: common, Organization: []string{organization}}, NotAfter: time.Now().Add(time.Hour)}
@@ -367,9 +365,9 @@ func FuzzCertificate(f *testing.F) {
 				t.Errorf("the certificate with %q, %q, %q has the name %q", common, organization, id, name)
 			}
 		}
-		for _, cluster := range who.EdgeClusters(state.New()) {
-			if intent.ParseClusterName(cluster) == "" || !strings.HasSuffix(id, "/edge/"+cluster) {
-				t.Errorf("%q is the edge of %q", id, cluster)
+		for _, cluster := range who.BoundClusters(state.New()) {
+			if intent.ParseClusterName(cluster) == "" || !strings.HasSuffix(id, "/cluster/"+cluster) {
+				t.Errorf("%q is bound to cluster %q", id, cluster)
 			}
 		}
 	})

@@ -20,35 +20,33 @@ import (
 )
 
 const (
-	caLifetime              = 10 * 365 * 24 * time.Hour
-	edgeCertificateLifetime = 90 * 24 * time.Hour
+	caLifetime                 = 10 * 365 * 24 * time.Hour
+	clusterCertificateLifetime = 90 * 24 * time.Hour
 )
 
-// edgeTrustDomain is the SPIFFE trust domain of the certificates that an [CA]
-// issues.
-const edgeTrustDomain = "meshwright"
+// agentTrustDomain is the SPIFFE trust domain of the certificates that a [CA] issues.
+const agentTrustDomain = "meshwright"
 
-// CA is the agent CA of a store. It issues the client certificates of
-// agents, signs the checkpoints that agents keep, and identifies the hub to them.
+// CA is a store's agent CA. It issues agents' client certificates, signs the checkpoints that agents keep, and
+// authenticates the hub to agents.
 type CA struct {
-	// Certificates are the CAs whose certificates and signatures count. The first
-	// one has the key. The others had it earlier.
+	// Certificates are the CAs whose certificates and signatures are trusted. The first is the current signer,
+	// and the others are previous signers.
 	Certificates []*x509.Certificate
 
 	key  *ecdsa.PrivateKey
-	keys []*ecdsa.PrivateKey // of all certificates, as far as the store has them
+	keys []*ecdsa.PrivateKey // the keys of all certificates, if the store has them
 }
 
 // NewCA returns a CA with a new key. It is valid for 10 years.
 func NewCA(now time.Time) (*CA, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("make the key of the agent authority: %w", err)
+		return nil, fmt.Errorf("generate the agent CA's key: %w", err)
 	}
 	template := &x509.Certificate{
-		// All CAs have the same name. An agent would otherwise not even show its
-		// certificate to a server that has another CA, and the server could not tell
-		// it the reason.
+		// All agent CAs use the same subject. Otherwise an agent would not even present its certificate to a
+		// hub with a different CA, and the hub could not tell the agent why it was refused.
 		Subject:   pkix.Name{CommonName: "Meshwright agent authority"},
 		NotBefore: now.Add(-time.Hour), // the clocks of other nodes may be behind
 		NotAfter:  now.Add(caLifetime),
@@ -57,21 +55,21 @@ func NewCA(now time.Time) (*CA, error) {
 	}
 	certificate, err := createCertificate(template, template, &key.PublicKey, key)
 	if err != nil {
-		return nil, fmt.Errorf("make the certificate of the agent authority: %w", err)
+		return nil, fmt.Errorf("create the agent CA's certificate: %w", err)
 	}
 	return &CA{Certificates: []*x509.Certificate{certificate}, key: key, keys: []*ecdsa.PrivateKey{key}}, nil
 }
 
-// ParseCA returns the CA that a store has.
+// ParseCA parses a stored agent CA.
 func ParseCA(spec *intent.AgentCASpec) (*CA, error) {
 	certificates, key, err := spec.Parse()
 	if err != nil {
-		return nil, fmt.Errorf("read the agent authority: %w", err)
+		return nil, fmt.Errorf("parse the agent CA: %w", err)
 	}
 	return &CA{Certificates: certificates, key: key, keys: spec.Keys()}, nil
 }
 
-// Spec returns the CA as an admin writes it, with the key of the first certificate.
+// Spec returns the CA in the form that an admin writes. It includes only the first certificate's key.
 func (a *CA) Spec() (*intent.AgentCASpec, error) {
 	var certificates strings.Builder
 	for _, certificate := range a.Certificates {
@@ -79,12 +77,12 @@ func (a *CA) Spec() (*intent.AgentCASpec, error) {
 	}
 	key, err := x509.MarshalPKCS8PrivateKey(a.key)
 	if err != nil {
-		return nil, fmt.Errorf("encode the key of the agent authority: %w", err)
+		return nil, fmt.Errorf("encode the agent CA's key: %w", err)
 	}
 	return &intent.AgentCASpec{Certificate: certificates.String(), PrivateKey: string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}))}, nil
 }
 
-// CACache reads the agent CA of a store. It parses each version once.
+// CACache caches a store's parsed agent CA, so that each version is parsed only once.
 type CACache struct {
 	last atomic.Pointer[parsedCA]
 }
@@ -94,7 +92,7 @@ type parsedCA struct {
 	ca     *CA
 }
 
-// CA returns the agent CA in a State, or nil if there is none.
+// CA returns the agent CA in st, or nil if there is none.
 func (c *CACache) CA(st *state.State) (*CA, error) {
 	stored := st.Get(intent.AgentCAPath)
 	if stored == nil {
@@ -110,25 +108,25 @@ func (c *CACache) CA(st *state.State) (*CA, error) {
 	return ca, err
 }
 
-// IssueEdgeCertificate issues a client certificate that has the role edge for a cluster,
-// written provider/cluster. It is valid from now for 90 days, or as long as the CA
-// itself. The public key must be an ECDSA key on the curve P-256.
-func (a *CA) IssueEdgeCertificate(cluster string, publicKey any, now time.Time) (*x509.Certificate, error) {
+// IssueClusterCertificate issues a client certificate that grants the cluster role for cluster, which has the form
+// provider/cluster. The certificate is valid from now for 90 days, or until the CA expires if that is sooner.
+// publicKey must be an ECDSA P-256 key.
+func (a *CA) IssueClusterCertificate(cluster string, publicKey any, now time.Time) (*x509.Certificate, error) {
 	if key, ok := publicKey.(*ecdsa.PublicKey); !ok || key.Curve != elliptic.P256() {
-		return nil, errors.New("the public key is no ECDSA key on the curve P-256")
+		return nil, errors.New("the public key is not an ECDSA P-256 key")
 	}
 	if intent.ParseClusterName(cluster) == "" {
-		return nil, fmt.Errorf("%q is not the name of a cluster, provider/cluster", cluster)
+		return nil, fmt.Errorf("invalid cluster name %q: must have the form provider/cluster", cluster)
 	}
 	template := &x509.Certificate{
-		URIs:      []*url.URL{{Scheme: "spiffe", Host: edgeTrustDomain, Path: edgePath + cluster}},
-		NotBefore: now, NotAfter: now.Add(edgeCertificateLifetime),
+		URIs:      []*url.URL{{Scheme: "spiffe", Host: agentTrustDomain, Path: clusterIDPrefix + cluster}},
+		NotBefore: now, NotAfter: now.Add(clusterCertificateLifetime),
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 		BasicConstraintsValid: true,
 	}
 	issuer := a.Certificates[0]
 	if !now.Before(issuer.NotAfter) {
-		return nil, fmt.Errorf("the agent authority has expired on %s: give the store a new one", issuer.NotAfter.Format(time.DateOnly))
+		return nil, fmt.Errorf("the agent CA expired on %s: replace it with a new CA", issuer.NotAfter.Format(time.DateOnly))
 	}
 	if template.NotAfter.After(issuer.NotAfter) {
 		template.NotAfter = issuer.NotAfter
@@ -148,15 +146,15 @@ func createCertificate(template, issuer *x509.Certificate, publicKey any, key *e
 	return x509.ParseCertificate(der)
 }
 
-// Purpose is the use of a signature. It is signed together with the message, so that
-// nobody can use the signature for anything else.
+// Purpose identifies what a signature is for. It is signed together with the message, so that the signature
+// can't be reused for another purpose.
 type Purpose string
 
-// The purposes.
+// Valid values of [Purpose].
 const (
-	CheckpointSignature Purpose = "meshwright agent checkpoint" // by the agent CA
-	RenewalSignature    Purpose = "meshwright agent renewal"    // by an agent that asks for its next certificate
-	joinSignature       Purpose = "meshwright agent join"       // by the key of a join token
+	CheckpointSignature Purpose = "meshwright agent checkpoint" // signed by the agent CA
+	RenewalSignature    Purpose = "meshwright agent renewal"    // signed by an agent that requests its next certificate
+	joinSignature       Purpose = "meshwright agent join"       // signed with a join token's key
 )
 
 // digest returns the bytes that are signed for a message.
@@ -168,7 +166,7 @@ func (p Purpose) digest(message []byte) []byte {
 // Sign signs a message for a purpose with the key of the first certificate.
 func (a *CA) Sign(p Purpose, message []byte) ([]byte, error) { return Sign(a.key, p, message) }
 
-// Sign signs a message for a purpose: ECDSA with SHA-256, ASN.1.
+// Sign signs message for the purpose p, using ECDSA with SHA-256. The signature is ASN.1-encoded.
 func Sign(key *ecdsa.PrivateKey, p Purpose, message []byte) ([]byte, error) {
 	signature, err := ecdsa.SignASN1(rand.Reader, key, p.digest(message))
 	if err != nil {
@@ -177,8 +175,8 @@ func Sign(key *ecdsa.PrivateKey, p Purpose, message []byte) ([]byte, error) {
 	return signature, nil
 }
 
-// VerifySignature returns an error unless the key of one of the certificates has signed
-// the message for the purpose. It does not check the certificates themselves.
+// VerifySignature returns an error unless one of signers signed message for the purpose p. It does not verify
+// the certificates themselves.
 func VerifySignature(signers []*x509.Certificate, p Purpose, message, signature []byte) error {
 	digest := p.digest(message)
 	for _, signer := range signers {

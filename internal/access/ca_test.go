@@ -19,10 +19,10 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// mustIssue returns the certificate of an agent with a new key.
+// mustIssue issues an agent certificate for a new key.
 func mustIssue(t *testing.T, a *access.CA, cluster string, now time.Time) *x509.Certificate {
 	t.Helper()
-	certificate, err := a.IssueEdgeCertificate(cluster, accesstest.NewKey(t).Public(), now)
+	certificate, err := a.IssueClusterCertificate(cluster, accesstest.NewKey(t).Public(), now)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,9 +33,9 @@ func pemOf(kind string, der []byte) string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
 }
 
-// TestEdgeCertificate issues a certificate after the CA was stored and read again.
-// A server that trusts the CA must take the certificate for the cluster's.
-func TestEdgeCertificate(t *testing.T) {
+// TestClusterCertificate issues a certificate from a CA that was stored and loaded again. A server that trusts the
+// CA must accept the certificate as the cluster's identity.
+func TestClusterCertificate(t *testing.T) {
 	now := time.Now()
 	spec := accesstest.SpecOf(t, accesstest.NewAgentCA(t, now))
 	a, err := access.ParseCA(spec)
@@ -57,10 +57,10 @@ func TestEdgeCertificate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if id.Name != "spiffe://meshwright/edge/acme/shop-1" || certificate.Subject.String() != "" {
+	if id.Name != "spiffe://meshwright/cluster/acme/shop-1" || certificate.Subject.String() != "" {
 		t.Errorf("the certificate names %q and %q", id.Name, certificate.Subject)
 	}
-	if diff := cmp.Diff([]string{"acme/shop-1"}, id.EdgeClusters(state.New())); diff != "" {
+	if diff := cmp.Diff([]string{"acme/shop-1"}, id.BoundClusters(state.New())); diff != "" {
 		t.Errorf("clusters of the certificate (-want +got):\n%s", diff)
 	}
 	if got := certificate.NotAfter.Sub(certificate.NotBefore); got != 90*24*time.Hour {
@@ -68,38 +68,37 @@ func TestEdgeCertificate(t *testing.T) {
 	}
 }
 
-// TestEdgeCertificateEnds issues certificates when the CA is about to expire, and
-// afterwards.
-func TestEdgeCertificateEnds(t *testing.T) {
+// TestClusterCertificateExpires issues certificates shortly before and after the CA expires.
+func TestClusterCertificateExpires(t *testing.T) {
 	a := accesstest.NewAgentCA(t, time.Now())
 	end := a.Certificates[0].NotAfter
 	certificate := mustIssue(t, a, "acme/a", end.Add(-time.Hour))
 	if !certificate.NotAfter.Equal(end) {
 		t.Errorf("the certificate is valid until %s, its authority until %s", certificate.NotAfter, end)
 	}
-	if _, err := a.IssueEdgeCertificate("acme/a", accesstest.NewKey(t).Public(), end); err == nil || !strings.Contains(err.Error(), "has expired on") {
+	if _, err := a.IssueClusterCertificate("acme/a", accesstest.NewKey(t).Public(), end); err == nil || !strings.Contains(err.Error(), "the agent CA expired on") {
 		t.Errorf("an authority that has expired: %v", err)
 	}
 }
 
-func TestEdgeCertificateRefuses(t *testing.T) {
+func TestClusterCertificateRejectsInvalidInput(t *testing.T) {
 	a := accesstest.NewAgentCA(t, time.Now())
 	other, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := a.IssueEdgeCertificate("acme/a", other.Public(), time.Now()); err == nil || !strings.Contains(err.Error(), "P-256") {
+	if _, err := a.IssueClusterCertificate("acme/a", other.Public(), time.Now()); err == nil || !strings.Contains(err.Error(), "P-256") {
 		t.Errorf("an RSA key: %v", err)
 	}
 	for _, cluster := range []string{"", "acme", "acme/a/b", "acme/a?b"} {
-		if _, err := a.IssueEdgeCertificate(cluster, accesstest.NewKey(t).Public(), time.Now()); err == nil {
+		if _, err := a.IssueClusterCertificate(cluster, accesstest.NewKey(t).Public(), time.Now()); err == nil {
 			t.Errorf("the cluster %q gets a certificate", cluster)
 		}
 	}
 }
 
-// TestParseCA reads a CA with an earlier one, and refuses those that can't issue
-// certificates.
+// TestParseCA checks that a CA can be parsed together with its predecessor's certificate, and that CAs that
+// can't issue certificates are rejected.
 func TestParseCA(t *testing.T) {
 	now := time.Now()
 	spec, earlier := accesstest.SpecOf(t, accesstest.NewAgentCA(t, now)), accesstest.NewAgentCA(t, now)
@@ -111,22 +110,22 @@ func TestParseCA(t *testing.T) {
 	if len(both.Certificates) != 2 || !both.Certificates[1].Equal(earlier.Certificates[0]) {
 		t.Errorf("the authority has the certificates %v", both.Certificates)
 	}
-	edgeKey := accesstest.NewKey(t)
-	edge, err := earlier.IssueEdgeCertificate("acme/a", edgeKey.Public(), now)
+	clusterKey := accesstest.NewKey(t)
+	clusterCertificate, err := earlier.IssueClusterCertificate("acme/a", clusterKey.Public(), now)
 	if err != nil {
 		t.Fatal(err)
 	}
-	edgePEM := pemOf("CERTIFICATE", edge.Raw)
-	edgeKeyDER, err := x509.MarshalPKCS8PrivateKey(edgeKey)
+	clusterPEM := pemOf("CERTIFICATE", clusterCertificate.Raw)
+	clusterKeyDER, err := x509.MarshalPKCS8PrivateKey(clusterKey)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, test := range map[string]struct{ certificates, key, want string }{
-		"another key":        {certificate, accesstest.SpecOf(t, earlier).PrivateKey, "do not belong together"},
-		"no key":             {certificate, "", "do not belong together"},
-		"no certificate":     {"", key, "do not belong together"},
-		"that of an agent":   {edgePEM, pemOf("PRIVATE KEY", edgeKeyDER), "certificate 0 is not that of an authority"},
-		"an agent's as well": {certificate + edgePEM, key, "certificate 1 is not that of an authority"},
+		"another key":        {certificate, accesstest.SpecOf(t, earlier).PrivateKey, "cannot be parsed or do not match"},
+		"no key":             {certificate, "", "cannot be parsed or do not match"},
+		"no certificate":     {"", key, "cannot be parsed or do not match"},
+		"that of an agent":   {clusterPEM, pemOf("PRIVATE KEY", clusterKeyDER), "certificate 0 is not a CA certificate"},
+		"an agent's as well": {certificate + clusterPEM, key, "certificate 1 is not a CA certificate"},
 	} {
 		if _, err := access.ParseCA(&intent.AgentCASpec{Certificate: test.certificates, PrivateKey: test.key}); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%s: %v, want %q", name, err, test.want)
@@ -134,7 +133,7 @@ func TestParseCA(t *testing.T) {
 	}
 }
 
-// TestSign checks that a signature is good for one message, one purpose and one signer.
+// TestSign checks that a signature is valid only for its original message, purpose and signer.
 func TestSign(t *testing.T) {
 	a, other := accesstest.NewAgentCA(t, time.Now()), accesstest.NewAgentCA(t, time.Now())
 	message := []byte("revision 7")
@@ -158,9 +157,8 @@ func TestSign(t *testing.T) {
 	}
 }
 
-// TestRevocation checks which certificates of a cluster count after its agents were
-// revoked, after the cluster was deleted and created again, and after the CA was
-// replaced.
+// TestRevocation checks which of a cluster's certificates are still accepted after its agents are revoked,
+// after the cluster is deleted and recreated, and after the CA is replaced.
 func TestRevocation(t *testing.T) {
 	now := time.Date(2026, 6, 1, 12, 0, 0, 0, time.UTC)
 	ca, next := accesstest.NewAgentCA(t, now), accesstest.NewAgentCA(t, now)
@@ -182,7 +180,7 @@ func TestRevocation(t *testing.T) {
 	own := newAuthenticator(t, func(c *access.Config) { c.Now = func() time.Time { return now } })
 	for _, test := range []struct {
 		issuedAfter time.Duration
-		want        string // the sets in which the certificate of an agent counts, and that of another CA
+		want        string // the states that accept the agent's certificate; then those that accept a certificate from another CA
 	}{
 		{-time.Second, "; created"},
 		{0, "created; created"},
@@ -220,8 +218,8 @@ func TestRevocation(t *testing.T) {
 	}
 }
 
-// TestIdentifyAgent refuses certificates that are expired, not valid yet, of another
-// CA, and not those of agents.
+// TestIdentifyAgent checks that a certificate is rejected if it has expired, is not valid yet, was issued by
+// another CA, or is not an agent certificate.
 func TestIdentifyAgent(t *testing.T) {
 	now := time.Now()
 	a := accesstest.NewAgentCA(t, now)
@@ -235,11 +233,11 @@ func TestIdentifyAgent(t *testing.T) {
 		"a hub's clock is behind":     {a, now.Add(-time.Minute), ""},
 		"a hub's clock is wrong":      {a, now.Add(-10 * time.Minute), "has expired"},
 		"expired":                     {a, now.Add(91 * 24 * time.Hour), "has expired: start the agent with a new join token"},
-		"of another authority":        {accesstest.NewAgentCA(t, now), now, "of no authority that this server trusts"},
+		"of another authority":        {accesstest.NewAgentCA(t, now), now, "not issued by a CA that this hub trusts"},
 		"of an authority that is old": {a, now.Add(11 * 365 * 24 * time.Hour), "has expired"},
 	} {
 		id, err := test.ca.IdentifyAgent(certificate, test.at)
-		if test.want == "" && (err != nil || id.EdgeCluster() != "/v2/cluster-providers/acme/clusters/a") || test.want != "" && (err == nil || !strings.Contains(err.Error(), test.want)) {
+		if test.want == "" && (err != nil || id.CertifiedCluster() != "/v2/cluster-providers/acme/clusters/a") || test.want != "" && (err == nil || !strings.Contains(err.Error(), test.want)) {
 			t.Errorf("%s: %v, %v; want %q", name, id, err, test.want)
 		}
 	}

@@ -11,9 +11,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// edgePath starts the path of SPIFFE IDs that give the role edge for a cluster:
-// spiffe://<any domain>/edge/<provider>/<cluster>.
-const edgePath = "/edge/"
+// clusterIDPrefix is the path prefix of SPIFFE IDs that grant the cluster role for a cluster: spiffe://<any
+// domain>/cluster/<provider>/<cluster>.
+const clusterIDPrefix = "/cluster/"
 
 // identityFromCertificate returns the identity in a verified certificate. The name is
 // the SPIFFE ID, or else the common name. The groups are the organizations.
@@ -26,7 +26,7 @@ func identityFromCertificate(cert *x509.Certificate) (*Identity, error) {
 	}
 	uris := slices.DeleteFunc(slices.Clone(cert.URIs), func(u *url.URL) bool { return u.Scheme != "spiffe" })
 	if len(uris) > 1 {
-		return nil, CredentialError("the client certificate has several SPIFFE IDs, and must have one")
+		return nil, CredentialError("the client certificate has several SPIFFE IDs, but only one is allowed")
 	}
 	if len(uris) == 1 {
 		spiffe, err := spiffeid.FromURI(uris[0])
@@ -34,8 +34,8 @@ func identityFromCertificate(cert *x509.Certificate) (*Identity, error) {
 			return nil, CredentialError("the client certificate has an invalid SPIFFE ID: " + err.Error())
 		}
 		id.Name = spiffe.String()
-		if cluster := strings.TrimPrefix(spiffe.Path(), edgePath); cluster != spiffe.Path() && intent.ParseClusterName(cluster) != "" {
-			id.edgeCluster = cluster
+		if cluster := strings.TrimPrefix(spiffe.Path(), clusterIDPrefix); cluster != spiffe.Path() && intent.ParseClusterName(cluster) != "" {
+			id.certifiedCluster = cluster
 		}
 		return id, nil
 	}
@@ -58,5 +58,5 @@ func ClaimedCluster(certificate *x509.Certificate) intent.Path {
 	if err != nil {
 		return ""
 	}
-	return id.EdgeCluster()
+	return id.CertifiedCluster()
 }

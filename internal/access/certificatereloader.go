@@ -13,44 +13,44 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// minCheckInterval is the least time between two reads of the certificate files.
+// minCheckInterval is the minimum time between reads of the certificate files.
 const minCheckInterval = time.Second
 
-// CertificateReloader keeps the certificate, the key and the CAs of one listener
-// current. Handshakes and scrapes of its metrics trigger it to read the files again, so that
-// renewed files count without a restart. Files that can't be used change nothing.
+// CertificateReloader keeps one listener's certificate, key and client CAs up to date. Handshakes and metric
+// scrapes trigger it to reread the files, so renewed files take effect without a restart. If the new files are
+// invalid, the previous ones remain in use.
 type CertificateReloader struct {
 	CertificateConfig
 	reloads *prometheus.CounterVec
 	current atomic.Pointer[tls.Config]
 
-	mu        sync.Mutex // guards the rest
+	mu        sync.Mutex // guards the fields below
 	checkedAt time.Time
 	lastRead  [][]byte // content of the files, valid or not; nil after a failed read
 }
 
 // CertificateConfig names the PEM files of one listener.
 type CertificateConfig struct {
-	Listener          string // xds, rest or raft: a label of the metrics
+	Listener          string // xds, rest or raft; used as a metric label
 	CertFile, KeyFile string
-	ClientCAFile      string             // CAs of client certificates; "": clients are not asked for any
+	ClientCAFile      string             // CAs for client certificates; if "", no client certificate is requested
 	ClientAuth        tls.ClientAuthType // whether a client must have a certificate
 	Logger            *slog.Logger
-	Registerer        prometheus.Registerer // nil: metrics are not exported
+	Registerer        prometheus.Registerer // if nil, metrics are not exported
 }
 
-// NewCertificateReloader reads the files. It returns an error when they can't be used.
+// NewCertificateReloader loads the files. It returns an error if they are unreadable or invalid.
 func NewCertificateReloader(c CertificateConfig) (*CertificateReloader, error) {
 	listener := prometheus.Labels{"listener": c.Listener}
 	t := &CertificateReloader{
 		CertificateConfig: c, checkedAt: time.Now(),
 		reloads: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "meshwright_certificate_reloads_total", ConstLabels: listener,
-			Help: "Changed certificate files, by result: served, or failed if the old ones stay in use.",
+			Help: "Certificate file reloads, by result: served, or failed if the previous files remain in use.",
 		}, []string{"result"}),
 	}
 	for _, result := range []string{"served", "failed"} {
-		t.reloads.WithLabelValues(result) // a series that starts with 0 lets an alert see the first event
+		t.reloads.WithLabelValues(result) // initialize the series to 0 so that alerts can detect the first event
 	}
 	if _, err := t.readFiles(); err != nil {
 		return nil, fmt.Errorf("load the certificate files: %w", err)
@@ -72,8 +72,8 @@ func (r *CertificateReloader) ServerConfig() *tls.Config {
 	}
 }
 
-// CurrentConfig returns the configuration for a handshake that begins now. It has the
-// certificate and the CAs for which there are files. Callers must not change it.
+// CurrentConfig returns the configuration for a new handshake. It contains the certificate and the client CAs,
+// if their files are configured. Callers must not modify it.
 func (r *CertificateReloader) CurrentConfig() *tls.Config {
 	if r.mu.TryLock() { // otherwise another handshake is reading the files
 		if time.Since(r.checkedAt) >= minCheckInterval {
@@ -94,7 +94,7 @@ func (r *CertificateReloader) reload() {
 	log := r.Logger.With("certFile", r.CertFile, "caFile", r.ClientCAFile)
 	if err != nil {
 		r.reloads.WithLabelValues("failed").Inc()
-		log.Error("the changed certificate files can't be used: the old ones stay in use", "error", err)
+		log.Error("failed to load the changed certificate files; still using the previous ones", "error", err)
 		return
 	}
 	r.reloads.WithLabelValues("served").Inc()

@@ -15,8 +15,8 @@ import (
 	"github.com/meshwright/meshwright/internal/metricstest"
 )
 
-// TestExpirationMetric renews a certificate. The metric shows it although no client
-// connects: an alert must end once its cause is gone.
+// TestExpirationMetric renews a certificate. The metric must report the new expiration time even if no client
+// connects, so that the alert resolves once its cause is fixed.
 func TestExpirationMetric(t *testing.T) {
 	ca := accesstest.NewCA(t)
 	certFile, keyFile := ca.ServerFiles()
@@ -34,7 +34,7 @@ func TestExpirationMetric(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		time.Sleep(time.Minute) // the bubble's time
+		time.Sleep(time.Minute) // on synctest's fake clock
 		if got := metricstest.Sum(t, registry, "meshwright_certificate_expiration_timestamp_seconds"); got != float64(end.Unix()) {
 			t.Errorf("the certificate expires at %v, want %d", got, end.Unix())
 		}

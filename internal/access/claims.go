@@ -7,12 +7,12 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// claims are the claims of a token by their names.
+// claims holds a token's claims, keyed by name.
 type claims map[string]any
 
-// claimRules say which tokens of one issuer are for this server, and how they name a caller.
-// Every name begins with the issuer and a #, whichever claim it comes from, so it can't equal a
-// name from another issuer or from a certificate.
+// claimRules specify which of an issuer's tokens are intended for this hub, and which claims identify the
+// caller. Every resulting name is prefixed with the issuer and "#", so it can't collide with a name from
+// another issuer or from a certificate.
 type claimRules struct {
 	issuer      string
 	audiences   []string
@@ -38,9 +38,9 @@ func (c Config) claimRules(issuer string) claimRules {
 func (r claimRules) readName(c claims) (string, error) {
 	name, _ := c[r.nameClaim].(string)
 	if name == "" || intent.CheckSubject(name) != "" {
-		return "", CredentialError("the token's claim " + r.nameClaim + " is missing or has characters that no name may have")
+		return "", CredentialError("the token's claim " + r.nameClaim + " is missing or contains characters that are not allowed in a name")
 	}
-	// Many providers let a user enter any address. Some write the boolean as a string.
+	// Many providers let a user enter any email address. Some encode email_verified as a string.
 	if verified := c["email_verified"]; r.nameClaim == "email" && verified != true && verified != "true" {
 		return "", CredentialError("the token's claim email_verified is not true: verify your address at the provider")
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 )
 
-// TestClaims chooses other claims and a client for the first of two issuers.
+// TestClaims configures custom claims and a client ID for the first of two issuers.
 func TestClaims(t *testing.T) {
 	people, pods := accesstest.NewIssuer(t), accesstest.NewIssuer(t)
 	a := newAuthenticator(t, func(c *access.Config) {
@@ -19,7 +19,7 @@ func TestClaims(t *testing.T) {
 	})
 	const (
 		unverified = "the token's claim email_verified is not true: verify your address at the provider"
-		missing    = "the token's claim email is missing or has characters that no name may have"
+		missing    = "the token's claim email is missing or contains characters that are not allowed in a name"
 	)
 	type claims = map[string]any
 	ann := people.URL + "#ann@shop.example"
@@ -37,7 +37,7 @@ func TestClaims(t *testing.T) {
 		"only in the subject":   {people, claims{"sub": "ann@shop.example", "email_verified": true}, missing},
 		"no string":             {people, claims{"email": []any{"ann@shop.example"}, "email_verified": true}, missing},
 		"with a line end":       {people, claims{"email": "ann\nroot", "email_verified": true}, missing},
-		"like a SPIFFE ID":      {people, claims{"email": "spiffe://a/edge/b/c", "email_verified": true}, people.URL + "#spiffe://a/edge/b/c []"},
+		"like a SPIFFE ID":      {people, claims{"email": "spiffe://a/cluster/b/c", "email_verified": true}, people.URL + "#spiffe://a/cluster/b/c []"},
 		"second issuer":         {pods, claims{"email": "ann@shop.example", "email_verified": true, "roles": "ops"}, pods.URL + "#u1 [" + pods.URL + "#staff]"},
 		"second issuer, client": {pods, claims{"aud": "cli"}, "the token is for another audience"},
 	} {
@@ -54,12 +54,13 @@ func TestClaims(t *testing.T) {
 	}
 }
 
-// TestClientIsAudienceOfFirstIssuer checks that no issuer is left without an audience.
+// TestClientIsAudienceOfFirstIssuer checks that every issuer must have an audience, and that the client ID
+// serves as the audience only for the first issuer.
 func TestClientIsAudienceOfFirstIssuer(t *testing.T) {
 	for want, c := range map[string]access.Config{
 		"<nil>": {Issuers: []string{"https://a.example"}, ClientID: "cli"},
-		"an issuer needs an audience: without one, tokens for any other service would be accepted": {Issuers: []string{"https://a.example", "https://b.example"}, ClientID: "cli"},
-		"a client ID and the claims for names and groups belong to an issuer: configure one":       {ClientID: "cli"},
+		"an issuer requires an audience: without one, tokens intended for any other service would be accepted": {Issuers: []string{"https://a.example", "https://b.example"}, ClientID: "cli"},
+		"a client ID, name claim or groups claim requires an issuer: configure an issuer":                      {ClientID: "cli"},
 	} {
 		if got := fmt.Sprint(c.Validate()); got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -7,7 +7,7 @@ import (
 	"fmt"
 )
 
-var errNoCertificate = errors.New("holds no PEM certificate")
+var errNoCertificate = errors.New("contains no PEM certificate")
 
 // ParseClientTLS returns the TLS configuration of a client that trusts the CAs in ca and presents
 // cert. All arguments are PEM. Without ca the client trusts the system's CAs, and without cert and

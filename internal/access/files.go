@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// ReadSecret returns the token or password in a file, without the white space around it.
+// ReadSecret returns the token or password in file, with surrounding whitespace removed.
 func ReadSecret(file string) (string, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -37,8 +37,8 @@ func parseCAFile(file string, text []byte) (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// readPEMFiles returns the content of each file, and nil for the name "". An empty file is an
-// error, so that it is not mistaken for a file that was not configured.
+// readPEMFiles returns the contents of each file, or nil for an empty file name. An empty file is an error, so
+// that it is not mistaken for a file that was not configured.
 func readPEMFiles(files ...string) (content [][]byte, err error) {
 	content = make([][]byte, len(files))
 	for i, file := range files {

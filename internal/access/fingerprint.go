@@ -6,16 +6,16 @@ import (
 	"encoding/hex"
 )
 
-// fingerprintBytes is enough against a second preimage, and few enough for people to compare.
+// fingerprintBytes is long enough to resist second-preimage attacks and short enough for people to compare.
 const fingerprintBytes = 16
 
-// KeyFingerprint returns the fingerprint of a public key in DER (SubjectPublicKeyInfo).
+// KeyFingerprint returns the fingerprint of a DER-encoded public key (SubjectPublicKeyInfo).
 func KeyFingerprint(der []byte) string {
 	sum := sha256.Sum256(der)
 	return hex.EncodeToString(sum[:fingerprintBytes])
 }
 
-// KeyFingerprints returns the fingerprints of the keys of some certificates.
+// KeyFingerprints returns the fingerprints of the certificates' public keys.
 func KeyFingerprints(certificates []*x509.Certificate) []string {
 	var out []string
 	for _, c := range certificates {

@@ -7,13 +7,13 @@ import (
 	"slices"
 )
 
-// CAProtocol returns the ALPN protocol with which an agent asks a hub to identify itself
-// by the agent CA whose key has a fingerprint. The protocol is never selected.
+// CAProtocol returns the ALPN protocol that an agent offers to ask the hub to authenticate with the agent CA
+// that has the given key fingerprint. The protocol is only a signal and is never negotiated.
 func CAProtocol(fingerprint string) string { return "mw/" + fingerprint }
 
-// HubCertificate returns the certificate and key of the first CA that a client asks for in
-// its ALPN protocols, or nil. Use it only with TLS 1.3: in earlier versions the client
-// chooses the beginning of the signed text, which could then pass for a message with a [Purpose].
+// HubCertificate returns the certificate and key of the first CA that the client requests in its ALPN
+// protocols, or nil. Use it only with TLS 1.3: in earlier versions, the client controls the beginning of the
+// signed data, and could obtain a valid signature for a message with a [Purpose].
 func (a *CA) HubCertificate(protocols []string) *tls.Certificate {
 	if a == nil {
 		return nil

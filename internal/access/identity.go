@@ -13,40 +13,43 @@ import (
 
 // Identity is an authenticated caller.
 //
-// Names from different sources can't be equal. The name from a token starts with its
-// issuer's URL and a #, and a name from a certificate can't look like that.
+// Names from different sources can't collide. A name from a token starts with its issuer's URL and "#", which
+// is not allowed in a name from a certificate.
 type Identity struct {
 	Name      string // "" for [Unrestricted]
 	Groups    []string
-	ExpiresAt time.Time // when the credential expires; zero: never
+	ExpiresAt time.Time // when the credential expires; zero if it never does
 
-	isAdmin     bool   // by the server's configuration
-	edgeCluster string // provider/cluster: the credential itself gives the role edge for it
+	isAdmin          bool   // granted by the node's configuration
+	certifiedCluster string // provider/cluster for which the credential itself grants the cluster role
 
-	issuedAt time.Time         // of a certificate
-	agentCA  *x509.Certificate // that issued the certificate, if an agent CA did
+	issuedAt time.Time         // set for a certificate
+	agentCA  *x509.Certificate // the agent CA that issued the certificate, if any
 }
 
-// Unrestricted is the identity of every caller when the server asks for no
-// credentials. It may do everything.
+// Unrestricted is the identity of every caller when the hub does not require credentials. It has all
+// permissions.
 var Unrestricted = &Identity{isAdmin: true}
 
-// HasRole reports whether the identity meets a requirement: by its credential, by
-// the server's configuration, or by the role bindings in a State.
+// HasRole reports whether the identity meets the requirement q through its credential, the node's
+// configuration, or the role bindings in st.
 func (i *Identity) HasRole(st *state.State, q intent.RoleRequirement) bool {
 	return i.hasOwnRole(q) || st.HasRole(i.Name, i.Groups, q)
 }
 
-// hasOwnRole reports whether the identity meets a requirement whatever the store
-// says.
+// hasOwnRole reports whether the identity meets q without any role binding.
 func (i *Identity) hasOwnRole(q intent.RoleRequirement) bool {
-	return slices.Contains(q.Roles, intent.AnyRole) ||
-		i.isAdmin && q.IsMetBy(&intent.RoleBindingSpec{Role: intent.Admin}) ||
-		i.edgeCluster != "" && q.IsMetBy(&intent.RoleBindingSpec{Role: intent.Edge, Cluster: i.edgeCluster})
+	if slices.Contains(q.Roles, intent.AnyRole) {
+		return true
+	}
+	if i.isAdmin && q.IsMetBy(&intent.RoleBindingSpec{Role: intent.Admin}) {
+		return true
+	}
+	return i.certifiedCluster != "" && q.IsMetBy(&intent.RoleBindingSpec{Role: intent.ClusterRole, Cluster: i.certifiedCluster})
 }
 
-// Roles returns the roles of the identity, without their subjects: by its credential, by
-// the server's configuration, and by the role bindings in a State.
+// Roles returns the roles granted to the identity by its credential, the node's configuration, and the role
+// bindings in st. The returned bindings have no subjects.
 func (i *Identity) Roles(st *state.State) []intent.RoleBindingSpec {
 	var out []intent.RoleBindingSpec
 	add := func(b intent.RoleBindingSpec) {
@@ -58,8 +61,8 @@ func (i *Identity) Roles(st *state.State) []intent.RoleBindingSpec {
 	if i.isAdmin {
 		add(intent.RoleBindingSpec{Role: intent.Admin})
 	}
-	if i.edgeCluster != "" {
-		add(intent.RoleBindingSpec{Role: intent.Edge, Cluster: i.edgeCluster})
+	if i.certifiedCluster != "" {
+		add(intent.RoleBindingSpec{Role: intent.ClusterRole, Cluster: i.certifiedCluster})
 	}
 	for b := range st.RoleBindings(i.Name, i.Groups) {
 		add(*b)
@@ -67,8 +70,8 @@ func (i *Identity) Roles(st *state.State) []intent.RoleBindingSpec {
 	return out
 }
 
-// Authorization returns the claim that the store checks when it applies a command that
-// takes some roles. It is nil when the identity has them whatever the store says.
+// Authorization returns the requirements that the store must check against its role bindings when it applies a
+// command. It returns nil if the identity meets all of required without any role binding.
 func (i *Identity) Authorization(required ...intent.RoleRequirement) *state.Authorization {
 	var left []intent.RoleRequirement
 	isListed := map[string]bool{}
@@ -87,20 +90,21 @@ func (i *Identity) Authorization(required ...intent.RoleRequirement) *state.Auth
 	return &state.Authorization{Groups: i.Groups, Required: left}
 }
 
-// IsEdge reports whether a cluster is among the EdgeClusters, without listing them: an agent may have hundreds.
-func (i *Identity) IsEdge(st *state.State, cluster intent.Path) bool {
-	return i.edgeCluster != "" && i.edgeCluster == cluster.ClusterName() || st.IsEdge(i.Name, i.Groups, cluster)
+// HasClusterRole reports whether cluster is one of the identity's BoundClusters. It avoids building that list, which may
+// contain hundreds of clusters.
+func (i *Identity) HasClusterRole(st *state.State, cluster intent.Path) bool {
+	return i.certifiedCluster != "" && i.certifiedCluster == cluster.ClusterName() || st.HasClusterRole(i.Name, i.Groups, cluster)
 }
 
-// EdgeClusters returns the clusters, as provider/cluster, for which the identity has
-// the role edge.
-func (i *Identity) EdgeClusters(st *state.State) []string {
+// BoundClusters returns the clusters, as provider/cluster, for which the identity has
+// the cluster role.
+func (i *Identity) BoundClusters(st *state.State) []string {
 	var out []string
-	if i.edgeCluster != "" {
-		out = append(out, i.edgeCluster)
+	if i.certifiedCluster != "" {
+		out = append(out, i.certifiedCluster)
 	}
 	for b := range st.RoleBindings(i.Name, i.Groups) {
-		if b.Role == intent.Edge && !slices.Contains(out, b.Cluster) {
+		if b.Role == intent.ClusterRole && !slices.Contains(out, b.Cluster) {
 			out = append(out, b.Cluster)
 		}
 	}

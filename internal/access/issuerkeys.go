@@ -20,17 +20,16 @@ import (
 )
 
 const (
-	maxKeyAge        = 10 * time.Minute // then the keys are fetched again, so that a revoked key stops working
-	minFetchInterval = 10 * time.Second // however many tokens have an unknown key
+	maxKeyAge        = 10 * time.Minute // keys are refetched after this long, so that a revoked key stops working
+	minFetchInterval = 10 * time.Second // limits the fetches triggered by tokens with an unknown key
 	fetchTimeout     = 5 * time.Second
 	maxResponseBytes = 1 << 20
 )
 
-// issuerKeys keeps the public keys of one issuer. They stay in use while the issuer
-// can't be reached.
+// issuerKeys caches one issuer's public keys. The cached keys remain in use while the issuer is unreachable.
 type issuerKeys struct {
 	issuer string
-	jwks   string // URL or file of the key set; "": the issuer's metadata has the URL
+	jwks   string // URL or file of the key set; if "", the URL is read from the issuer's metadata
 	logger *slog.Logger
 	now    func() time.Time
 	client *http.Client
@@ -64,13 +63,13 @@ func (k *issuerKeys) verify(ctx context.Context, token *jwt.JSONWebToken, into *
 	case errors.Is(err, jose.ErrJWKSKidNotFound):
 		return nil, CredentialError("the token is signed with a key that its issuer does not publish")
 	case err != nil:
-		return nil, CredentialError("the token's signature is wrong")
+		return nil, CredentialError("the token's signature is invalid")
 	}
 	return set, nil
 }
 
-// current returns the keys. It fetches them when there are none or when they are too
-// old; then only one request waits for the new ones.
+// current returns the keys, and fetches them first if they are missing or stale. When the keys are only stale,
+// just one request waits for the fetch and the others use the stale keys.
 func (k *issuerKeys) current(ctx context.Context) *jose.JSONWebKeySet {
 	set := k.keySet.Load()
 	if set == nil {
@@ -85,9 +84,8 @@ func (k *issuerKeys) current(ctx context.Context) *jose.JSONWebKeySet {
 	return set
 }
 
-// refresh returns newer keys than old, if there are any: those that another request
-// has fetched meanwhile, or else those that the issuer publishes now. It returns old
-// when the last fetch was less than minFetchInterval ago.
+// refresh returns a newer key set than old if possible, either one that another request has already fetched or
+// a newly fetched one. It returns old if the last fetch was less than minFetchInterval ago.
 func (k *issuerKeys) refresh(ctx context.Context, old *jose.JSONWebKeySet) *jose.JSONWebKeySet {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -97,14 +95,13 @@ func (k *issuerKeys) refresh(ctx context.Context, old *jose.JSONWebKeySet) *jose
 	return k.fetch(ctx)
 }
 
-// fetch gets the keys from the issuer. If that fails, it returns the old ones. The
-// caller holds mu.
+// fetch fetches the keys from the issuer. If that fails, it returns the previous keys. The caller must hold mu.
 func (k *issuerKeys) fetch(ctx context.Context) *jose.JSONWebKeySet {
 	k.fetchedAt = k.now()
 	// Other requests need the result even if this one is canceled.
 	set, err := k.readKeySet(context.WithoutCancel(ctx))
 	if err != nil {
-		k.logger.Warn("an issuer's keys can't be fetched: the old ones stay in use", "issuer", k.issuer, "error", err.Error())
+		k.logger.Warn("failed to fetch an issuer's keys; still using the previous keys", "issuer", k.issuer, "error", err.Error())
 		return k.keySet.Load()
 	}
 	k.keySet.Store(set)
@@ -122,7 +119,7 @@ func (k *issuerKeys) readKeySet(ctx context.Context) (*jose.JSONWebKeySet, error
 			return nil, err
 		}
 		if metadata.Issuer != k.issuer {
-			return nil, fmt.Errorf("the issuer calls itself %q: configure that name", metadata.Issuer)
+			return nil, fmt.Errorf("the issuer's metadata names the issuer %q: configure exactly that URL", metadata.Issuer)
 		}
 		if err := CheckURL(metadata.JWKSURI); err != nil {
 			return nil, fmt.Errorf("jwks_uri: %w", err)
@@ -181,8 +178,8 @@ func (k *issuerKeys) readJSON(ctx context.Context, source string, into any) erro
 
 func isURL(s string) bool { return strings.Contains(s, "://") }
 
-// CheckURL returns an error for a URL that an issuer must not have. Over plain HTTP
-// anybody on the way could replace its keys, or read its tokens.
+// CheckURL returns an error unless s is an https URL, or an http URL on this machine. Over plain HTTP, an
+// attacker on the network could replace an issuer's keys or read its tokens.
 func CheckURL(s string) error {
 	u, err := url.Parse(s)
 	if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
@@ -191,5 +188,5 @@ func CheckURL(s string) error {
 	if u.Scheme == "https" || IsLocalHost(u.Hostname()) {
 		return nil
 	}
-	return fmt.Errorf("%s must use https: http is for this machine only", s)
+	return fmt.Errorf("%s must use https: http is allowed only for localhost", s)
 }

@@ -10,12 +10,12 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// A join token is the name of a cluster, a random text, and the fingerprint of the agent
-// CA's key: acme/shop-1/SECRET:PIN. The agent authenticates the hub by the pin. It never
-// sends the secret, but signs its request with a key that derives from it. A shared token has AnyCluster
-// in the place of shop-1, which each site replaces with its name.
+// A join token consists of a cluster name, a random secret, and a pin, which is the fingerprint of the agent
+// CA's key: acme/shop-1/SECRET:PIN. The agent uses the pin to authenticate the hub. The agent never sends the
+// secret. Instead, it signs its request with a key derived from the secret. A shared token has AnyCluster in
+// place of shop-1, and each cluster substitutes its own name.
 
-// AnyCluster stands for the name of the cluster in a shared token.
+// AnyCluster is the placeholder for the cluster name in a shared token.
 const AnyCluster = "*"
 
 // NewJoinToken returns a new token with which an agent of a cluster can join, and its hash. The
@@ -33,7 +33,7 @@ func NewSharedToken(provider string) (token, id, hash string) {
 	return token, id, hash
 }
 
-// Pin returns a token with the fingerprint of the CA's key.
+// Pin returns token with the fingerprint of the CA's key appended.
 func (a *CA) Pin(token string) string {
 	return token + ":" + KeyFingerprint(a.Certificates[0].RawSubjectPublicKeyInfo)
 }
@@ -46,15 +46,15 @@ func PinOf(token string) string {
 	return ""
 }
 
-// ParseJoinToken returns the cluster that a token is for, and the hash by which the store
-// knows the token. The cluster is "" if the text is no token.
+// ParseJoinToken returns the cluster that token is for, and the hash under which the token is stored. cluster
+// is "" if token is malformed.
 func ParseJoinToken(token string) (cluster intent.Path, hash string) {
 	name, _ := splitJoinToken(token)
 	return intent.ParseClusterName(name), hashJoinToken(token)
 }
 
-// ParseSharedToken returns the ID and the hash by which the store knows a token if it is a
-// shared one, whichever cluster it names.
+// ParseSharedToken returns the ID and hash under which token would be stored as a shared token. The cluster
+// name in the token does not affect the result.
 func ParseSharedToken(token string) (id, hash string) {
 	hash = hashJoinToken(token)
 	return SharedTokenID(hash), hash
@@ -63,14 +63,14 @@ func ParseSharedToken(token string) (id, hash string) {
 // SharedTokenID returns the ID of the shared token with a hash.
 func SharedTokenID(hash string) string { return hash[:16] }
 
-// SignJoin returns the name of a token's cluster, the token's public key, and its signature for a
-// certificate request. These are of no use for another request.
+// SignJoin signs a certificate request with the token's key. It returns the token's cluster name, the token's
+// public key and the signature, which can't be reused for another request.
 func SignJoin(token string, request []byte) (cluster string, publicKey, signature []byte) {
 	cluster, key := splitJoinToken(token)
 	return cluster, key.Public().(ed25519.PublicKey), ed25519.Sign(key, joinDigest(cluster, request))
 }
 
-// VerifyJoin checks the results of [SignJoin], and returns the hash by which the store knows the token.
+// VerifyJoin verifies the results of [SignJoin] and returns the hash under which the token is stored.
 func VerifyJoin(cluster string, publicKey, signature, request []byte) (hash string, isValid bool) {
 	if len(publicKey) != ed25519.PublicKeySize || !ed25519.Verify(publicKey, joinDigest(cluster, request), signature) {
 		return "", false
@@ -82,7 +82,8 @@ func joinDigest(cluster string, request []byte) []byte {
 	return joinSignature.digest(append([]byte(cluster+"\x00"), request...))
 }
 
-// splitJoinToken needs no salt, and no slow function: the secret is random.
+// splitJoinToken returns the token's cluster name and the key derived from its secret. The derivation needs no
+// salt or slow hash, because the secret is random.
 func splitJoinToken(token string) (cluster string, key ed25519.PrivateKey) {
 	token, _, _ = strings.Cut(token, ":")
 	i := strings.LastIndexByte(token, '/')
@@ -95,7 +96,8 @@ func hashJoinToken(token string) string {
 	return hashTokenKey(cluster, key.Public().(ed25519.PublicKey))
 }
 
-// hashTokenKey includes the provider, so that a shared token is good for no other one.
+// hashTokenKey hashes a token's public key together with the provider, so that a shared token is not valid for
+// any other provider.
 func hashTokenKey(cluster string, publicKey []byte) string {
 	provider, _, _ := strings.Cut(cluster, "/")
 	sum := sha256.Sum256(append([]byte(provider+"/"), publicKey...))

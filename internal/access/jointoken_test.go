@@ -7,8 +7,8 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-// FuzzJoinToken checks that a token's pin is fit for ALPN, and that neither the pin nor the name
-// of a site changes the hash by which the store knows a token.
+// FuzzJoinToken checks that a token's pin is valid for use in ALPN, and that neither the pin nor the cluster
+// name affects the hash under which the token is stored.
 func FuzzJoinToken(f *testing.F) {
 	pin := strings.Repeat("0f", 16)
 	for _, token := range []string{"", ":", "acme/shop-1/SECRET", "acme/shop-1/SECRET:" + pin, "acme/*/SECRET:x", "a/b/c/d::"} {
@@ -28,7 +28,7 @@ func FuzzJoinToken(f *testing.F) {
 		}
 		_, shared := access.ParseSharedToken(token)
 		if _, other := access.ParseSharedToken(strings.Replace(token, "/"+cluster.Name()+"/", "/other/", 1)); other != shared {
-			t.Error("the hash of a shared token depends on the site")
+			t.Error("the hash of a shared token depends on the cluster")
 		}
 	})
 }

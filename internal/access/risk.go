@@ -7,19 +7,19 @@ import (
 	"strings"
 )
 
-// Risk is an unsafe setup that a program refuses, unless --insecure names it.
+// Risk is an unsafe configuration that a program rejects unless it is named in --insecure.
 type Risk struct {
 	Name   string
 	Effect string // a sentence about the possible harm, without a period
 }
 
-// Acceptance returns the end of a rejection, which says how to accept the risk.
+// Acceptance returns the last part of an error message, which explains how to accept the risk.
 func (r Risk) Acceptance() string { return "accept the risk with --insecure " + r.Name }
 
 // Risks are all risks of one program.
 type Risks []Risk
 
-// Check returns an error unless each name is that of a risk.
+// Check returns an error if any of names is not a known risk.
 func (rs Risks) Check(names []string) error {
 	var known []string
 	for _, r := range rs {
@@ -27,13 +27,13 @@ func (rs Risks) Check(names []string) error {
 	}
 	for _, name := range names {
 		if !slices.Contains(known, name) {
-			return fmt.Errorf("%q is not a risk: name one or more of %s", name, strings.Join(known, ", "))
+			return fmt.Errorf("unknown risk %q: specify one or more of %s", name, strings.Join(known, ", "))
 		}
 	}
 	return nil
 }
 
-// Usage returns the help of --insecure.
+// Usage returns the help text for --insecure.
 func (rs Risks) Usage() string {
 	usage := "The `risks` to accept, separated by commas."
 	for _, r := range rs {
@@ -42,11 +42,11 @@ func (rs Risks) Usage() string {
 	return usage
 }
 
-// LogAccepted logs a warning for each risk that is named.
+// LogAccepted logs a warning for each risk in names.
 func (rs Risks) LogAccepted(log *slog.Logger, names []string) {
 	for _, r := range rs {
 		if slices.Contains(names, r.Name) {
-			log.Warn("--insecure accepts a risk", "risk", r.Name, "effect", r.Effect)
+			log.Warn("risk accepted with --insecure", "risk", r.Name, "effect", r.Effect)
 		}
 	}
 }

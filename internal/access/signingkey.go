@@ -8,7 +8,7 @@ import (
 	"fmt"
 )
 
-// ParseSigningKey reads an Ed25519 private key as openssl genpkey writes it.
+// ParseSigningKey parses a PEM-encoded Ed25519 private key, as written by openssl genpkey.
 func ParseSigningKey(text []byte) (ed25519.PrivateKey, error) {
 	if block, _ := pem.Decode(text); block != nil {
 		if key, err := x509.ParsePKCS8PrivateKey(block.Bytes); err == nil {
@@ -17,10 +17,10 @@ func ParseSigningKey(text []byte) (ed25519.PrivateKey, error) {
 			}
 		}
 	}
-	return nil, errors.New("this is no Ed25519 private key in PEM: make one with openssl genpkey -algorithm ed25519")
+	return nil, errors.New("not a PEM-encoded Ed25519 private key: create one with openssl genpkey -algorithm ed25519")
 }
 
-// ParsePublicKey reads the public key to a signing key as openssl pkey -pubout writes it.
+// ParsePublicKey parses a PEM-encoded Ed25519 public key, as written by openssl pkey -pubout.
 func ParsePublicKey(text []byte) (ed25519.PublicKey, error) {
 	if block, _ := pem.Decode(text); block != nil {
 		if key, err := x509.ParsePKIXPublicKey(block.Bytes); err == nil {
@@ -29,12 +29,11 @@ func ParsePublicKey(text []byte) (ed25519.PublicKey, error) {
 			}
 		}
 	}
-	return nil, errors.New("this is no Ed25519 public key in PEM: openssl pkey -pubout makes it of the private key")
+	return nil, errors.New("not a PEM-encoded Ed25519 public key: extract it from the private key with openssl pkey -pubout")
 }
 
-// DeliveryText returns the text that the server signs together with a bundle, so that nobody
-// can pass off the bundle of another cluster, or an earlier one. The arguments are as in the
-// headers of the response.
+// DeliveryText returns the text that the hub signs along with a bundle, so that an attacker can't substitute an
+// older bundle or another cluster's bundle. The arguments are the values of the response headers.
 func DeliveryText(cluster, position, revision, signature string) []byte {
 	return fmt.Appendf(nil, "cluster %s\nposition %s\nrevision %s\nsignature %s\n", cluster, position, revision, signature)
 }

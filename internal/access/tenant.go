@@ -8,14 +8,15 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// tenantRoles are the roles that decide a caller's tenant, the strongest first.
-var tenantRoles = []intent.Role{intent.Editor, intent.Viewer, intent.Installer, intent.Edge}
+// tenantRoles are the roles that determine a caller's tenant, strongest first.
+var tenantRoles = []intent.Role{intent.Editor, intent.Viewer, intent.Installer, intent.ClusterRole}
 
-// Tenant returns the project or cluster whose request limits apply to the identity, or "" if it
-// has no role. isTenant is false for those who may edit all projects.
+// Tenant returns the project or cluster whose request limits apply to the identity, or "" if the identity has
+// no role. isTenant is false for callers who may edit all projects.
 //
-// The strongest role decides, so that an editor can't use up the limits of a project that it only views.
-// Among equal roles it is the one for the project or cluster of the request, or else the first.
+// The strongest role determines the tenant, so that an editor can't exhaust the limits of a project that it can
+// only view. Ties go to the project or cluster that the request targets, and then to the first path in sort
+// order.
 func (i *Identity) Tenant(st *state.State, request intent.RoleRequirement) (tenant intent.Path, isTenant bool) {
 	if i.HasRole(st, intent.EditAllProjects) {
 		return "", false
@@ -34,8 +35,8 @@ func (i *Identity) Tenant(st *state.State, request intent.RoleRequirement) (tena
 			tenant, best = p, rank
 		}
 	}
-	if i.edgeCluster != "" {
-		consider(&intent.RoleBindingSpec{Role: intent.Edge, Cluster: i.edgeCluster})
+	if i.certifiedCluster != "" {
+		consider(&intent.RoleBindingSpec{Role: intent.ClusterRole, Cluster: i.certifiedCluster})
 	}
 	for b := range st.RoleBindings(i.Name, i.Groups) {
 		consider(b)

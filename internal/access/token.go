@@ -11,8 +11,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// TokenAlgorithms are the signature algorithms of tokens. All are asymmetric: whoever can
-// check a token must not be able to make one.
+// TokenAlgorithms are the accepted token signature algorithms. All are asymmetric, so that being able to verify
+// a token does not allow creating one.
 var TokenAlgorithms = []jose.SignatureAlgorithm{
 	jose.RS256, jose.RS384, jose.RS512, jose.PS256, jose.PS384, jose.PS512,
 	jose.ES256, jose.ES384, jose.ES512, jose.EdDSA,
@@ -21,8 +21,8 @@ var TokenAlgorithms = []jose.SignatureAlgorithm{
 // maxClockSkew is how much the clocks of issuers may differ from ours.
 const maxClockSkew = time.Minute
 
-// maxCachedTokens limits the cache of verified tokens. Callers send the same token
-// again and again, and a signature check costs more than most responses.
+// maxCachedTokens limits the size of the verified token cache. The cache exists because callers reuse their
+// tokens, and verifying a signature costs more than serving most requests.
 const maxCachedTokens = 10_000
 
 // verifiedToken is a token that was accepted, with the keys that verified it.
@@ -51,16 +51,16 @@ func (a *Authenticator) identityFromToken(ctx context.Context, text string) (*Id
 func (a *Authenticator) verifyToken(ctx context.Context, text string) (verifiedToken, error) {
 	token, err := jwt.ParseSigned(text, TokenAlgorithms)
 	if err != nil {
-		return verifiedToken{}, CredentialError("the token is not a JWT that is signed with a known asymmetric algorithm")
+		return verifiedToken{}, CredentialError("the token is not a JWT signed with a supported asymmetric algorithm")
 	}
 	var c jwt.Claims
 	var all claims
 	if err := token.UnsafeClaimsWithoutVerification(&c, &all); err != nil {
-		return verifiedToken{}, CredentialError("the token's claims can't be read")
+		return verifiedToken{}, CredentialError("the token's claims cannot be parsed")
 	}
 	issuer := a.issuers[c.Issuer]
 	if issuer == nil {
-		return verifiedToken{}, CredentialError("the token's issuer is not one that this server accepts")
+		return verifiedToken{}, CredentialError("the token's issuer is not accepted by this hub")
 	}
 	keySet, err := issuer.verify(ctx, token, &c)
 	if err != nil {
@@ -76,9 +76,9 @@ func (a *Authenticator) verifyToken(ctx context.Context, text string) (verifiedT
 	case err != nil:
 		return verifiedToken{}, CredentialError("the token is not valid yet")
 	case c.Expiry == nil:
-		return verifiedToken{}, CredentialError("the token never expires, and only tokens that do are accepted")
+		return verifiedToken{}, CredentialError("the token has no expiration time, which is required")
 	case c.Subject == "" || intent.CheckSubject(c.Subject) != "":
-		return verifiedToken{}, CredentialError("the token's subject is missing or has characters that no name may have")
+		return verifiedToken{}, CredentialError("the token's subject is missing or contains characters that are not allowed in a name")
 	}
 	name, err := rules.readName(all)
 	if err != nil {

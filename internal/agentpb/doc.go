@@ -1,3 +1,3 @@
-// Package agentpb is the contract between an agent and its hub: the Go code of agent.proto.
-// After a change of that file, run `make generate`.
+// Package agentpb defines the gRPC API between an agent and its hub. It is generated from agent.proto. Run
+// `make generate` after changing that file.
 package agentpb

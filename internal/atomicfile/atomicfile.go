@@ -10,8 +10,8 @@ import (
 	"syscall"
 )
 
-// Write replaces the file at path with one that holds data and that only its owner can read.
-// A killed process leaves a hidden file beside it, which [RemovePartial] removes.
+// Write replaces the file at path with one that contains data and is readable only by its owner. If the process
+// is killed, a hidden temporary file may remain in the same directory. [RemovePartial] removes it.
 func Write(path string, data []byte) error {
 	return Replace(path, partialPrefix(path)+rand.Text(), 0o600, func(f *os.File) error {
 		_, err := f.Write(data)
@@ -19,7 +19,7 @@ func Write(path string, data []byte) error {
 	})
 }
 
-// RemovePartial removes the files that interrupted calls of [Write] have left for path.
+// RemovePartial removes the temporary files that interrupted calls to [Write] left behind for path.
 func RemovePartial(path string) {
 	left, _ := filepath.Glob(partialPrefix(path) + "*")
 	for _, path := range left {
@@ -31,10 +31,11 @@ func partialPrefix(path string) string {
 	return filepath.Join(filepath.Dir(path), "."+filepath.Base(path))
 }
 
-// Replace creates the file partial, lets fill write it and read it back, and renames it to path.
-// Both must be in one directory. Replace removes partial if it exists, and after a failure.
+// Replace creates the temporary file partial, passes it to fill open for reading and writing, and renames it to
+// path. Both paths must be in the same directory. Replace removes any existing file at partial first, and
+// removes partial on failure.
 func Replace(path, partial string, mode fs.FileMode, fill func(*os.File) error) error {
-	_ = os.Remove(partial) // if it stays, OpenFile fails
+	_ = os.Remove(partial) // if this fails, OpenFile reports the error
 	f, err := os.OpenFile(partial, os.O_RDWR|os.O_CREATE|os.O_EXCL, mode)
 	if err != nil {
 		return err
@@ -46,7 +47,7 @@ func Replace(path, partial string, mode fs.FileMode, fill func(*os.File) error) 
 		err = Rename(partial, path)
 	}
 	if err != nil {
-		_ = os.Remove(partial) // the first error tells more
+		_ = os.Remove(partial) // the original error is more informative
 	}
 	return err
 }
@@ -59,21 +60,21 @@ func Rename(partial, path string) error {
 	return SyncDir(filepath.Dir(path))
 }
 
-// SyncDir makes the creation, renaming and removal of the files in a directory durable, on the
-// systems that can sync a directory.
+// SyncDir makes file creations, renames and removals in dir durable. It does nothing on systems that can't sync
+// a directory.
 func SyncDir(dir string) error {
 	if runtime.GOOS == "windows" {
 		return nil
 	}
 	d, err := os.Open(dir)
-	if errors.Is(err, fs.ErrPermission) { // A directory may be writable and not readable.
+	if errors.Is(err, fs.ErrPermission) { // A directory may be writable but not readable.
 		return nil
 	}
 	if err != nil {
 		return err
 	}
 	defer d.Close()
-	if err := d.Sync(); !errors.Is(err, syscall.EINVAL) { // some network file systems can't
+	if err := d.Sync(); !errors.Is(err, syscall.EINVAL) { // some network file systems can't sync a directory
 		return err
 	}
 	return nil

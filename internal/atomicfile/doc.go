@@ -1,3 +1,3 @@
-// Package atomicfile replaces files so that a reader finds the old content or the new one, also
+// Package atomicfile replaces files atomically, so that a reader sees either the old or the new content, even
 // after a crash or a power failure.
 package atomicfile

@@ -1,2 +1,2 @@
-// Package backoff provides the pauses between the attempts of an operation that fails.
+// Package backoff provides exponential backoff for retrying failed operations.
 package backoff

@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// Block is a fenced block of a page.
+// Block is a fenced code block in a documentation page.
 type Block struct {
-	// Commands are those of a console block. Blocks of other languages have none.
+	// Commands holds the commands of a console block. It is empty for blocks in other languages.
 	Commands []*Command
 	// RunBy is the name of the test that runs the block in place of TestDocs.
 	RunBy string
@@ -21,7 +21,7 @@ type Block struct {
 	isRead  bool
 }
 
-// String returns the position of the block.
+// String returns the block's position as file:line.
 func (b *Block) String() string { return fmt.Sprintf("%s:%d", b.file, b.line) }
 
 // Content returns the text of the block. A block without commands, such as a
@@ -35,7 +35,7 @@ func (b *Block) showsOutput() bool {
 	return slices.ContainsFunc(b.Commands, func(c *Command) bool { return len(c.Output) > 0 })
 }
 
-// omissions names the parts of the block that have not been run.
+// omissions returns descriptions of the parts of the block that have not been run.
 func (b *Block) omissions() []string {
 	if len(b.Commands) == 0 && !b.isRead {
 		return []string{b.String()}
@@ -56,9 +56,9 @@ type Command struct {
 
 	block  *Block
 	varies []string // words that are interchangeable in the output
-	line   int      // of the command
+	line   int      // line number of the command
 	first  int      // index of the output's first line in the page
-	last   int      // index after its last line
+	last   int      // index just past the output's last line
 	indent string
 	hasRun bool
 }
@@ -66,9 +66,9 @@ type Command struct {
 // String returns the position and the text of the command.
 func (c *Command) String() string { return fmt.Sprintf("%s:%d: %s", c.block.file, c.line, c.Text) }
 
-// Blocks returns, in order, the blocks of a page that are marked as run by this test,
-// which must not be a subtest. The file is relative to the repository. The test fails at
-// its end unless a Session has run all commands of these blocks.
+// Blocks returns, in order, the blocks of a page that are marked as run by t, which must not be a subtest. file
+// is relative to the repository root. The test fails during cleanup unless a Session has run every command in
+// these blocks.
 func Blocks(t *testing.T, file string) []*Block {
 	t.Helper()
 	blocks := slices.DeleteFunc(ReadPage(t, file).Blocks, func(b *Block) bool { return b.RunBy != t.Name() })

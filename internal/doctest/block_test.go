@@ -9,7 +9,7 @@ const markedPage = "<!-- run by: TestMarkedBlocks -->\n```yaml\nhost: hub.exampl
 	"<!-- run by: TestMarkedBlocks -->\n```console\n$ grep -c real.test settings.yaml\n1\n" +
 	"$ echo $GREETING $PREFIXED \\\n> hub.example\nhello yes hub.example\n```\n"
 
-// TestMarkedBlocks runs the blocks of a page as a system test does.
+// TestMarkedBlocks runs a page's marked code blocks in the same way as a system test.
 func TestMarkedBlocks(t *testing.T) {
 	p, err := parsePage("page.md", markedPage)
 	if err != nil {

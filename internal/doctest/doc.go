@@ -7,7 +7,7 @@
 //
 // # How to write a page
 //
-// Put commands into a fenced block of the language console. A line that starts
+// Put commands into a fenced code block that is tagged "console". A line that starts
 // with "$ " is a command for bash, a line below it that starts with "> " continues
 // the command, and the other lines are its output, standard error included:
 //
@@ -23,15 +23,15 @@
 //     digits, or age recipients. A later command that names an identifier of the page
 //     gets the real one.
 //   - The space between the columns of a table may differ.
-//   - The output of `meshwright status` and `meshwright members` may take some seconds to
-//     match the page.
+//   - The output of `meshwright status`, `meshwright members` and `grep ... FILE.log` may take
+//     some seconds to match the page.
 //
 // To have -update fill in an output, write a line "?" under the command. A block
 // that shows no output at all is run too, and each of its commands must succeed.
 //
 // A page is one shell session. It starts in an empty directory with a link to the
-// repository's deploy folder. `meshwright server` goes on running, as it does in a
-// terminal of its own; a page without that command finds a server running. Write
+// repository's deploy folder. `meshwright server` and `make run` keep running, as they
+// would in a terminal of their own. For a page with neither command, a node is already running. Write
 // the default addresses: the test puts free ports in the place of those on loopback.
 //
 // Comments in the Markdown, which readers don't see, control the rest. Each one starts

@@ -11,8 +11,8 @@ const (
 	anyLines          = `(?:.*\n)*?`
 )
 
-// varying matches the parts that may differ from the page: a time, an identifier, one of the
-// words that the page says may vary, "...".
+// varying returns a pattern for the parts of the output that may differ from the page: timestamps, identifiers,
+// words that the page declares as varying, and "...".
 func varying(words string) *regexp.Regexp {
 	return regexp.MustCompile(`(` + timePattern + `)|(` + identifierPattern + `)|(` + words + `)|\.\.\.`)
 }
@@ -20,22 +20,22 @@ func varying(words string) *regexp.Regexp {
 // columnGap matches the space between two columns of a table.
 var columnGap = regexp.MustCompile(` {2,}`)
 
-// matches reports whether an output equals that on the page, and learns the real
-// identifiers from it.
+// matches reports whether output matches the output that the page shows for c. It also records the real values
+// of the page's identifiers.
 func (s *Session) matches(c *Command, output string) bool {
 	words := `\b\B` // matches nothing
 	if len(c.varies) > 0 {
 		words = `\b(?:` + strings.Join(c.varies, "|") + `)\b`
 	}
 	pattern := "^"
-	var shown []string // identifiers, one for each group of the pattern
+	var shown []string // the page's identifiers, one per capture group in pattern
 	for _, line := range c.Output {
 		text, ids := linePattern(strings.TrimRight(line, " "), words)
 		pattern += text
 		shown = append(shown, ids...)
 	}
 	if isServer(c.Text) {
-		pattern += anyLines // it goes on to log
+		pattern += anyLines // a server keeps logging
 	}
 	if output != "" && !strings.HasSuffix(output, "\n") {
 		output += "\n"
@@ -53,8 +53,8 @@ func (s *Session) matches(c *Command, output string) bool {
 	return true
 }
 
-// linePattern is the pattern of a line that the page shows, with a group for each
-// identifier in it.
+// linePattern returns the regular expression for one output line of the page, with a capture group for each
+// identifier in the line.
 func linePattern(line, words string) (pattern string, ids []string) {
 	if strings.TrimSpace(line) == "..." {
 		return anyLines, nil

@@ -50,7 +50,7 @@ func ReadPage(t *testing.T, file string) *Page {
 // another test or as not run. With update, it writes the outputs that differ into the
 // file instead of failing.
 func (p *Page) Run(t *testing.T, update bool) {
-	s := newPageSession(t)
+	s := NewPageSession(t)
 	if !p.startsServer() {
 		s.Exec(t, "meshwright server")
 	}
@@ -58,7 +58,7 @@ func (p *Page) Run(t *testing.T, update bool) {
 		switch step.kind {
 		case newShell:
 			s.close(t)
-			s = newPageSession(t)
+			s = NewPageSession(t)
 		case saveBlock:
 			s.Save(t, step.text, step.block.content)
 		case runHidden:
@@ -82,14 +82,16 @@ func (p *Page) Run(t *testing.T, update bool) {
 	}
 }
 
-// newPageSession starts a shell in which the default addresses have free ports.
-func newPageSession(t *testing.T) *Session {
+// NewPageSession starts a shell in which free ports replace the default ports of Meshwright and of the example.
+func NewPageSession(t *testing.T) *Session {
 	t.Helper()
 	s := NewSession(t, Config{})
 	s.ports = newPortMap()
 	s.Exec(t, `export MESHWRIGHT_SERVER=http://127.0.0.1:9018 MESHWRIGHT_REST_ADDR=127.0.0.1:9018 \
 		MESHWRIGHT_RAFT_ADDR=127.0.0.1:9019 MESHWRIGHT_XDS_ADDR=127.0.0.1:15010 \
-		MESHWRIGHT_XDS_TLS_ADDR=127.0.0.1:15012 MESHWRIGHT_HTTP_ADDR=127.0.0.1:15020`)
+		MESHWRIGHT_XDS_TLS_ADDR=127.0.0.1:15012 MESHWRIGHT_HTTP_ADDR=127.0.0.1:15020 \
+		SHOP_1_XDS_ADDR=127.0.0.1:15031 SHOP_1_ISTIOD_ADDR=127.0.0.1:15041 \
+		SHOP_2_XDS_ADDR=127.0.0.1:15032 SHOP_2_ISTIOD_ADDR=127.0.0.1:15042`)
 	return s
 }
 

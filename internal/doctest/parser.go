@@ -6,14 +6,13 @@ import (
 	"strings"
 )
 
-// fence is the line that opens a fenced block: indentation, fence, language.
+// fence matches the line that opens a fenced block. It captures the indentation, the fence and the language.
 var fence = regexp.MustCompile("^( *)(```+|~~~+) *([a-z]*)")
 
-// directive matches a comment for this package: its keyword and its text.
+// directive matches an HTML comment that is a doctest directive. It captures the keyword and the text.
 var directive = regexp.MustCompile(`(?s)^<!-- *(not run|run by|run|file|varies|new session)(?:: *(.*?))?\s*-->$`)
 
-// parsePage reads the blocks and steps out of a Markdown file. An error starts with the
-// number of the line.
+// parsePage parses the blocks and steps of a Markdown file. Errors start with the line number.
 func parsePage(file, text string) (*Page, error) {
 	p := &Page{file: file, lines: strings.Split(text, "\n")}
 	marks := map[string]string{} // the directives for the next block, by keyword
@@ -32,12 +31,12 @@ func parsePage(file, text string) (*Page, error) {
 	return p, nil
 }
 
-// parseComment reads the comment that starts in a line, and returns its last line.
+// parseComment parses the comment that starts at line index first, and returns the index of its last line.
 func (p *Page) parseComment(first int, marks map[string]string) (last int, err error) {
 	last = first
 	for !strings.Contains(p.lines[last], "-->") {
 		if last++; last == len(p.lines) {
-			return 0, fmt.Errorf("%d: the comment has no end", first+1)
+			return 0, fmt.Errorf("%d: the HTML comment is never closed", first+1)
 		}
 	}
 	found := directive.FindStringSubmatch(strings.TrimSpace(strings.Join(p.lines[first:last+1], "\n")))
@@ -48,7 +47,7 @@ func (p *Page) parseComment(first int, marks map[string]string) (last int, err e
 	case keyword == "new session":
 		p.steps = append(p.steps, step{kind: newShell})
 	case text == "":
-		return 0, fmt.Errorf("%d: write <!-- %s: ... -->", first+1, keyword)
+		return 0, fmt.Errorf("%d: the directive has no text: write <!-- %s: ... -->", first+1, keyword)
 	case keyword == "run":
 		p.steps = append(p.steps, step{kind: runHidden, text: text})
 	default:
@@ -57,7 +56,7 @@ func (p *Page) parseComment(first int, marks map[string]string) (last int, err e
 	return last, nil
 }
 
-// parseBlock reads the fenced block that starts in a line, and returns its last line.
+// parseBlock parses the fenced block that starts at line index first, and returns the index of its last line.
 func (p *Page) parseBlock(first int, marks map[string]string) (last int, err error) {
 	opening := fence.FindStringSubmatch(p.lines[first])
 	indent, language := opening[1], opening[3]
@@ -67,11 +66,11 @@ func (p *Page) parseBlock(first int, marks map[string]string) (last int, err err
 	}
 	switch {
 	case last == len(p.lines):
-		return 0, fmt.Errorf("%d: the fenced block has no end", b.line)
+		return 0, fmt.Errorf("%d: the code block is never closed", b.line)
 	case marks["file"] != "":
 		p.steps = append(p.steps, step{kind: saveBlock, text: marks["file"], block: b})
 	case language == "sh" || language == "bash" || language == "shell" || language == "zsh":
-		return 0, fmt.Errorf("%d: write commands into a block of the language console, each after \"$ \"; internal/doctest/doc.go says more", b.line)
+		return 0, fmt.Errorf("%d: a block that is tagged %q is not tested: tag it \"console\", and start each command with \"$ \" (see internal/doctest/doc.go)", b.line, language)
 	case language == "console":
 		if err := b.parseCommands(indent, strings.Fields(marks["varies"])); err != nil {
 			return 0, err
@@ -96,7 +95,7 @@ func (b *Block) parseCommands(indent string, varies []string) error {
 			continue
 		}
 		if len(b.Commands) == 0 {
-			return fmt.Errorf("%d: a console block starts with a command after \"$ \"", number)
+			return fmt.Errorf("%d: the first line of a console block must be a command that starts with \"$ \"", number)
 		}
 		c := b.Commands[len(b.Commands)-1]
 		if text, ok := strings.CutPrefix(line, "> "); ok && len(c.Output) == 0 {

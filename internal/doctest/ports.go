@@ -7,22 +7,22 @@ import (
 	"strconv"
 )
 
-// portMap assigns free ports to the loopback ports that a page names, so that pages
-// can run at the same time. A nil portMap changes nothing.
+// portMap maps the loopback ports used in a page to free ports, so that pages can run in parallel. A nil
+// portMap leaves ports unchanged.
 type portMap struct {
-	free map[string]string // by the port that the page names
-	last map[int]int       // the last port that was tried, by number of digits
+	free map[string]string // keyed by the port in the page
+	last map[int]int       // the last port tried, keyed by number of digits
 }
 
 func newPortMap() *portMap {
 	return &portMap{free: map[string]string{}, last: map[int]int{4: 2000 + rand.IntN(7000), 5: 20000 + rand.IntN(10000)}}
 }
 
-// loopback matches an address on loopback with its port.
+// loopback matches a loopback address with a port.
 var loopback = regexp.MustCompile(`\b(127\.\d+\.\d+\.\d+|localhost):(\d{4,5})\b`)
 
-// toReal replaces the page's ports with free ones. They have as many digits and are in
-// the same order, so that tables keep their form.
+// toReal replaces the page's ports with free ports. The replacements have the same number of digits and the
+// same order, so that tables keep their layout.
 func (m *portMap) toReal(text string) string {
 	if m == nil {
 		return text
@@ -41,7 +41,7 @@ func (m *portMap) toReal(text string) string {
 	})
 }
 
-// toPage puts the page's ports back.
+// toPage reverses toReal: it replaces the real ports with the page's ports.
 func (m *portMap) toPage(text string) string {
 	if m == nil {
 		return text

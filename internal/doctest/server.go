@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// server is a Meshwright server that a page has started.
+// server is a node that a page has started.
 type server struct {
 	log     string // file
 	isReady bool
@@ -21,19 +21,30 @@ type server struct {
 // startsServer matches a command that runs until it is stopped.
 var startsServer = regexp.MustCompile(`^([A-Z_0-9]+=\S* +)*meshwright server\b`)
 
+// makeRun is the command that starts the example. A session runs the recipe of this target directly, because the
+// session's directory has no Makefile, and the program is already built.
+const makeRun = "make run"
+
 func isServer(command string) bool {
-	return startsServer.MatchString(command) && !strings.Contains(command, "--help")
+	return command == makeRun || startsServer.MatchString(command) && !strings.Contains(command, "--help")
 }
 
-// startServer returns once a server has started, or has ended at once. Its output
-// is the log up to there.
+// startServer runs a command in the background, and waits until the node or the example has started, or the command
+// has exited. It returns the output so far.
 func (s *Session) startServer(t *testing.T, command string) (output string, code int) {
 	t.Helper()
+	isExample := command == makeRun
+	if isExample {
+		command = "deploy/example/run.sh"
+	}
 	log := s.startJob(t, command)
 	for {
 		text, err := os.ReadFile(log)
 		if err != nil && !os.IsNotExist(err) {
 			t.Fatal(err)
+		}
+		if isExample && strings.HasSuffix(string(text), "Press Ctrl-C to stop the example.\n") {
+			return s.toPage(string(text)), 0
 		}
 		if strings.Contains(string(text), `"node started"`) {
 			s.servers = append(s.servers, &server{log: log})

@@ -26,31 +26,31 @@ type Config struct {
 	// Dir is the working directory. The default is an empty directory with a link to
 	// the repository's deploy folder.
 	Dir string
-	// Env has variables as NAME=VALUE, in addition to those of the test.
+	// Env holds NAME=VALUE pairs that are added to the test's environment.
 	Env []string
 	// Prefix is a command that starts bash, such as nsenter with its arguments.
 	Prefix []string
-	// Timeout bounds one command, and the attempts of Retry. The default is two minutes.
+	// Timeout limits each command, and the total time of Retry's attempts. The default is two minutes.
 	Timeout time.Duration
 }
 
-// Session is a bash process that runs commands one after the other. It ends with the
-// test, and so do its background jobs.
+// Session is a bash process that runs commands sequentially. The shell and its background jobs are stopped when
+// the test ends.
 type Session struct {
-	// Dir is the directory in which the shell has started.
+	// Dir is the shell's initial working directory.
 	Dir string
 
 	timeout      time.Duration
 	shell        *exec.Cmd
 	stdin        io.WriteCloser
-	output       *os.File // of the shell and its commands
+	output       *os.File // stdout and stderr of the shell and its commands
 	ports        *portMap
 	replacements []replacement
-	ids          map[string]string // real identifiers by those that the page shows
+	ids          map[string]string // maps the page's identifiers to the real identifiers
 	servers      []*server
 }
 
-// replacement is an example value of a page, with the value that a test uses for it.
+// replacement pairs an example value in a page with the real value that a test uses.
 type replacement struct{ shown, real string }
 
 // NewSession starts a shell.
@@ -72,7 +72,7 @@ func NewSession(t *testing.T, cfg Config) *Session {
 	args := slices.Concat(cfg.Prefix, []string{"bash", "--noprofile", "--norc"})
 	s.shell = exec.Command(args[0], args[1:]...)
 	s.shell.Dir, s.shell.Stdout, s.shell.Stderr = s.Dir, w, w
-	// The session has contexts of its own, and does not see the developer's.
+	// Give the session its own contexts file, so that it does not use the developer's contexts.
 	contexts := []string{"MESHWRIGHT_CONTEXT=", "MESHWRIGHT_CONTEXTS_FILE=" + filepath.Join(t.TempDir(), "contexts.yaml")}
 	s.shell.Env = slices.Concat(os.Environ(), contexts, cfg.Env)
 	if s.stdin, err = s.shell.StdinPipe(); err != nil {
@@ -82,12 +82,12 @@ func NewSession(t *testing.T, cfg Config) *Session {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { s.close(t) })
-	// The jobs end with the shell, and the shell with this process.
+	// Kill the background jobs when the shell exits. The shell exits when this process does.
 	s.Exec(t, `trap 'kill $(jobs -p) 2>/dev/null; wait' EXIT`)
 	return s
 }
 
-// close ends the shell and its jobs. It is idempotent.
+// close stops the shell and its jobs. It is idempotent.
 func (s *Session) close(t *testing.T) {
 	t.Helper()
 	if s.shell.ProcessState != nil {
@@ -103,8 +103,8 @@ func (s *Session) close(t *testing.T) {
 	s.output.Close()
 }
 
-// Replace makes the session use a real value in place of an example value of the page,
-// such as a host name. Outputs get the example value back before they are compared.
+// Replace makes the session substitute real for shown, an example value in the page such as a host name. The
+// substitution is reversed in command output before the output is compared.
 func (s *Session) Replace(shown, real string) {
 	s.replacements = append(s.replacements, replacement{shown, real})
 }
@@ -170,8 +170,8 @@ func (s *Session) Exec(t *testing.T, command string) string {
 	return output
 }
 
-// Try is like Exec, but returns the exit code. A Meshwright server is left running once
-// it has started.
+// Try is like Exec, but returns the exit code instead of failing the test. If command starts a Meshwright
+// server, Try leaves the server running.
 func (s *Session) Try(t *testing.T, command string) (output string, code int) {
 	t.Helper()
 	skipWithoutPrograms(t, command)
@@ -189,7 +189,7 @@ func (s *Session) Try(t *testing.T, command string) (output string, code int) {
 var optionalPrograms = []struct {
 	usedBy  *regexp.Regexp
 	version []string // the command that prints the version
-	name    string   // how its output begins
+	name    string   // expected prefix of the version output
 }{
 	{regexp.MustCompile(`\bcurl\b`), []string{"curl", "--version"}, "curl"},
 	{regexp.MustCompile(`\b(openssl|ca\.sh)\b`), []string{"openssl", "version"}, "OpenSSL 3"},
@@ -208,8 +208,7 @@ func skipWithoutPrograms(t *testing.T, command string) {
 	}
 }
 
-// Save writes a file into the session's directory, with the real values in place of the
-// page's.
+// Save writes a file into the session's directory, replacing the page's example values with the real values.
 func (s *Session) Save(t *testing.T, name, content string) {
 	t.Helper()
 	path := filepath.Join(s.Dir, name)
@@ -221,9 +220,10 @@ func (s *Session) Save(t *testing.T, name, content string) {
 
 // converges matches the commands whose output may take a while to match the
 // page.
-var converges = regexp.MustCompile(`^meshwright (status|members)( +-| +[^ r]| *$| +#)`)
+var converges = regexp.MustCompile(`^meshwright (status|members)( +-| +[^ r]| *$| +#)|^grep .*\.log( +#|$)`)
 
-// runCommand runs a command of a page, with retries until its result is right.
+// runCommand runs a page's command. If canRetry is true, it retries until the result matches the page or the
+// timeout expires.
 func (s *Session) runCommand(t *testing.T, c *Command, canRetry bool) (output string, code int) {
 	t.Helper()
 	c.hasRun = true
@@ -235,7 +235,7 @@ func (s *Session) runCommand(t *testing.T, c *Command, canRetry bool) (output st
 	}
 }
 
-// check ends the test unless a command has the result that its page shows.
+// check fails the test unless the command's result matches the page.
 func (s *Session) check(t *testing.T, c *Command, output string, code int) {
 	t.Helper()
 	switch showsOutput := c.block.showsOutput(); {
@@ -246,7 +246,7 @@ func (s *Session) check(t *testing.T, c *Command, output string, code int) {
 	}
 }
 
-// startJob starts a background job, and returns the file with its output.
+// startJob starts a background job and returns the path of its log file.
 func (s *Session) startJob(t *testing.T, command string) (log string) {
 	t.Helper()
 	command, _, _ = strings.Cut(command, " #")
@@ -255,10 +255,10 @@ func (s *Session) startJob(t *testing.T, command string) (log string) {
 	return log
 }
 
-// endOfOutput is printed behind the output of each command, with its exit code.
+// endOfOutput matches the marker that is printed after each command's output. It captures the exit code.
 var endOfOutput = regexp.MustCompile(`<end of output, exit code (\d+)>\n`)
 
-// execute has the shell execute a text.
+// execute sends text to the shell and returns the output and the exit code.
 func (s *Session) execute(t *testing.T, text string) (output string, code int) {
 	t.Helper()
 	if _, err := fmt.Fprintf(s.stdin, "%s\necho \"<end of output, exit code $?>\"\n", text); err != nil {
@@ -276,7 +276,7 @@ func (s *Session) execute(t *testing.T, text string) (output string, code int) {
 			return s.toPage(strings.Replace(out.String(), end[0], "", 1)), code
 		}
 		if err != nil {
-			_ = s.shell.Process.Signal(syscall.SIGTERM) // A busy shell does not notice the end of its input.
+			_ = s.shell.Process.Signal(syscall.SIGTERM) // A busy shell does not notice that stdin is closed.
 			t.Fatalf("%s\ndid not end: %v; it printed:\n%s", text, err, out.String())
 		}
 	}

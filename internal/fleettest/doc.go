@@ -1,3 +1,3 @@
-// Package fleettest provides small and random fleets of clusters and intents, and retail chains of
-// any size, for the tests of the packages that generate objects and keep snapshots.
+// Package fleettest builds fleets of clusters and intents for tests of the packages that generate objects and
+// maintain snapshots. It provides small fixed fleets, random fleets, and retail chains of any size.
 package fleettest

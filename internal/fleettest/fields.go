@@ -52,7 +52,7 @@ var clusterFields = []optionalField[*intent.ClusterSpec]{
 	}},
 	{"delivery", 30, func(b *FleetBuilder, s *intent.ClusterSpec) {
 		if s.Delivery = intent.Delivery(b.one("delivery", "xds", "bundle")); b.hasAmbient {
-			s.Delivery = intent.DeliverBundle // xDS alone is refused
+			s.Delivery = intent.DeliverBundle // xDS-only delivery would be rejected
 		}
 	}},
 	{"dataPlane", 30, func(b *FleetBuilder, s *intent.ClusterSpec) { s.DataPlane = b.dataPlane() }},
@@ -180,10 +180,10 @@ var istioResourceFields = []optionalField[*intent.IstioResourceSpec]{
 	}},
 }
 
-// KeyPair returns a certificate and its key, in the form in which an intent has them.
+// KeyPair returns a certificate and its private key, encoded as in an intent.
 var KeyPair = sync.OnceValue(func() *intent.Certificates { return NewKeyPair(0) })
 
-// NewKeyPair is like KeyPair, and gives another pair for each seed.
+// NewKeyPair is like KeyPair, but returns a different pair for each seed.
 func NewKeyPair(seed byte) *intent.Certificates {
 	key := ed25519.NewKeyFromSeed(append(make([]byte, ed25519.SeedSize-1), seed))
 	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: time.Date(2126, 1, 1, 0, 0, 0, 0, time.UTC)}
@@ -324,7 +324,7 @@ var serviceFields = []optionalField[*intent.ServiceSpec]{
 	{"perClusterNames", 20, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.PerClusterNames = true }},
 }
 
-// sameServiceFields change the spec of a second service intent of a service.
+// sameServiceFields modify the spec of a second intent for the same Kubernetes service.
 var sameServiceFields = []optionalField[*intent.ServiceSpec]{
 	{"same service, other port", 50, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.Port, s.Protocol, s.TargetPort, s.Ports = 90, b.protocol(), 0, nil
@@ -338,7 +338,7 @@ var sameServiceFields = []optionalField[*intent.ServiceSpec]{
 	{"same service, mutual TLS", 20, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.Management = nil }},
 }
 
-// trafficPolicy returns the traffic policy of a service, and adds one if there is none.
+// trafficPolicy returns the service's traffic policy, creating it if necessary.
 func trafficPolicy(s *intent.ServiceSpec) *routing.TrafficPolicy {
 	if s.TrafficPolicy == nil {
 		s.TrafficPolicy = &routing.TrafficPolicy{}
@@ -438,7 +438,7 @@ var routingRuleFields = []optionalField[*intent.RoutingRuleSpec]{
 	}},
 }
 
-// matchOf returns the first match block of a rule, and adds one if there is none.
+// matchOf returns the rule's first match block, creating it if necessary.
 func matchOf(s *intent.RoutingRuleSpec) *routing.Match {
 	if len(s.Match) == 0 {
 		s.Match = []routing.Match{{}}

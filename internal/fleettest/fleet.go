@@ -31,7 +31,7 @@ func Clusters(t testing.TB, n int) *MemoryStore {
 	return m
 }
 
-// PutOp returns an operation that stores an object. The labels are pairs of key and value.
+// PutOp returns an operation that stores an object. labels holds alternating keys and values.
 func PutOp(t testing.TB, path intent.Path, spec intent.Spec, labels ...string) intent.Op {
 	t.Helper()
 	o := &intent.Object{Path: path, Metadata: intent.Metadata{Name: path.Name()}, Spec: spec}
@@ -53,10 +53,10 @@ func RemoveOp(path intent.Path) intent.Op {
 	return intent.Op{Method: intent.Delete, Path: path, Cascade: true}
 }
 
-// ClusterPath returns the path of a cluster, c0, c1 and so on.
+// ClusterPath returns the path of cluster i, which is named c0, c1 and so on.
 func ClusterPath(i int) intent.Path { return intent.ClusterPath("edge", fmt.Sprint("c", i)) }
 
-// ClusterRefs returns the references to some clusters.
+// ClusterRefs returns references to the clusters with the given numbers.
 func ClusterRefs(clusters ...int) (refs []intent.ClusterRef) {
 	for _, i := range clusters {
 		refs = append(refs, intent.ClusterRef{ClusterProvider: "edge", Cluster: ClusterPath(i).Name()})
@@ -72,7 +72,7 @@ func ClusterSpec(i int) *intent.ClusterSpec {
 	}
 }
 
-// GroupPath returns the path of a deployment intent group, g0, g1 and so on.
+// GroupPath returns the path of group i, which is named g0, g1 and so on.
 func GroupPath(i int) intent.Path {
 	return intent.Path(fmt.Sprintf("/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/g%d", i))
 }
@@ -125,7 +125,7 @@ func IstioResourcePath(group, i int) intent.Path {
 	return GroupPath(group) + intent.Path(fmt.Sprint("/traffic-group-intents/tg/istio-resources/r", i))
 }
 
-// IstioResourceSpec returns a VirtualService for some clusters, as an Istio resource.
+// IstioResourceSpec returns an IstioResource that places a VirtualService on the given clusters.
 func IstioResourceSpec(name string, clusters ...int) *intent.IstioResourceSpec {
 	spec := &intent.IstioResourceSpec{Resource: intent.KubernetesObject{
 		APIVersion: "networking.istio.io/v1", Kind: "VirtualService", Metadata: intent.KubernetesMetadata{Name: name},

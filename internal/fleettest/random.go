@@ -16,16 +16,15 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/seeds"
 )
 
-// Dice returns a random number from 0 to n-1. The label describes it in the report of a
-// failure.
+// Dice returns a random number from 0 to n-1. label identifies the draw in failure reports.
 type Dice func(label string, n int) int
 
-// RapidDice returns dice for a rapid test, which looks for the smallest fleet that fails.
+// RapidDice returns Dice for a rapid test, which shrinks a failure to the smallest failing fleet.
 func RapidDice(rt *rapid.T) Dice {
 	return func(label string, n int) int { return rapid.IntRange(0, n-1).Draw(rt, label) }
 }
 
-// SeededDice returns dice that give the same numbers for the same seed.
+// SeededDice returns Dice that produce the same sequence for the same seed.
 func SeededDice(seed uint64) Dice {
 	r := rand.New(rand.NewPCG(seed, 0))
 	return func(_ string, n int) int { return r.IntN(n) }
@@ -33,7 +32,8 @@ func SeededDice(seed uint64) Dice {
 
 var fleetSeed = flag.Uint64("fleet-seed", 0, "the one seed for random fleets, to repeat a failure")
 
-// FleetSeeds returns three seeds of [seeds.New], one with -short, or that of the flag -fleet-seed.
+// FleetSeeds returns the value of -fleet-seed if that flag is set. Otherwise it returns three seeds from
+// [seeds.New], or one seed with -short.
 func FleetSeeds() []uint64 {
 	if *fleetSeed != 0 {
 		return []uint64{*fleetSeed}
@@ -44,8 +44,7 @@ func FleetSeeds() []uint64 {
 	return seeds.New(3)
 }
 
-// FleetSize says how many clusters, groups, services for each group, and namespaces a
-// fleet has.
+// FleetSize specifies a fleet's number of clusters, groups, services per group, and namespaces.
 type FleetSize struct {
 	Clusters, Groups, PerGroup, Namespaces int
 }
@@ -56,16 +55,16 @@ type FleetBuilder struct {
 	size   FleetSize
 	Store  *MemoryStore
 	tally  *Tally
-	Writes []intent.Op // the accepted ones, in order
+	Writes []intent.Op // the accepted writes, in order
 
 	hasAmbient bool
-	number     int            // of the current cluster
+	number     int            // index of the current cluster
 	in         *intent.Object // the group of the current service
-	names      int            // how many unique names are used
+	names      int            // number of unique names generated so far
 }
 
-// RandomFleet builds a fleet: first the clusters, then the groups, then everything below
-// the groups. Some clusters lose their gateways or the addresses of these.
+// RandomFleet builds a random fleet: first the clusters, then the groups, then the groups' children. Some
+// clusters are then updated to remove their gateways or gateway addresses.
 func RandomFleet(t testing.TB, roll Dice, size FleetSize, tally *Tally) *FleetBuilder {
 	t.Helper()
 	b := &FleetBuilder{roll: roll, size: size, Store: NewMemoryStore(), tally: tally}
@@ -161,7 +160,8 @@ func (b *FleetBuilder) children(p intent.Path, spec *intent.ServiceSpec) {
 	}
 }
 
-// routingRule adds a routing rule. Only services with HTTP can have more than a split.
+// routingRule adds a routing rule. For a non-HTTP service the rule contains only a split, because the other
+// fields require HTTP.
 func (b *FleetBuilder) routingRule(p intent.Path, n int, http bool) {
 	spec := &intent.RoutingRuleSpec{Priority: 10 * (n + 1), Split: versions}
 	if http {
@@ -182,13 +182,13 @@ func (b *FleetBuilder) istioResource(g, i int) {
 	b.put(IstioResourcePath(g, i), fill(b, IstioResourcePath(g, i), spec, istioResourceFields), nil)
 }
 
-// unique returns a name that is used once in the fleet.
+// unique returns a name that is unique within the fleet.
 func (b *FleetBuilder) unique() string {
 	b.names++
 	return fmt.Sprint("u", b.names)
 }
 
-// server returns a cluster, provider/cluster, on which the current service runs.
+// server returns a random cluster that runs the current service, as provider/cluster.
 func (b *FleetBuilder) server(label string) string {
 	on := b.Store.State().ClustersOfApp(b.in.Path, "server")
 	return on[b.roll(label, len(on))].ClusterName()
@@ -208,16 +208,16 @@ func (b *FleetBuilder) some(label string, of ...string) []string {
 	return out
 }
 
-// optionalField sets one field of an intent, and whatever else the field needs to be
-// legal. When the language gets a new field, add a line to the table of its kind.
+// optionalField sets one field of an intent, and any other fields that are required to make it valid. When you
+// add a field to an intent kind, add an entry to that kind's table.
 type optionalField[S intent.Spec] struct {
 	name string
 	odds int
 	set  func(b *FleetBuilder, s S)
 }
 
-// fill returns a spec with some of the optional fields. It leaves out fields that are
-// refused, because they don't go together with another one.
+// fill returns base with a random subset of fields set. It skips any field that fails validation, because the
+// field conflicts with another field.
 func fill[S intent.Spec](b *FleetBuilder, p intent.Path, base S, fields []optionalField[S]) S {
 	have := base
 	for _, f := range fields {
@@ -238,11 +238,11 @@ func fill[S intent.Spec](b *FleetBuilder, p intent.Path, base S, fields []option
 	return have
 }
 
-// CopySpec returns a deep copy of the spec of the object at a path.
+// CopySpec returns a deep copy of spec, which belongs to the object at path p.
 func CopySpec[S intent.Spec](p intent.Path, spec S) S {
 	body, err := json.Marshal(map[string]any{"metadata": map[string]any{}, "spec": spec})
 	if err != nil {
-		panic(err) // of values of these tests alone
+		panic(err) // only test values are marshaled here
 	}
 	o, err := intent.DecodeObject(p, body)
 	if err != nil {
@@ -258,7 +258,7 @@ func newNormalized(p intent.Path, spec intent.Spec) *intent.Object {
 	return o
 }
 
-// put stores an object. It returns false if the object is refused.
+// put stores an object and reports whether the write was accepted.
 func (b *FleetBuilder) put(p intent.Path, spec intent.Spec, labels map[string]string) bool {
 	b.tally.propose(spec)
 	o := newNormalized(p, spec)
@@ -278,8 +278,7 @@ func (b *FleetBuilder) put(p intent.Path, spec intent.Spec, labels map[string]st
 	return true
 }
 
-// Shuffle returns operations in a random order, in which those on the same path keep their
-// order.
+// Shuffle returns ops in random order. Operations on the same path keep their relative order.
 func Shuffle(ops []intent.Op, roll Dice) []intent.Op {
 	byPath := map[intent.Path][]intent.Op{}
 	out := slices.Clone(ops)

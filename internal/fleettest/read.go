@@ -14,8 +14,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// ReadFleet applies the documents of a file in their order. Each is a transaction of its
-// own, one second after the previous one.
+// ReadFleet applies the documents in file in order. Each document is a separate transaction, one second after
+// the previous transaction.
 func ReadFleet(t testing.TB, file string) *state.State {
 	t.Helper()
 	data, err := os.ReadFile(file)
@@ -48,7 +48,7 @@ func ReadFleet(t testing.TB, file string) *state.State {
 	return st
 }
 
-// orEmpty returns an empty JSON object for a missing one.
+// orEmpty returns raw, or an empty JSON object if raw is nil.
 func orEmpty(raw json.RawMessage) json.RawMessage {
 	if raw == nil {
 		return json.RawMessage("{}")
@@ -75,7 +75,8 @@ func PutJSON(t testing.TB, st *state.State, i int, anchor string, body []byte) *
 	return MustTransact(t, st, time.Date(2026, 1, 1, 0, 0, i, 0, time.UTC), intent.Op{Method: intent.Put, Path: path, Object: o})
 }
 
-// MustTransact returns the State after a transaction that must be accepted.
+// MustTransact applies a transaction to st and returns the new State. It fails the test if the transaction is
+// rejected.
 func MustTransact(t testing.TB, st *state.State, at time.Time, ops ...intent.Op) *state.State {
 	t.Helper()
 	next, _, err := rules.Apply(st, rules.Command{Kind: rules.Transact, At: at, Ops: ops})

@@ -8,27 +8,28 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// A Chain describes a retail chain. Each shop has the label tier=shop and runs the apps local-0 to
-// local-19, each of which serves the two after it. The data centers dc-0 and dc-1 have the label tier=dc
-// and run central-0 to central-9. Each of these serves the next one, and the local app with its number.
+// A Chain describes a retail chain. Each shop has the label tier=shop and runs the apps local-0 to local-19.
+// Each local app is called by the next two local apps. The data centers dc-0 and dc-1 have the label tier=dc
+// and run central-0 to central-9. Each central app is called by the next central app and by the local app with
+// the same number.
 type Chain struct {
 	Shops           int
-	MoreServices    int  // that each shop runs in addition to LocalServices
+	MoreServices    int  // services per shop in addition to LocalServices
 	HasGateways     bool // each shop has an east-west gateway; the data centers always have one
-	HasTrustDomains bool // each cluster has its own, such as shop-17.shops.example
+	HasTrustDomains bool // each cluster has its own trust domain, such as shop-17.shops.example
 }
 
-// The numbers of a chain's services and data centers.
+// The number of services and data centers in a chain.
 const (
 	LocalServices   = 20
 	CentralServices = 10
 	DataCenters     = 2
 )
 
-// ChainGroup is the deployment intent group with all apps of a chain. Its namespace is shop.
+// ChainGroup is the group that contains all of a chain's apps. Its namespace is shop.
 const ChainGroup intent.Path = "/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod"
 
-// Shops returns a store with a chain.
+// Shops returns a store that contains the chain c.
 func Shops(t testing.TB, c Chain) *MemoryStore {
 	t.Helper()
 	m := NewMemoryStore()
@@ -44,8 +45,8 @@ func ShopPath(i int) intent.Path { return intent.ClusterPath("edge", fmt.Sprint(
 // DataCenterPath returns the path of a data center, dc-0 or dc-1.
 func DataCenterPath(i int) intent.Path { return intent.ClusterPath("edge", fmt.Sprint("dc-", i)) }
 
-// ChainService returns the path of the service of an app, such as local-3 or central-0. Its clients have
-// the names of their apps, too.
+// ChainService returns the path of the service for app, such as local-3 or central-0. The service's clients are
+// also named after their apps.
 func ChainService(app string) intent.Path {
 	return ChainGroup + "/traffic-group-intents/web/inbound-intents/" + intent.Path(app)
 }
@@ -55,8 +56,8 @@ func ChainServiceSpec(app string) *intent.ServiceSpec {
 	return &intent.ServiceSpec{App: app, AppLabel: "app=" + app, ServiceName: app, Port: 8080, Protocol: "HTTP"}
 }
 
-// Ops returns the operations that store the chain: first the clusters, then the intents. They may be more
-// than one transaction holds.
+// Ops returns the operations that store the chain: first the clusters, then the intents. The result may exceed
+// the size limit of one transaction.
 func (c Chain) Ops(t testing.TB) []intent.Op {
 	t.Helper()
 	var ops []intent.Op
@@ -89,7 +90,7 @@ func (c Chain) Ops(t testing.TB) []intent.Op {
 	return append(ops, services...)
 }
 
-// ShopOp returns the operation that stores a shop. Shop number c.Shops is the first that the chain lacks.
+// ShopOp returns the operation that stores shop i. Pass c.Shops as i to add a new shop to the chain.
 func (c Chain) ShopOp(t testing.TB, i int) intent.Op {
 	t.Helper()
 	address := ""

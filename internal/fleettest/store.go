@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// MemoryStore is a store without a log. It applies commands to a State.
+// MemoryStore is an in-memory store without a Raft log. It applies commands directly to a State.
 type MemoryStore struct {
 	*state.Writer
 
@@ -27,7 +27,7 @@ type MemoryStore struct {
 	Ready   chan struct{} // closed when the store may be read
 }
 
-// created counts the stores, each of which has an id of its own.
+// created counts the stores created so far, to give each store a unique ID.
 var created atomic.Int64
 
 // NewMemoryStore returns an empty store that is ready.
@@ -56,7 +56,7 @@ func (m *MemoryStore) Changed() <-chan struct{} {
 	return m.changed
 }
 
-// Since returns the transactions after a revision, or false if some are forgotten.
+// Since returns the transactions after revision r, or false if any of them have been discarded.
 func (m *MemoryStore) Since(r intent.Revision) ([]state.Transaction, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -71,7 +71,7 @@ func (m *MemoryStore) Since(r intent.Revision) ([]state.Transaction, bool) {
 	return nil, true
 }
 
-// Forget forgets all transactions, so that readers have to look at the whole State.
+// Forget discards the transaction history, which forces readers to process the whole State.
 func (m *MemoryStore) Forget() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -88,12 +88,12 @@ func (m *MemoryStore) WaitReady(ctx context.Context) error {
 	}
 }
 
-// Apply applies a transaction, and returns the error if it is refused.
+// Apply applies a transaction, and returns an error if the transaction is rejected.
 func (m *MemoryStore) Apply(ops ...intent.Op) error {
 	return m.Run(rules.Command{Kind: rules.Transact, At: Epoch, Ops: ops})
 }
 
-// Run is like Apply, for any command.
+// Run is like Apply, but accepts any command.
 func (m *MemoryStore) Run(c rules.Command) error {
 	_, err := rules.Commit(context.Background(), m, c)
 	return err
@@ -117,7 +117,7 @@ func (m *MemoryStore) Propose(_ context.Context, o *state.Outcome) (state.Result
 	return result, nil
 }
 
-// MustApply applies a transaction that must be accepted.
+// MustApply applies a transaction, and fails the test if the transaction is rejected.
 func (m *MemoryStore) MustApply(t testing.TB, ops ...intent.Op) {
 	t.Helper()
 	if err := m.Apply(ops...); err != nil {
@@ -125,7 +125,8 @@ func (m *MemoryStore) MustApply(t testing.TB, ops ...intent.Op) {
 	}
 }
 
-// MustChange is like MustApply, and returns the States before and after the transaction, and its changes.
+// MustChange is like MustApply, but also returns the States before and after the transaction, and the
+// transaction's changes.
 func (m *MemoryStore) MustChange(t testing.TB, ops ...intent.Op) (old, next *state.State, changes []state.Change) {
 	t.Helper()
 	old = m.State()
@@ -136,10 +137,10 @@ func (m *MemoryStore) MustChange(t testing.TB, ops ...intent.Op) (old, next *sta
 	return old, m.State(), changes
 }
 
-// Epoch is when all objects of a fleet are created.
+// Epoch is the creation time of all objects in a test fleet.
 var Epoch = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
-// Restore restores a backup, which is an earlier State of this store or of another one.
+// Restore restores backup, which is an earlier State of this store or of another store.
 func (m *MemoryStore) Restore(t testing.TB, backup *state.State) {
 	t.Helper()
 	if err := m.Run(rules.Command{Kind: rules.Restore, At: Epoch, Backup: backup}); err != nil {
@@ -155,10 +156,10 @@ func (m *MemoryStore) Copy() *MemoryStore {
 	return next
 }
 
-// Recovered returns the store that a recovery makes of a copy of this one.
+// Recovered returns a copy of m with a new store ID, as a recovery would produce.
 func (m *MemoryStore) Recovered() *MemoryStore {
 	next := NewMemoryStore()
-	next.state = m.State().WithNewStoreID(fmt.Sprintf("%.16x", sha256.Sum256([]byte(next.state.StoreID())))) // as long as a real one
+	next.state = m.State().WithNewStoreID(fmt.Sprintf("%.16x", sha256.Sum256([]byte(next.state.StoreID())))) // same length as a real store ID
 	next.base = next.state.Revision()
 	return next
 }

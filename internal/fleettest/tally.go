@@ -10,8 +10,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Tally counts the fields in random fleets. With it, a test finds fields that are never
-// set, or never accepted.
+// Tally counts how often each field is used in random fleets, so that a test can detect fields that are never
+// set or never accepted.
 type Tally struct {
 	rows     map[[2]string]*row // by kind and field; field "" is the kind itself
 	proposed map[string]bool    // fields of specs that were ever set, as Type.Field
@@ -39,7 +39,7 @@ func (r *row) refuse(err error) {
 	r.lastRejection = err
 }
 
-// Check reports each kind and field that was never accepted, and each field that was never
+// Check reports a test error for each kind or field that was never accepted, and for each field that was never
 // set.
 func (t *Tally) Check(tb testing.TB) {
 	tb.Helper()
@@ -59,7 +59,7 @@ func (t *Tally) Check(tb testing.TB) {
 	}
 }
 
-// checkSet reports the fields of a type, and of the types inside it, that were never set.
+// checkSet reports a test error for each field of typ, or of its nested types, that was never set.
 func (t *Tally) checkSet(tb testing.TB, typ reflect.Type) {
 	tb.Helper()
 	for i := range typ.NumField() {
@@ -72,7 +72,8 @@ func (t *Tally) checkSet(tb testing.TB, typ reflect.Type) {
 	}
 }
 
-// structIn returns the struct that a type holds, or nil.
+// structIn returns the struct type behind any pointers, slices and maps in typ, or nil if typ contains no
+// struct.
 func structIn(typ reflect.Type) reflect.Type {
 	switch typ.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map:

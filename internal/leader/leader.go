@@ -1,4 +1,4 @@
-// Package leader runs the jobs that only the leader of the store may do.
+// Package leader runs jobs that may run only on the store's leader.
 package leader
 
 import (
@@ -10,20 +10,20 @@ import (
 
 // Store is the replicated store.
 type Store interface {
-	// IsLeader reports whether this node leads the store, as far as it knows.
+	// IsLeader reports whether this node believes that it is the leader.
 	IsLeader() bool
 	// Barrier waits until this node has applied all committed entries.
 	Barrier(context.Context) error
 }
 
-// checkInterval is the time between two checks of the leadership.
+// checkInterval is the time between leadership checks.
 const checkInterval = 250 * time.Millisecond
 
-// Run calls job each time that this node becomes the leader, and cancels the job's context when
-// the node loses the leadership. It returns when ctx ends, or with the job's error.
+// Run calls job each time this node becomes the leader, and cancels the job's context when the node loses
+// leadership. It returns nil when ctx is done, or the job's error if the job fails.
 //
-// A former leader may run its job for a moment after the new one has started, so the writes of a
-// job must be conditional or idempotent.
+// A former leader's job may briefly overlap with the new leader's, so a job's writes must be conditional or
+// idempotent.
 func Run(ctx context.Context, store Store, job func(context.Context) error) error {
 	for {
 		// The barrier proves that a majority follows a leader, and that the job sees all intents.
@@ -38,7 +38,7 @@ func Run(ctx context.Context, store Store, job func(context.Context) error) erro
 	}
 }
 
-// runTerm runs a job once, and returns when it fails or the leadership ends.
+// runTerm runs job once, and returns when the job fails or leadership is lost.
 func runTerm(ctx context.Context, store Store, job func(context.Context) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -13,12 +13,12 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-// Credentials names the files by which this node and an orchestrator know each other.
-// They are read for each connection, so that renewed files count.
+// Credentials names the files that this node and an orchestrator use to authenticate each other. The files are
+// read for each connection, so renewed files take effect immediately.
 type Credentials struct {
-	CAFile            string // PEM: authorities of the orchestrator; "": those of the system
-	CertFile, KeyFile string // PEM: the certificate that the node shows; "": none
-	TokenFile         string // the token that the node sends; "": none
+	CAFile            string // PEM CAs that verify the orchestrator; if "", the system roots are used
+	CertFile, KeyFile string // optional PEM client certificate and key
+	TokenFile         string // optional bearer token
 }
 
 // TLSConfig returns the configuration for a connection.
@@ -42,7 +42,7 @@ func (c Credentials) authorization() (string, error) {
 	return "Bearer " + token, nil
 }
 
-// SendJSON sends a request with a JSON body. An answer other than 2xx is an error.
+// SendJSON sends a request with a JSON body. It returns an error for any response status other than 2xx.
 func (c Credentials) SendJSON(ctx context.Context, method, address string, body []byte) error {
 	config, err := c.TLSConfig()
 	if err != nil {
@@ -62,19 +62,19 @@ func (c Credentials) SendJSON(ctx context.Context, method, address string, body 
 	}
 	client := http.Client{
 		Transport:     &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: config, ForceAttemptHTTP2: true, DisableKeepAlives: true},
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }, // the token is for this address alone
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }, // never send the token to another address
 	}
 	resp, err := client.Do(req)
 	if err != nil {
-		if withURL, ok := errors.AsType[*url.Error](err); ok { // the URL's query may be a secret
+		if withURL, ok := errors.AsType[*url.Error](err); ok { // the URL's query may contain a secret
 			err = withURL.Err
 		}
 		return err
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode/100 != 2 {
-		reason, _ := io.ReadAll(io.LimitReader(resp.Body, 200)) // whatever came says more than nothing
-		return fmt.Errorf("it answers with %s: %q", resp.Status, bytes.TrimSpace(reason))
+		reason, _ := io.ReadAll(io.LimitReader(resp.Body, 200)) // a partial body is still useful
+		return fmt.Errorf("the orchestrator responded with %s: %q", resp.Status, bytes.TrimSpace(reason))
 	}
 	return nil
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/meshwright/meshwright/api/orchestratorpb"
 )
 
-// NewObserver returns the observer at a URL. Those of http and https get a POST, and
-// those of grpc and grpcs a call of the service LifecycleObserver.
+// NewObserver returns an observer for the URL address. For http and https URLs, it sends events with POST. For
+// grpc and grpcs URLs, it calls the LifecycleObserver service.
 func NewObserver(address string, c Credentials) (Observer, error) {
 	u, err := ParseURL(address, "http", "https", "grpc", "grpcs")
 	if err != nil {
@@ -27,7 +27,7 @@ func NewObserver(address string, c Credentials) (Observer, error) {
 	return &httpObserver{u, c}, nil
 }
 
-// httpObserver takes events as JSON.
+// httpObserver sends events as JSON over HTTP.
 type httpObserver struct {
 	url         *url.URL
 	credentials Credentials
@@ -43,7 +43,7 @@ func (o *httpObserver) Observe(ctx context.Context, event *orchestratorpb.Lifecy
 	return o.credentials.SendJSON(ctx, http.MethodPost, o.url.String(), body)
 }
 
-// grpcObserver takes events by gRPC.
+// grpcObserver sends events over gRPC.
 type grpcObserver struct {
 	url         *url.URL
 	credentials Credentials

@@ -17,15 +17,16 @@ import (
 	"github.com/meshwright/meshwright/internal/backoff"
 )
 
-// Observer is an orchestrator, or a part of it, that follows the life cycle of nodes.
+// Observer is an orchestrator, or one of its components, that tracks the lifecycle of nodes.
 type Observer interface {
-	// Name says in logs and in the status which observer it is.
+	// Name identifies the observer in logs and in the status.
 	Name() string
-	// Observe sends an event once. After an error, the event is sent again.
+	// Observe makes one attempt to send an event. If it returns an error, the Reporter retries.
 	Observe(context.Context, *orchestratorpb.LifecycleEvent) error
 }
 
-// A Repeater is an Observer that can forget that the node is ready, so it receives that event repeatedly.
+// A Repeater is an Observer that may lose track of the node's readiness, so the ready event is resent to it
+// periodically.
 type Repeater interface {
 	RepeatInterval() time.Duration
 }
@@ -34,21 +35,21 @@ type Repeater interface {
 type Config struct {
 	Observers  []Observer
 	Member     string          // the name of this node
-	Generators func() []string // that make configuration
-	Revision   func() uint64   // of the store
+	Generators func() []string // returns the names of the configuration generators
+	Revision   func() uint64   // returns the store's revision
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
 
-	StopTimeout time.Duration // for all attempts to report that the node stops
+	StopTimeout time.Duration // total time allowed for reporting that the node is stopping
 }
 
-// These limits keep a silent orchestrator from costing much.
+// These limits bound the cost of an unresponsive orchestrator.
 const (
 	attemptTimeout = 5 * time.Second
 	maxPause       = time.Minute // between two attempts
 )
 
-// Reporter reports the life cycle of this node to observers.
+// Reporter reports this node's lifecycle events to observers.
 type Reporter struct {
 	Config
 	attempts  *prometheus.CounterVec
@@ -66,17 +67,17 @@ type observerState struct {
 func New(c Config) *Reporter {
 	r := &Reporter{Config: c, attempts: prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "meshwright_orchestrator_reports_total",
-		Help: "Attempts to tell an orchestrator that this node is ready or stops, by event and result: taken or failed.",
+		Help: "Attempts to notify an orchestrator that this node is ready or stopping, by event and result: taken (accepted) or failed.",
 	}, []string{"event", "result"})}
 	for _, result := range []string{"taken", "failed"} {
-		r.attempts.WithLabelValues("ready", result) // a series that starts with 0 lets an alert see the first event
+		r.attempts.WithLabelValues("ready", result) // initialize the series to 0 so that alerts can detect the first event
 	}
 	for _, o := range c.Observers {
 		r.observers = append(r.observers, &observerState{Observer: o, last: response.OrchestratorStatus{Name: o.Name()}})
 	}
 	c.Registerer.MustRegister(r.attempts, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "meshwright_orchestrator_pending_reports",
-		Help: "Orchestrators that have not taken the latest event of this node yet.",
+		Help: "Orchestrators that have not yet accepted this node's latest event.",
 	}, r.countPending))
 	return r
 }
@@ -102,9 +103,9 @@ func (r *Reporter) countPending() float64 {
 	return float64(pending)
 }
 
-// Run waits until ready is closed and reports that to each observer, until the observer
-// has taken it. When ctx ends, it reports that the node stops, and gives up soon. A node
-// that never was ready reports nothing.
+// Run waits until ready is closed and then notifies each observer, retrying until the observer accepts the
+// event. When ctx is done, Run reports that the node is stopping, and gives up after StopTimeout. If the node
+// never became ready, nothing is reported.
 func (r *Reporter) Run(ctx context.Context, ready <-chan struct{}) error {
 	select {
 	case <-ready:
@@ -119,8 +120,8 @@ func (r *Reporter) Run(ctx context.Context, ready <-chan struct{}) error {
 	return nil
 }
 
-// report sends an event to all observers at the same time. It returns when each has
-// taken the event and needs no repetition, or ctx has ended.
+// report sends an event to all observers concurrently. It returns when every observer has accepted the event
+// and needs no repetition, or when ctx is done.
 func (r *Reporter) report(ctx context.Context, state orchestratorpb.LifecycleEvent_State) {
 	event := &orchestratorpb.LifecycleEvent{
 		Id: rand.Text(), State: state, Time: timestamppb.Now(),
@@ -143,7 +144,7 @@ func (r *Reporter) report(ctx context.Context, state orchestratorpb.LifecycleEve
 	sending.Wait()
 }
 
-// send repeats an event until an observer has taken it, or ctx has ended.
+// send retries an event until the observer accepts it or ctx is done.
 func (r *Reporter) send(ctx context.Context, o *observerState, event *orchestratorpb.LifecycleEvent) {
 	name := strings.ToLower(event.GetState().String())
 	for pauses := backoff.New(time.Second/2, maxPause); ; {
@@ -151,7 +152,7 @@ func (r *Reporter) send(ctx context.Context, o *observerState, event *orchestrat
 		err := o.Observe(attempt, event)
 		cancel()
 		if errors.Is(ctx.Err(), context.Canceled) && err != nil {
-			return // the node stops: that is not the observer's failure
+			return // the node is stopping, so this is not the observer's failure
 		}
 		r.record(o, name, err)
 		if err == nil || !pauses.Wait(ctx) {
@@ -160,7 +161,7 @@ func (r *Reporter) send(ctx context.Context, o *observerState, event *orchestrat
 	}
 }
 
-// record keeps the result of an attempt, and logs a result that differs from the last.
+// record stores the result of an attempt, and logs it if it differs from the previous result.
 func (r *Reporter) record(o *observerState, event string, err error) {
 	result, text := "taken", ""
 	if err != nil {
@@ -171,7 +172,7 @@ func (r *Reporter) record(o *observerState, event string, err error) {
 	o.update(func(report *response.OrchestratorStatus) {
 		last = *report
 		report.Taken, report.Error, report.At = err == nil, text, time.Now().UTC()
-		if last.Taken { // a repetition begins
+		if last.Taken { // this attempt starts a new repetition
 			report.Attempts = 0
 		}
 		report.Attempts++
@@ -179,9 +180,9 @@ func (r *Reporter) record(o *observerState, event string, err error) {
 	})
 	switch {
 	case err == nil && !last.Taken:
-		r.Logger.Info("orchestrator was told of this node", "orchestrator", now.Name, "event", event, "attempts", now.Attempts)
+		r.Logger.Info("notified orchestrator of this node's state", "orchestrator", now.Name, "event", event, "attempts", now.Attempts)
 	case text != last.Error:
-		r.Logger.Warn("orchestrator could not be told of this node", "orchestrator", now.Name, "event", event, "error", text)
+		r.Logger.Warn("failed to notify orchestrator of this node's state", "orchestrator", now.Name, "event", event, "error", text)
 	}
 }
 

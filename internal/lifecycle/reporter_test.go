@@ -31,7 +31,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// received is an orchestrator that refuses the first events that it gets.
+// received is a fake orchestrator that rejects the first events that it receives.
 type received struct {
 	orchestratorpb.UnimplementedLifecycleObserverServer
 	refuse int
@@ -88,9 +88,8 @@ func newReporter(t *testing.T, stopTimeout time.Duration, c lifecycle.Credential
 	})
 }
 
-// TestReports checks that an orchestrator hears once that the node is ready, and once that
-// it stops, over HTTP and gRPC. It refuses the first attempt, so the node sends the same
-// event again.
+// TestReports checks that an orchestrator receives one ready event and one stopping event from the node, over
+// both HTTP and gRPC. The orchestrator rejects the first attempt, so the node must resend the same event.
 func TestReports(t *testing.T) {
 	authority := accesstest.NewCA(t)
 	token := testfile.Temp(t, "secret\n")
@@ -125,15 +124,14 @@ func TestReports(t *testing.T) {
 	stop()
 	for _, orchestrator := range []*received{byHTTP, byGRPC} {
 		for (<-orchestrator.events).GetState() != orchestratorpb.LifecycleEvent_STOPPING {
-			// On a slow machine the node may have sent the first event more often.
+			// On a slow machine, the node may have sent extra copies of the first event.
 		}
 	}
 }
 
-// TestSilentOrchestrator checks that an orchestrator that never answers does not hold up
-// the end of the node.
+// TestSilentOrchestrator checks that an orchestrator that never responds does not block the node's shutdown.
 func TestSilentOrchestrator(t *testing.T) {
-	listener := process.Listen(t) // nobody accepts
+	listener := process.Listen(t) // never accepts connections
 	r := newReporter(t, 100*time.Millisecond, lifecycle.Credentials{}, "http://"+listener.Addr().String())
 	ctx, stop := context.WithCancel(t.Context())
 	ready, done := make(chan struct{}), make(chan error)

@@ -11,16 +11,16 @@ import (
 	"github.com/coreos/go-systemd/v22/daemon"
 )
 
-// NotifySystemd tells systemd when this process becomes ready, that it is alive, and when it
-// stops. To know that the process is alive, it asks healthURL, as Kubernetes does with its
-// probes. It does nothing unless a unit with Type=notify has started this process.
+// NotifySystemd notifies systemd when this process becomes ready and when it stops, and sends watchdog
+// keepalives in between. Before each keepalive, it probes healthURL, like a Kubernetes liveness probe. It does
+// nothing unless the process was started by a unit with Type=notify.
 func NotifySystemd(ctx context.Context, ready <-chan struct{}, healthURL string, log *slog.Logger) error {
 	if os.Getenv("NOTIFY_SOCKET") == "" {
 		return nil
 	}
 	send := func(state string) {
 		if _, err := daemon.SdNotify(false, state); err != nil {
-			log.Warn("systemd can't be told how this process is", "state", state, "error", err.Error())
+			log.Warn("failed to notify systemd", "state", state, "error", err.Error())
 		}
 	}
 	defer send(daemon.SdNotifyStopping)
@@ -30,10 +30,10 @@ func NotifySystemd(ctx context.Context, ready <-chan struct{}, healthURL string,
 		return nil
 	}
 	send(daemon.SdNotifyReady)
-	// systemd restarts the process when it hears nothing for this long.
+	// systemd restarts the process if it receives no keepalive for this long.
 	patience, err := daemon.SdWatchdogEnabled(false)
 	if err != nil {
-		log.Warn("systemd's watchdog is ignored", "error", err.Error())
+		log.Warn("ignoring systemd's watchdog", "error", err.Error())
 	}
 	if patience == 0 {
 		<-ctx.Done()
@@ -53,7 +53,7 @@ func NotifySystemd(ctx context.Context, ready <-chan struct{}, healthURL string,
 	}
 }
 
-// isAlive reports whether a URL answers in time that this process is alive.
+// isAlive reports whether healthURL responds with 200 OK within timeout.
 func isAlive(ctx context.Context, healthURL string, timeout time.Duration) bool {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -61,7 +61,7 @@ func isAlive(ctx context.Context, healthURL string, timeout time.Duration) bool 
 	if err != nil {
 		return false
 	}
-	// The certificate is for other names than this address.
+	// Skip verification, because the certificate is not issued for this address.
 	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 	resp, err := client.Do(req)
 	if err != nil {

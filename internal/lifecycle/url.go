@@ -8,19 +8,19 @@ import (
 	"strings"
 )
 
-// ParseURL parses the URL of an orchestrator. It must have one of some schemes, and no
-// password. For gRPC it has a port and no path.
+// ParseURL parses an orchestrator's URL. The URL must use one of schemes and must not contain credentials. A
+// gRPC URL must have a port and no path.
 func ParseURL(address string, schemes ...string) (*url.URL, error) {
 	u, err := url.Parse(address)
 	switch {
 	case err != nil:
-		return nil, errors.New("it is not a URL") // The error of url.Parse has all of it, and maybe a password.
+		return nil, errors.New("invalid URL") // The error from url.Parse quotes the whole URL, which may contain a password.
 	case !slices.Contains(schemes, u.Scheme) || u.Hostname() == "":
-		return nil, fmt.Errorf("%q is not a URL of %v", DisplayURL(u), schemes)
+		return nil, fmt.Errorf("%q must be a URL with a host and one of the schemes %v", DisplayURL(u), schemes)
 	case u.User != nil:
-		return nil, fmt.Errorf("%q must have no user and no password", DisplayURL(u))
+		return nil, fmt.Errorf("%q must not contain a user name or password", DisplayURL(u))
 	case strings.HasPrefix(u.Scheme, "grpc") && (u.Port() == "" || u.Path != ""):
-		return nil, fmt.Errorf("%q must be like grpcs://HOST:PORT", DisplayURL(u))
+		return nil, fmt.Errorf("%q must have the form grpcs://HOST:PORT", DisplayURL(u))
 	}
 	return u, nil
 }

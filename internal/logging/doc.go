@@ -1,4 +1,3 @@
-// Package logging keeps the program's log readable: it limits messages that
-// repeat, turns the log lines of hashicorp's libraries into slog records, and adds the id
-// of the trace that a record belongs to.
+// Package logging keeps the program's log readable. It rate-limits repeated messages, converts log lines from
+// HashiCorp's libraries to slog records, and adds trace IDs to records.
 package logging

@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// NewJSONHandler returns a handler that writes one JSON object a line, with time, level and
-// message.
+// NewJSONHandler returns a handler that writes one JSON object per line, with the keys time, level and message.
 func NewJSONHandler(w io.Writer, level slog.Leveler) slog.Handler {
 	return slog.NewJSONHandler(w, &slog.HandlerOptions{
 		Level: level,

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// Limiter decides whether a message that may repeat is logged. Each distinct key
-// is allowed once per period, and at most maxKeys keys are, so that nobody can
-// fill the log with keys of their own making. It is safe for concurrent use.
+// Limiter rate-limits log messages that may repeat. It allows each distinct key once per period, and at most
+// maxKeys keys per period, so that an attacker can't flood the log by varying the key. It is safe for
+// concurrent use.
 type Limiter struct {
 	period  time.Duration
 	maxKeys int
@@ -21,8 +21,8 @@ func NewLimiter(period time.Duration, maxKeys int) *Limiter {
 	return &Limiter{period: period, maxKeys: maxKeys, last: map[string]time.Time{}}
 }
 
-// Allow reports whether to log the message that key stands for, and counts it as
-// logged if so.
+// Allow reports whether the message identified by key should be logged. If so, it records the message as
+// logged.
 func (l *Limiter) Allow(key string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -17,10 +17,10 @@ func TestLimiter(t *testing.T) {
 			{0, "a", true},
 			{0, "a", false},
 			{30 * time.Second, "b", true},
-			{0, "c", false}, // there are two keys already
+			{0, "c", false}, // the limiter already tracks two keys
 			{30 * time.Second, "c", true},
-			{0, "a", false},                // c has taken its place
-			{29 * time.Second, "b", false}, // its minute is not over
+			{0, "a", false},                // c has replaced a
+			{29 * time.Second, "b", false}, // less than a minute since b was allowed
 			{time.Minute, "b", true},
 		} {
 			time.Sleep(step.after)

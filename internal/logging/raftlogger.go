@@ -35,7 +35,7 @@ func NewRaftLogger(log *slog.Logger) hclog.Logger {
 	return &raftLogger{Logger: hclog.NewNullLogger(), log: log, limiter: NewLimiter(time.Minute, 1000)}
 }
 
-// Log writes one line of raft as a slog record.
+// Log writes one raft log line as a slog record.
 func (l *raftLogger) Log(level hclog.Level, msg string, args ...any) {
 	var to slog.Level
 	switch level {
@@ -69,8 +69,8 @@ func findPeer(args []any) string {
 	return ""
 }
 
-// slogArgs turns values of raft's own types into text, as raft formats them. slog
-// would write their fields instead.
+// slogArgs converts values of raft's own types to strings, as raft would format them. Otherwise slog would
+// write their fields.
 func slogArgs(args []any) []any {
 	out := make([]any, len(args))
 	for i, arg := range args {

@@ -7,8 +7,8 @@ import (
 	"go.opentelemetry.io/otel/trace"
 )
 
-// WithTraceID returns a handler that adds trace_id, the id of the trace that a record's
-// context belongs to. Records without a trace stay as they are.
+// WithTraceID returns a handler that adds a trace_id attribute to each record whose context has a trace. Other
+// records are unchanged.
 func WithTraceID(h slog.Handler) slog.Handler { return traceHandler{h} }
 
 type traceHandler struct{ slog.Handler }

@@ -13,13 +13,12 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// maxRepeated bounds how many repeated members an error lists.
+// maxRepeated limits the number of duplicate members that an error lists.
 const maxRepeated = 100
 
-// DecodeJSON reads one JSON value into maps, slices, strings, booleans, nil and
-// [json.Number]. Unlike encoding/json it refuses a member that is given twice,
-// invalid UTF-8, and anything after the value. The error is a [problem.Problem]
-// when it is about single members, else it continues a sentence such as "the body".
+// DecodeJSON decodes one JSON value into maps, slices, strings, booleans, nil and [json.Number]. Unlike
+// encoding/json, it rejects duplicate members, invalid UTF-8, and trailing data. For duplicate members, the
+// error is a [problem.Problem]. Any other error is phrased to follow a subject such as "the body".
 func DecodeJSON(data []byte) (any, error) {
 	if len(bytes.TrimSpace(data)) == 0 {
 		return nil, errors.New("is empty")
@@ -32,12 +31,12 @@ func DecodeJSON(data []byte) (any, error) {
 	v, err := d.value(0)
 	if err == nil {
 		if _, end := d.tokens.Token(); end != io.EOF {
-			err = errors.New("there is more after the value")
+			err = errors.New("unexpected data after the value")
 		}
 	}
 	switch {
 	case err == io.EOF, err == io.ErrUnexpectedEOF:
-		return nil, errors.New("is not JSON: it ends too early")
+		return nil, errors.New("is not JSON: unexpected end of input")
 	case err != nil:
 		return nil, fmt.Errorf("is not JSON: %w", err)
 	case len(d.repeated) > 0:
@@ -50,15 +49,14 @@ func DecodeJSON(data []byte) (any, error) {
 // decoder reads a value token by token.
 type decoder struct {
 	tokens   *json.Decoder
-	repeated []field.Violation // members that are given twice
+	repeated []field.Violation // duplicate members
 }
 
-// value reads a value. The path of a repeated member in it is completed on the
-// way up: writing it down on the way down would take far more memory than the
-// body has bytes, when the names are long.
+// value decodes one value. The path of a duplicate member is built as the recursion unwinds. Building paths on
+// the way down could use far more memory than the size of the body, if the names are long.
 func (d *decoder) value(depth int) (any, error) {
 	if depth > maxDepth {
-		return nil, fmt.Errorf("it nests more than %d levels", maxDepth)
+		return nil, fmt.Errorf("nested more than %d levels deep", maxDepth)
 	}
 	token, err := d.tokens.Token()
 	if err != nil {
@@ -98,7 +96,7 @@ func (d *decoder) object(depth int) (any, error) {
 		name, _ := token.(string) // the token decoder allows nothing else here
 		before := len(d.repeated)
 		if _, ok := members[name]; ok && before < maxRepeated {
-			d.repeated = append(d.repeated, field.Violation{Message: "is given more than once"})
+			d.repeated = append(d.repeated, field.Violation{Message: "is specified more than once"})
 		}
 		if members[name], err = d.value(depth + 1); err != nil {
 			return nil, err
@@ -109,8 +107,8 @@ func (d *decoder) object(depth int) (any, error) {
 	return members, err
 }
 
-// EncodeJSON writes a value as every response shows it: without HTML escapes, with
-// the keys of maps in order, and with a newline at the end.
+// EncodeJSON encodes v in the format of all responses: without HTML escaping, with sorted map keys, and with a
+// trailing newline.
 func EncodeJSON(v any) ([]byte, error) {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)

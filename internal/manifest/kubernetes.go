@@ -11,9 +11,9 @@ var serverMetadata = []string{"creationTimestamp", "generation", "managedFields"
 // lastApplied is the annotation in which kubectl keeps the last applied configuration.
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 
-// DropServerFields removes from an object the fields that a Kubernetes API server and
-// kubectl have added to it, so that the output of kubectl get -o yaml can be used
-// as it is. It does the same for the items of a List, or of a VirtualServiceList and the like.
+// DropServerFields removes the fields that a Kubernetes API server and kubectl add to an object, so that the
+// output of kubectl get -o yaml can be used unchanged. It also processes the items of list kinds, such as List
+// and VirtualServiceList.
 func DropServerFields(object any) {
 	members, ok := object.(map[string]any)
 	if !ok {
@@ -39,8 +39,8 @@ func DropServerFields(object any) {
 	}
 }
 
-// FileName returns a name for a file that holds only this object. No other object of a
-// cluster has the same one, and those of a namespace are next to each other in a list.
+// FileName returns a file name for object. The name is unique among a cluster's objects, and objects in the
+// same namespace sort together.
 func FileName(object map[string]any) string {
 	text := func(value any) string {
 		s, _ := value.(string)
@@ -60,8 +60,7 @@ func FileName(object map[string]any) string {
 
 const documentStart = "---\n"
 
-// JoinDocuments writes objects, each in YAML, as one stream. This is the form in which
-// bundles are signed.
+// JoinDocuments joins YAML documents into one stream. Bundles are signed in this form.
 func JoinDocuments(documents [][]byte) []byte {
 	if len(documents) == 0 {
 		return []byte("# no objects\n")
@@ -69,9 +68,8 @@ func JoinDocuments(documents [][]byte) []byte {
 	return append([]byte(documentStart), bytes.Join(documents, []byte(documentStart))...)
 }
 
-// SplitDocuments returns the documents of a stream that [JoinDocuments] has written, byte
-// for byte. No text in a document looks like the start of another one, because it is
-// indented.
+// SplitDocuments splits a stream written by [JoinDocuments] back into the exact original documents. Text inside
+// a document can't be mistaken for a separator, because it is indented.
 func SplitDocuments(stream []byte) [][]byte {
 	var documents [][]byte
 	for _, text := range strings.Split("\n"+strings.TrimSuffix(string(stream), "\n"), "\n"+documentStart)[1:] {

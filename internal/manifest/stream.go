@@ -12,7 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// SplitObjects is like [SplitYAML], but the items of a sequence or of a List are documents of their own.
+// SplitObjects is like [SplitYAML], but returns each item of a sequence or List as a separate document.
 func SplitObjects(data []byte) ([]*yaml.Node, error) {
 	documents, err := SplitYAML(data)
 	var nodes []*yaml.Node
@@ -31,8 +31,8 @@ func SplitObjects(data []byte) ([]*yaml.Node, error) {
 	return nodes, err
 }
 
-// FindChild returns a field of a mapping or an item of a sequence, and the node at which it starts. Both are nil
-// if there is none. It does not follow an alias.
+// FindChild returns the mapping field or sequence item with the given name or index, and the node at which it
+// starts. Both are nil if there is no such child. It does not follow aliases.
 func FindChild(n *yaml.Node, name string) (start, value *yaml.Node) {
 	switch n.Kind {
 	case yaml.MappingNode:

@@ -13,10 +13,10 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-const maxDepth = 64 // of nested lists and objects
+const maxDepth = 64 // maximum nesting of lists and objects
 
-// ErrTooLarge says that a document is larger than the caller allows, or would be
-// once its aliases are written out.
+// ErrTooLarge is returned when a document exceeds the caller's size limit, including after its aliases are
+// expanded.
 var ErrTooLarge = errors.New("is too large")
 
 // SplitYAML returns the documents of a YAML stream, without the empty ones. It also accepts
@@ -42,9 +42,9 @@ func SplitYAML(data []byte) ([]*yaml.Node, error) {
 	}
 }
 
-// DecodeYAML reads a YAML value as [DecodeJSON] reads the same value in JSON.
-// Dates, yes, no, on and off are strings, and so is every key. The error is
-// [ErrTooLarge] when the value takes more than limit bytes in JSON, not counting escapes.
+// DecodeYAML decodes a YAML value into the same types that [DecodeJSON] returns. Dates, yes, no, on, off and
+// all keys are decoded as strings. It returns [ErrTooLarge] if the value would exceed limit bytes as JSON, not
+// counting escapes.
 func DecodeYAML(node *yaml.Node, limit int64) (any, error) {
 	if err := measure(node, 0, &limit); err != nil {
 		return nil, notYAML(err)
@@ -65,11 +65,11 @@ func notYAML(err error) error {
 
 func resolve(n *yaml.Node) *yaml.Node { return cmp.Or(n.Alias, n) }
 
-// measure subtracts the size of a value from the bytes that are left, and stops once it has used them
-// up: with aliases a short document can stand for one that does not fit into memory.
+// measure subtracts the size of n from *left, and stops as soon as *left is negative. With aliases, a short
+// document can expand to one that does not fit in memory.
 func measure(n *yaml.Node, depth int, left *int64) error {
 	if depth > maxDepth {
-		return fmt.Errorf("line %d: nests more than %d levels", n.Line, maxDepth)
+		return fmt.Errorf("line %d: nested more than %d levels deep", n.Line, maxDepth)
 	}
 	n = resolve(n)
 	if n.Kind != yaml.ScalarNode || n.ShortTag() == "!!str" {
@@ -87,8 +87,8 @@ func measure(n *yaml.Node, depth int, left *int64) error {
 	return nil
 }
 
-// valueOf converts a measured node to JSON's data model. The YAML library could do that, but it compares
-// each key of a mapping with all others, and reports every pair of equal ones.
+// valueOf converts a measured node to JSON's data model. The YAML library could do this, but it compares every
+// pair of keys in a mapping and reports every duplicate pair, which is quadratic.
 func valueOf(n *yaml.Node) (_ any, err error) {
 	switch n = resolve(n); n.Kind {
 	case yaml.MappingNode:
@@ -106,8 +106,8 @@ func valueOf(n *yaml.Node) (_ any, err error) {
 	return scalarOf(n)
 }
 
-// addMembers adds those members of a mapping that are missing, and then those of the mappings that it
-// merges (https://yaml.org/type/merge.html).
+// addMembers adds the members of the mapping n that are not already in members, followed by the members of any
+// mappings that n merges (https://yaml.org/type/merge.html).
 func addMembers(members map[string]any, n *yaml.Node) (err error) {
 	if n.Kind != yaml.MappingNode {
 		return fmt.Errorf("line %d: only a mapping or a list of mappings can be merged", n.Line)
@@ -120,7 +120,7 @@ func addMembers(members map[string]any, n *yaml.Node) (err error) {
 			return fmt.Errorf("line %d: a key must be a string", key.Line)
 		}
 		if line, ok := lines[key.Value]; ok {
-			return fmt.Errorf("line %d: %.60q is already given at line %d", key.Line, key.Value, line)
+			return fmt.Errorf("line %d: %.60q is already defined at line %d", key.Line, key.Value, line)
 		}
 		lines[key.Value] = key.Line
 		switch _, isOverridden := members[key.Value]; {
@@ -153,12 +153,12 @@ func scalarOf(n *yaml.Node) (any, error) {
 	switch value := value.(type) {
 	case nil, bool:
 		return value, nil
-	case string: // binary, or of an unknown tag
+	case string: // binary, or an unknown tag
 		return strings.ToValidUTF8(value, "\uFFFD"), nil
 	}
 	number, err := json.Marshal(value)
 	if err != nil {
-		return nil, fmt.Errorf("line %d: %s is not a number in JSON", n.Line, n.Value)
+		return nil, fmt.Errorf("line %d: %s is not a valid JSON number", n.Line, n.Value)
 	}
 	return json.Number(number), nil
 }

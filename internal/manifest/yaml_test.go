@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// decode reads YAML of one document, and writes the value as JSON.
+// decode decodes a single YAML document and returns its value as JSON.
 func decode(t testing.TB, text string) (string, error) {
 	t.Helper()
 	documents, err := SplitYAML([]byte(text))
@@ -50,13 +50,13 @@ func TestDecodeYAMLRefuses(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"a: [":        "is not YAML: line 1",
-		"a: 1\na: 2":  `is not YAML: line 2: "a" is already given at line 1`,
+		"a: 1\na: 2":  `is not YAML: line 2: "a" is already defined at line 1`,
 		"a: {[b]: c}": "is not YAML: line 1: a key must be a string",
 		"<<: [1]":     "is not YAML: line 1: only a mapping or a list of mappings can be merged",
 		"a: !!int x":  "is not YAML: cannot decode !!str `x` as a !!int",
-		"&a [*a]":     "nests more than 64 levels",
-		"a: .inf":     "is not YAML: line 1: .inf is not a number in JSON",
-		strings.Repeat("[", 70) + strings.Repeat("]", 70): "nests more than 64 levels",
+		"&a [*a]":     "nested more than 64 levels deep",
+		"a: .inf":     "is not YAML: line 1: .inf is not a valid JSON number",
+		strings.Repeat("[", 70) + strings.Repeat("]", 70): "nested more than 64 levels deep",
 		aliases: ErrTooLarge.Error(),
 	} {
 		if _, err := decode(t, text); err == nil || !strings.Contains(err.Error(), want) {
@@ -65,8 +65,8 @@ func TestDecodeYAMLRefuses(t *testing.T) {
 	}
 }
 
-// FuzzDecodeYAML checks that YAML is refused with a reason, or becomes a value that JSON
-// can represent.
+// FuzzDecodeYAML checks that YAML input is either rejected with an error message or decoded to a value that
+// JSON can represent.
 func FuzzDecodeYAML(f *testing.F) {
 	f.Add("metadata:\n  name: a\n")
 	f.Add("---\na: &x [1]\nb: *x\n---\n")

@@ -31,7 +31,7 @@ const (
 
 // A CA can sign certificates.
 type CA struct {
-	Chain []*x509.Certificate // from its own certificate up to the root
+	Chain []*x509.Certificate // ordered from the CA's own certificate to the root
 	Key   crypto.PrivateKey
 }
 
@@ -68,7 +68,8 @@ func NewRoot(now time.Time) (*CA, error) {
 	return &CA{Chain: chain[:1], Key: key}, nil
 }
 
-// NewIssuingCA returns an issuing CA below a root. It is valid for 10 years, or until the root expires.
+// NewIssuingCA returns an issuing CA signed by the root ca. It is valid for 10 years, or until the root
+// expires.
 func (ca *CA) NewIssuingCA(now time.Time) (*CA, error) {
 	key, err := NewKey()
 	if err != nil {
@@ -81,14 +82,15 @@ func (ca *CA) NewIssuingCA(now time.Time) (*CA, error) {
 // Constraints are the only names for which a cluster CA may issue certificates.
 type Constraints struct {
 	TrustDomain string
-	Namespace   string   // of istiod
-	Revisions   []string // of istiod, in addition to the default revision
+	Namespace   string   // istiod's namespace
+	Revisions   []string // istiod revisions, in addition to the default revision
 }
 
-// IssueClusterCA returns the chain of a cluster CA for a public key. It is valid for [Lifetime], or until the issuing CA expires.
+// IssueClusterCA issues a cluster CA for key and returns its chain. The CA is valid for [Lifetime], or until
+// the issuing CA expires.
 //
-// Envoy accepts a URI, a DNS name or an email address as an identity, so the certificate constrains all kinds of
-// names (RFC 5280, section 4.2.1.10). istiod needs its own DNS names, but nothing below them.
+// Envoy accepts a URI, a DNS name or an email address as an identity, so the certificate constrains all kinds
+// of names (RFC 5280, section 4.2.1.10). It permits istiod's own DNS names, but not their subdomains.
 func (ca *CA) IssueClusterCA(key crypto.PublicKey, c Constraints, now time.Time) ([]*x509.Certificate, error) {
 	template := newTemplate("Cluster CA", 0, now, now.Add(Lifetime))
 	template.PermittedDNSDomainsCritical = true // this marks the whole extension as critical
@@ -117,7 +119,7 @@ func (ca *CA) ValidateIssuingCA(now time.Time) error {
 		return errors.New("the chain must end with the root certificate")
 	}
 	if bytes.Equal(ca.Chain[0].RawSubjectPublicKeyInfo, root.RawSubjectPublicKeyInfo) {
-		return errors.New("the hub never stores the key of a root: create an intermediate CA with a path length of at least 1")
+		return errors.New("the hub never stores a root CA's key: create an intermediate CA with a path length of at least 1")
 	}
 
 	key, err := NewKey()
@@ -140,7 +142,7 @@ func (ca *CA) ValidateIssuingCA(now time.Time) error {
 	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
 		options.KeyUsages = []x509.ExtKeyUsage{usage}
 		if _, err := chain[0].Verify(options); err != nil {
-			return fmt.Errorf("it must allow one more CA below it, for servers and clients: %w", err)
+			return fmt.Errorf("the CA must be able to issue a subordinate CA for server and client certificates: %w", err)
 		}
 	}
 	return nil
@@ -155,7 +157,7 @@ func newTemplate(name string, maxPathLen int, now, notAfter time.Time) *x509.Cer
 	}
 }
 
-// sign returns the chain of a new certificate, which does not outlive its issuers.
+// sign signs a new certificate and returns its chain. The certificate expires no later than its issuers.
 func (ca *CA) sign(template *x509.Certificate, key crypto.PublicKey) ([]*x509.Certificate, error) {
 	expiry := Expiry(ca.Chain)
 	if now := template.NotBefore.Add(Backdate); !expiry.After(now) {
@@ -172,7 +174,7 @@ func (ca *CA) sign(template *x509.Certificate, key crypto.PublicKey) ([]*x509.Ce
 	return append([]*x509.Certificate{certificate}, ca.Chain...), err
 }
 
-// Expiry returns when the first certificate of a chain expires. The chain must not be empty.
+// Expiry returns the earliest expiry of any certificate in chain, which must not be empty.
 func Expiry(chain []*x509.Certificate) time.Time {
 	return slices.MinFunc(chain, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }).NotAfter
 }

@@ -19,12 +19,12 @@ func TestValidateIssuingCA(t *testing.T) {
 		t.Fatal(err)
 	}
 	for want, ca := range map[string]*meshca.CA{
-		"<nil>":                           good,
-		"never stores the key of a root":  root,
-		"must end with the root":          {Chain: good.Chain[:1], Key: good.Key},
-		"unknown authority":               {Chain: []*x509.Certificate{good.Chain[0], other.Chain[1]}, Key: good.Key},
-		"must allow one more CA below it": meshcatest.NewClusterCA(t, good, "shop-1.example", now),
-		"the CA expired on":               meshcatest.NewIssuingCA(t, now.AddDate(-11, 0, 0)),
+		"<nil>":                                  good,
+		"never stores a root CA's key":           root,
+		"must end with the root":                 {Chain: good.Chain[:1], Key: good.Key},
+		"unknown authority":                      {Chain: []*x509.Certificate{good.Chain[0], other.Chain[1]}, Key: good.Key},
+		"must be able to issue a subordinate CA": meshcatest.NewClusterCA(t, good, "shop-1.example", now),
+		"the CA expired on":                      meshcatest.NewIssuingCA(t, now.AddDate(-11, 0, 0)),
 	} {
 		if err := ca.ValidateIssuingCA(now); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("got %v, want %s", err, want)
@@ -32,7 +32,8 @@ func TestValidateIssuingCA(t *testing.T) {
 	}
 }
 
-// TestClusterCAEndsWithIssuer matters because istiod's metrics, and so the alert, show only the cluster CA's expiry.
+// TestClusterCAEndsWithIssuer checks that a cluster CA does not outlive its issuer. This matters because
+// istiod's metrics, and therefore the alert, report only the cluster CA's expiration time.
 func TestClusterCAEndsWithIssuer(t *testing.T) {
 	issuer := meshcatest.NewIssuingCA(t, time.Now().AddDate(-10, 1, 0))
 	if got, want := meshcatest.NewClusterCA(t, issuer, "shop-1.example", time.Now()).Chain[0].NotAfter, issuer.Chain[0].NotAfter; !got.Equal(want) {

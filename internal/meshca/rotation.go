@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// PodCertificateLifetime is how long the certificate of a pod is valid with Istio's default settings.
+// PodCertificateLifetime is how long a pod's certificate is valid with Istio's default settings.
 const PodCertificateLifetime = 24 * time.Hour
 
 // Roots returns the roots that clusters must trust, as PEM. The older root always comes first, because some
@@ -34,7 +34,7 @@ func Version(st *state.State, cluster intent.Path) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendln(nil, spec.PreviousRoot, spec.Current.Chain, spec.Next.Chain, c.TrustDomain, c.Revisions)))
 }
 
-// ConstraintsOf returns the constraints that follow from a cluster's record. The agent provides the namespace.
+// ConstraintsOf returns the constraints derived from a cluster record. The agent provides the namespace.
 func ConstraintsOf(record *intent.ClusterSpec) Constraints {
 	c := Constraints{TrustDomain: record.TrustDomain}
 	if record.Istio != nil && record.Istio.Revision != "" {
@@ -43,8 +43,9 @@ func ConstraintsOf(record *intent.ClusterSpec) Constraints {
 	return c
 }
 
-// Rotate returns the spec with another issuing CA. A CA below the current root takes over at once, and cancels a rotation
-// that was not activated yet. A CA below another root starts a rotation. The error is an [intent.Error].
+// Rotate returns spec with a new issuing CA. If ca chains to the current root, it takes over immediately and
+// cancels any rotation that has not been activated yet. If ca chains to a different root, it starts a root
+// rotation. Rotate returns an [intent.Error] if another rotation is in progress.
 func Rotate(spec intent.MeshCASpec, ca intent.IssuingCA) (*intent.MeshCASpec, error) {
 	switch root := Root(ca.Chain); {
 	case root.Equal(Root(spec.Current.Chain)):
@@ -65,8 +66,8 @@ func Advance(spec *intent.MeshCASpec) *intent.MeshCASpec {
 	return &intent.MeshCASpec{Current: spec.Next, PreviousRoot: EncodeCertificates(Root(spec.Current.Chain))}
 }
 
-// Blockers returns the active clusters whose calls could fail after [Advance], grouped by the reason. A cluster's pods count
-// as having certificates from its CA if that CA was issued before settledBefore.
+// Blockers returns the active clusters whose calls could fail after [Advance], grouped by reason. A cluster's
+// pods are assumed to have certificates from its current CA if that CA was issued before settledBefore.
 func Blockers(st *state.State, settledBefore time.Time) map[string][]intent.Path {
 	spec := st.MeshCA()
 	r := rotation{state: st, isActivated: spec.PreviousRoot != "", settledBefore: settledBefore}
@@ -95,14 +96,15 @@ func Blockers(st *state.State, settledBefore time.Time) map[string][]intent.Path
 type rotation struct {
 	state            *state.State
 	oldRoot, newRoot string // fingerprints
-	isActivated      bool   // the new root signs
+	isActivated      bool   // the new root is in use for signing
 	settledBefore    time.Time
 }
 
-// obstacle says why a cluster is not ready for the next step, or returns "".
+// obstacle returns the reason why a cluster is not ready for the next step, or "" if it is ready.
 func (r rotation) obstacle(record *intent.Object) string {
 	facts := r.state.Facts(record.Path).Facts
-	if facts == nil || facts.Kubernetes == nil || len(facts.Kubernetes.Roots) == 0 || len(facts.Meshes) == 0 {
+	hasRoots := facts != nil && facts.Kubernetes != nil && len(facts.Kubernetes.Roots) > 0
+	if !hasRoots || len(facts.Meshes) == 0 {
 		return "no agent has reported the cluster's roots"
 	}
 	if record.ClusterSpec().MeshCA != intent.CAFromHub {
@@ -117,9 +119,9 @@ func (r rotation) obstacle(record *intent.Object) string {
 	case ca.IssuedAt.Before(r.settledBefore):
 		return ""
 	case r.isActivated:
-		return "pods may have certificates below the old root for 24 hours"
+		return "pods may still have certificates from the old root for up to 24 hours"
 	case slices.ContainsFunc(facts.Meshes, func(m intent.MeshFacts) bool { return !m.PushesRoots }):
-		return "PROXY_CONFIG_XDS_AGENT is off, so pods may lack the new root for 24 hours"
+		return "PROXY_CONFIG_XDS_AGENT is off, so pods may lack the new root for up to 24 hours"
 	}
 	return ""
 }
@@ -132,7 +134,7 @@ func (r rotation) obstacleWithOwnCA(facts *intent.ClusterFacts) string {
 	case trusts(r.oldRoot) && !trusts(r.newRoot):
 		return "the cluster has its own CA, and does not trust the new root"
 	case r.isActivated && slices.Contains(facts.Kubernetes.Roots, r.oldRoot):
-		return "the cluster has its own CA, which may still be below the old root"
+		return "the cluster has its own CA, which may still chain to the old root"
 	}
 	return ""
 }

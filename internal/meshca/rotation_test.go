@@ -20,7 +20,7 @@ func TestBlockers(t *testing.T) {
 	distributing := &intent.MeshCASpec{Current: meshcatest.Encode(t, older), Next: meshcatest.Encode(t, newer)}
 	const (
 		unknown, notInstalled, notLoaded = "no agent has reported the cluster's roots", "the agent has not installed the latest CA", "istiod has not loaded the latest CA"
-		oldCertificates                  = "pods may have certificates below the old root for 24 hours"
+		oldCertificates                  = "pods may still have certificates from the old root for up to 24 hours"
 		lacksRoot                        = "the cluster has its own CA, and does not trust the new root"
 	)
 	type facts = intent.ClusterFacts
@@ -30,7 +30,7 @@ func TestBlockers(t *testing.T) {
 		name   string
 		record intent.ClusterSpec
 		edit   func(*facts)
-		want   [2]string // before activate, and before finish
+		want   [2]string // the blockers of the activate step and of the finish step
 	}{
 		{"just renewed", fromHub, func(*facts) {}, [2]string{"", oldCertificates}},
 		{"renewed two days ago", fromHub, func(f *facts) { f.MeshCA.IssuedAt = now.AddDate(0, 0, -2) }, [2]string{}},
@@ -39,10 +39,10 @@ func TestBlockers(t *testing.T) {
 		{"offline", fromHub, func(f *facts) { f.MeshCA.Version = "earlier" }, [2]string{notInstalled, notInstalled}},
 		{"one istiod is behind", fromHub, func(f *facts) { f.Meshes = append(f.Meshes, intent.MeshFacts{CAExpiry: now}) }, [2]string{notLoaded, notLoaded}},
 		{"the root is not published", fromHub, withRoots(oldRoot), [2]string{notLoaded, notLoaded}},
-		{"roots are not pushed", fromHub, func(f *facts) { f.Meshes[0].PushesRoots = false }, [2]string{"PROXY_CONFIG_XDS_AGENT is off, so pods may lack the new root for 24 hours", oldCertificates}},
+		{"roots are not pushed", fromHub, func(f *facts) { f.Meshes[0].PushesRoots = false }, [2]string{"PROXY_CONFIG_XDS_AGENT is off, so pods may lack the new root for up to 24 hours", oldCertificates}},
 		{"own CA, unrelated root", own, withRoots("other"), [2]string{}},
 		{"own CA, old root", own, withRoots(oldRoot), [2]string{lacksRoot, lacksRoot}},
-		{"own CA, both roots", own, withRoots(oldRoot, newRoot), [2]string{"", "the cluster has its own CA, which may still be below the old root"}},
+		{"own CA, both roots", own, withRoots(oldRoot, newRoot), [2]string{"", "the cluster has its own CA, which may still chain to the old root"}},
 		{"own CA, new root", own, withRoots(newRoot), [2]string{}},
 	} {
 		var got [2]string

@@ -7,8 +7,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 )
 
-// CPUTime returns the CPU time that this process has used, on any platform. On a busy machine
-// it says more than the clock.
+// CPUTime returns the CPU time that this process has used, on any platform. On a busy machine, it is more
+// reliable than wall-clock time.
 func CPUTime(t testing.TB) time.Duration {
 	t.Helper()
 	values := Values(t, collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))

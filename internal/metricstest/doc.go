@@ -1,3 +1,3 @@
-// Package metricstest reads the metrics of a program, and checks that the documentation, the alerts
-// and the dashboards match them. The server and the agent have metrics of their own.
+// Package metricstest reads a program's metrics, and checks that the documentation, alerts and dashboards match
+// them. The hub and the agent have separate sets of metrics.
 package metricstest

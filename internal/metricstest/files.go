@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// CheckFiles checks that the files with alerts and dashboards use only metrics that exist,
-// and that each alert links to a section of a page with the reasons for alerts.
+// CheckFiles checks that the alert and dashboard files matching pattern use only metrics that exist, and that
+// each alert links to a section of the runbook page.
 func CheckFiles(t *testing.T, registry *prometheus.Registry, pattern, page string) {
 	t.Helper()
 	files := testfile.Glob(t, pattern)
@@ -32,7 +32,7 @@ func CheckFiles(t *testing.T, registry *prometheus.Registry, pattern, page strin
 	}
 }
 
-// checkRunbooks checks the links of alerts.
+// checkRunbooks checks that each alert's runbook_url points to a section of page.
 func checkRunbooks(t *testing.T, file, rules, page string) {
 	t.Helper()
 	text := testfile.Read(t, page)

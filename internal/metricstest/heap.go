@@ -2,10 +2,10 @@ package metricstest
 
 import "runtime"
 
-// HeapSize collects the garbage, and returns the bytes that are still in use.
+// HeapSize runs the garbage collector and returns the number of heap bytes still in use.
 func HeapSize() int64 {
 	runtime.GC()
-	runtime.GC() // The second one frees pools, and objects with a finalizer.
+	runtime.GC() // The second cycle frees pools and objects with finalizers.
 	var stats runtime.MemStats
 	runtime.ReadMemStats(&stats)
 	return int64(stats.HeapAlloc)

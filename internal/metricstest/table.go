@@ -17,9 +17,9 @@ import (
 // generatedTable matches the table in a page, with the comments around it.
 var generatedTable = regexp.MustCompile(`(?s)(<!-- The next table is generated: [^\n]* -->\n)(.*)(<!-- end of the table -->)`)
 
-// CheckTable checks that a page has a table of all metrics whose names start with prefix.
-// With the flag -update it writes the table instead. It also checks that the metrics follow
-// the conventions of Prometheus, as `promtool check metrics` does.
+// CheckTable checks that page contains a table of all metrics whose names start with prefix. With the -update
+// flag, it rewrites the table instead. It also checks that the metrics follow Prometheus conventions, as
+// `promtool check metrics` does.
 func CheckTable(t *testing.T, registry *prometheus.Registry, prefix, page string) {
 	t.Helper()
 	problems, err := testutil.GatherAndLint(registry)
@@ -66,7 +66,7 @@ func tableOf(t *testing.T, registry *prometheus.Registry, prefix string) string 
 	return table.String()
 }
 
-// describedMetrics returns the names of all metrics, also of those without any series.
+// describedMetrics returns the names of all metrics, including those without any series.
 func describedMetrics(registry *prometheus.Registry) (names []string) {
 	descs := make(chan *prometheus.Desc)
 	go func() {

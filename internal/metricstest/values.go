@@ -8,8 +8,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// Values returns the values of the counters and gauges of some collectors, or of a registry. The key
-// of a series is its name and the values of its labels, with spaces between them.
+// Values returns the values of the counters and gauges in collectors, which may include a registry. Each key is
+// the metric name followed by its label values, separated by spaces.
 func Values(t testing.TB, collectors ...prometheus.Collector) map[string]float64 {
 	t.Helper()
 	out := map[string]float64{}
@@ -33,7 +33,7 @@ func Sum(t testing.TB, c prometheus.Collector, name string, labels ...string) (s
 
 type series struct {
 	name   string
-	labels []string // their values, in the order of their names
+	labels []string // label values, sorted by label name
 	value  float64
 }
 

@@ -1,5 +1,5 @@
-// Package network lets tests replace TCP by a network in memory, on which servers can run with
-// the clock of testing/synctest.
+// Package network lets tests replace TCP with an in-memory network, so that servers can run under the fake
+// clock of testing/synctest.
 package network
 
 import (
@@ -14,7 +14,7 @@ type Network struct {
 	Lookup func(ctx context.Context, host string) ([]string, error)
 }
 
-// TCP is the network in production. It looks a host name up at each dial.
+// TCP is the production network. It resolves the host name on each dial.
 var TCP = Network{
 	Listen: func(addr string) (net.Listener, error) { return net.Listen("tcp", addr) },
 	Dial: func(ctx context.Context, addr string) (net.Conn, error) {

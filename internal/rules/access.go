@@ -7,14 +7,14 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Access follows from the stored objects alone. Two limits are implied by other objects: ALLOW
-// access points limit their client, and the CIDRs of clients limit the callers outside the mesh. A
-// transaction that removes the last such object writes the limit into the client or the service, so
-// that a revocation admits nobody.
+// Access is determined only by the stored objects. Two restrictions are implied by other objects: ALLOW access
+// points restrict their client, and clients' CIDRs restrict callers outside the mesh. A transaction that
+// removes the last such object writes the restriction explicitly into the client or service, so that revoking
+// access never widens it.
 
-// writeLimits writes the limits that the operations have left without an implying object, and
-// returns the paths that it wrote. It leaves alone the objects that the operations write themselves:
-// a folder that is applied twice must give the same objects both times.
+// writeLimits makes a restriction explicit wherever ops removed the last object that implied it, and returns
+// the paths that it wrote. It skips objects that ops write directly, so that applying the same directory twice
+// produces the same objects.
 func (tx *txn) writeLimits(ops []intent.Op) (written []intent.Path) {
 	write := func(o *intent.Object, spec intent.Spec) {
 		if !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Path == o.Path }) {
@@ -40,8 +40,8 @@ func (tx *txn) writeLimits(ops []intent.Op) (written []intent.Path) {
 	return written
 }
 
-// clientWithoutLimit returns the client whose last ALLOW access point a change has removed, if the
-// client does not state its access. Otherwise it returns nil.
+// clientWithoutLimit returns the client whose last ALLOW access point was removed by c, if the client's access
+// field is unset. Otherwise it returns nil.
 func (tx *txn) clientWithoutLimit(c state.Change) *intent.Object {
 	if c.Old == nil || c.Path.Kind() != intent.KindAccessPoint || c.Old.AccessPointSpec().Action != intent.Allow {
 		return nil
@@ -53,8 +53,8 @@ func (tx *txn) clientWithoutLimit(c state.Change) *intent.Object {
 	return client
 }
 
-// servicesWithoutLimit returns the service intents of an exposed service whose callers outside the mesh were
-// limited to CIDRs before a change of a client or a service intent, and no longer are.
+// servicesWithoutLimit returns the intents of an exposed service whose callers outside the mesh were restricted
+// to CIDRs before c, a change to a client or service, and are no longer restricted.
 func (tx *txn) servicesWithoutLimit(c state.Change) []*intent.Object {
 	if c.Old == nil {
 		return nil
@@ -71,7 +71,7 @@ func (tx *txn) servicesWithoutLimit(c state.Change) []*intent.Object {
 	if is != nil {
 		heirs = append(heirs, is)
 	}
-	if is == nil || !intent.IsSameService(was, is) { // the services that expose its ports take over
+	if is == nil || !intent.IsSameService(was, is) { // other intents that expose the same ports inherit the restriction
 		for _, other := range tx.next.IntentsOfService(was) {
 			if other != was && isExposed(other) && intent.HaveCommonPort(was, other) {
 				heirs = append(heirs, other)
@@ -81,8 +81,8 @@ func (tx *txn) servicesWithoutLimit(c state.Change) []*intent.Object {
 	return slices.DeleteFunc(heirs, tx.next.ListsAddresses)
 }
 
-// limitedBy returns the objects into which some operations would write a limit. An operation that
-// writes such an object as it is stored therefore has an effect, and can't be left out.
+// limitedBy returns the objects into which ops would write an explicit restriction. An operation that rewrites
+// such an object unchanged prevents this, so it has an effect and can't be dropped.
 func limitedBy(s *state.State, ops []intent.Op) []intent.Path {
 	tx := begin(s, s.Time())
 	for _, op := range ops {

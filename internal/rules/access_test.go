@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// TestListedAccess removes a client's last ALLOW access point in each kind of transaction. The client
-// gets the access listed unless the transaction has its document.
+// TestListedAccess removes a client's last ALLOW access point in each kind of transaction. The client's access
+// field must be set to "listed", unless the transaction also contains the client's document.
 func TestListedAccess(t *testing.T) {
 	const service = "G/web/T/t/I/cart"
 	client := putOp(lengthen(service+"/K/front"), &intent.ClientSpec{App: "front", AppLabel: "app=front"}, nil)

@@ -11,14 +11,15 @@ import (
 // maxAcknowledgmentText limits the length of an acknowledgment's type and version.
 const maxAcknowledgmentText = 200
 
-// decideAcknowledgments sanitizes the reports of clusters. The outcome reads nothing, so it is never stale.
+// decideAcknowledgments sanitizes the clusters' reports. The outcome does not depend on any stored data, so it
+// is never stale.
 func decideAcknowledgments(st *state.State, c Command) (*Decision, error) {
 	outcome := &state.Outcome{At: state.NormalizeTime(c.At)}
 	for i, update := range c.Acknowledgments {
 		update, isValid := sanitizeStatus(update)
 		if !isValid {
 			return nil, intent.Errorf(intent.Malformed,
-				"acknowledgment %d: its type must be of 1 to %d bytes, its version of at most %d", i, maxAcknowledgmentText, maxAcknowledgmentText)
+				"acknowledgment %d: the type must be 1 to %d bytes, and the version at most %d bytes", i, maxAcknowledgmentText, maxAcknowledgmentText)
 		}
 		if update.Cluster.Kind() == intent.KindCluster {
 			outcome.Statuses = append(outcome.Statuses, update)

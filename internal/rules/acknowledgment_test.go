@@ -10,12 +10,13 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// TestStatusUpdates checks that each report of an update is compared with the stored report of its own kind.
+// TestStatusUpdates checks that each report in a status update is compared with the stored report of the same
+// kind.
 func TestStatusUpdates(t *testing.T) {
 	type status = intent.ClusterStatus
 	type types = map[string]intent.Acknowledgment
-	later := intent.Acknowledgment{Version: "a", Revision: 1, At: time.Unix(20, 0)}  // by the clock
-	higher := intent.Acknowledgment{Version: "b", Revision: 2, At: time.Unix(10, 0)} // by revision
+	later := intent.Acknowledgment{Version: "a", Revision: 1, At: time.Unix(20, 0)}  // newer by timestamp
+	higher := intent.Acknowledgment{Version: "b", Revision: 2, At: time.Unix(10, 0)} // newer by revision
 	all := func(byRevision, byClock intent.Acknowledgment) status {
 		return status{
 			Types: types{"t": byRevision}, Snapshot: &byRevision, Installer: &intent.InstallerStatus{Acknowledgment: byRevision},
@@ -37,7 +38,7 @@ func TestStatusUpdates(t *testing.T) {
 		old := mustApply(t, state.New(), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
 		old = mustApply(t, old, Command{Kind: Acknowledge, Acknowledgments: []status{test.stored}})
 		next := mustApply(t, old, Command{Kind: Acknowledge, Acknowledgments: []status{test.update}})
-		next.WithNewStoreID("next") // must forget the versions only in its result
+		next.WithNewStoreID("next") // must clear the versions in the returned State only
 		if diff := cmp.Diff([]status{test.stored, test.want}, []status{old.ClusterStatus(cluster), next.ClusterStatus(cluster)}); diff != "" {
 			t.Errorf("%s: the old and the new status (-want +got):\n%s", name, diff)
 		}

@@ -11,19 +11,19 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// mergeAgents returns an object of a backup as it is restored over the store's own, which may be
-// nil. The agents of both stay valid, and so do the revocations of both.
+// mergeAgents returns the object to store when o, from a backup, is restored over the store's existing object
+// own, which may be nil. The agents and revocations of both remain in effect.
 func (tx *txn) mergeAgents(backup *state.State, o, own *intent.Object) *intent.Object {
 	merged := *o
 	switch spec := o.Spec.(type) {
 	case *intent.ClusterSpec:
-		// To register a cluster again revokes its agents, unless the store has never known them.
+		// Re-registering a cluster revokes its earlier agents, unless they belong to an unrelated store.
 		if own != nil && own.Metadata.CreatedAt.After(o.Metadata.CreatedAt) && tx.base.Timeline().IsRelated(backup.Timeline()) {
 			merged.Metadata.CreatedAt = own.Metadata.CreatedAt
 		}
 	case *intent.AgentSpec:
 		agent := *spec
-		agent.JoinTokens = nil // they may have been used since
+		agent.JoinTokens = nil // the tokens may have been used since the backup
 		if own != nil {
 			merged, agent = *own, *own.AgentSpec()
 		}
@@ -42,8 +42,9 @@ func (tx *txn) mergeAgents(backup *state.State, o, own *intent.Object) *intent.O
 	return &merged
 }
 
-// mergeCAs returns a CA with the certificates of a store and of a backup, except
-// retired ones. A key that is new to the store signs from now on: most agents know only that one.
+// mergeCAs returns a CA that has the certificates of both the store and the backup, except retired
+// certificates. If the backup's signing key is new to the store, it becomes the signer, because most agents
+// trust only that key.
 func mergeCAs(own, backup *intent.AgentCASpec, retired []string) *intent.AgentCASpec {
 	isRetired := func(c certificate) bool { return slices.Contains(retired, c.hash) }
 	first, second := splitCertificates(own), splitCertificates(backup)
@@ -71,10 +72,10 @@ func mergeCAs(own, backup *intent.AgentCASpec, retired []string) *intent.AgentCA
 	for _, c := range all {
 		merged.Certificate += c.text
 	}
-	return merged.WithKeysOf(own) // without those of retired certificates
+	return merged.WithKeysOf(own) // drop the keys of retired certificates
 }
 
-// joinKeys returns the private keys of two CAs, each once. The first one signs.
+// joinKeys returns the private keys of both CAs as PEM, without duplicates. The first key is the signer.
 func joinKeys(first, second *intent.AgentCASpec) (keys string) {
 	for block, rest := pem.Decode([]byte(first.PrivateKey + "\n" + second.PrivateKey)); block != nil; block, rest = pem.Decode(rest) {
 		if key := string(pem.EncodeToMemory(block)); !strings.Contains(keys, key) {
@@ -84,11 +85,11 @@ func joinKeys(first, second *intent.AgentCASpec) (keys string) {
 	return keys
 }
 
-// maxRetiredCAs bounds the removed certificates that a store remembers.
+// maxRetiredCAs limits the number of removed CA certificates that a store tracks.
 const maxRetiredCAs = 100
 
-// retireCAs remembers the certificates that a write removes from the agent CA, so
-// that no restore brings them back. Their keys may have been stolen.
+// retireCAs records the certificates that a write removes from the agent CA, so that a restore can't bring them
+// back. Their keys may have been stolen.
 func (tx *txn) retireCAs(old, next *intent.Object) {
 	if old == nil {
 		return
@@ -103,7 +104,7 @@ func (tx *txn) retireCAs(old, next *intent.Object) {
 	}))
 }
 
-// mergeRetired returns a new list with the hashes of two others, within the limit.
+// mergeRetired returns the union of newer and older, truncated to maxRetiredCAs hashes.
 func mergeRetired(newer, older []string) (all []string) {
 	for _, hash := range slices.Concat(newer, older) {
 		if len(all) < maxRetiredCAs && !slices.Contains(all, hash) {

@@ -11,7 +11,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// withCA returns s with an agent CA. Each letter is a certificate, and the first one has the key.
+// withCA returns s with an agent CA. Each of letters stands for a certificate, and the private key belongs to
+// the first certificate.
 func withCA(t *testing.T, s *state.State, letters string) *state.State {
 	t.Helper()
 	spec := &intent.AgentCASpec{PrivateKey: string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: []byte(letters[:1])}))}
@@ -34,7 +35,8 @@ func mustRestore(t *testing.T, s, backup *state.State) *state.State {
 	return mustApply(t, s, restoreOf(t, backup))
 }
 
-// TestRestoreCAs gives a store and a backup several versions of the agent CA each.
+// TestRestoreCAs restores a backup when the store and the backup have each been through several versions of the
+// agent CA.
 func TestRestoreCAs(t *testing.T) {
 	for name, test := range map[string]struct{ store, backup, want string }{
 		"a token in a new store":        {"n", "a", "certificates an, keys an"},
@@ -51,7 +53,7 @@ func TestRestoreCAs(t *testing.T) {
 			for letters := range strings.FieldsSeq(versions) {
 				s = withCA(t, s, letters)
 			}
-			return restore(t, s) // through its records
+			return restore(t, s) // round-trip through the State's records
 		}
 		spec := mustRestore(t, build("store", test.store), build("backup", test.backup)).Get(intent.AgentCAPath).AgentCASpec()
 		if got := fmt.Sprintf("certificates %s, keys %s", lettersOf(spec.Certificate), lettersOf(spec.PrivateKey)); got != test.want {
@@ -60,7 +62,8 @@ func TestRestoreCAs(t *testing.T) {
 	}
 }
 
-// TestRestoreRevocations checks from which hour on the certificates of a cluster's agents are valid after a restore.
+// TestRestoreRevocations checks the earliest issue time, in hours, at which a cluster's agent certificates are
+// valid after a restore.
 func TestRestoreRevocations(t *testing.T) {
 	cluster := intent.ClusterPath("acme", "a")
 	hour := func(n int) time.Time { return time.Date(2026, 1, 1, n, 0, 0, 0, time.UTC) }
@@ -100,7 +103,8 @@ func TestRestoreRevocations(t *testing.T) {
 	}
 }
 
-// TestExportRevivesNoAgent applies the export of a cluster after its deletion, and to a store that has never had it.
+// TestExportRevivesNoAgent applies a cluster's export after the cluster was deleted, and to a store that has
+// never contained the cluster.
 func TestExportRevivesNoAgent(t *testing.T) {
 	cluster := intent.ClusterPath("acme", "a")
 	hour := func(n int) time.Time { return time.Date(2026, 1, 1, n, 0, 0, 0, time.UTC) }
@@ -115,7 +119,8 @@ func TestExportRevivesNoAgent(t *testing.T) {
 	}
 }
 
-// TestLostAcknowledgments checks that neither a backup nor a recovered store vouches for a cluster's versions.
+// TestLostAcknowledgments checks that the versions that a cluster has acknowledged are cleared when a backup is
+// restored or a store is recovered.
 func TestLostAcknowledgments(t *testing.T) {
 	cluster := intent.ClusterPath("acme", "a")
 	s := mustApply(t, state.New(), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})

@@ -19,27 +19,27 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// TestApply runs the scenarios in testdata/apply. A line is a command:
+// TestApply runs the scenarios in testdata/apply. Each line is a command:
 //
 //	PUT|POST PATH [if=VERSION]… [if-none] [id=KEY] BODY   BODY is YAML: a spec, or metadata and spec
 //	DELETE PATH [if=VERSION]… [cascade] [id=KEY]
-//	TXN [id=KEY]                                          operations, one a line, up to END
+//	TXN [id=KEY]                                          followed by one operation per line, up to END
 //	TRY COMMAND        shows the result and the lost conflicts, and undoes the command
 //	CONFIGURE SETTINGS
 //	ACKNOWLEDGE PATH TYPE VERSION REVISION
-//	AT TIME            the proposer's clock; it goes on by a second with each command
-//	BY NAME            the author of all commands that follow
-//	REQUIRE ROLE[,ROLE] [project=P] [cluster=C]   the roles that all writes that follow need; without arguments: none
+//	AT TIME            sets the proposer's clock, which advances by one second with each command
+//	BY NAME            sets the author of all later commands
+//	REQUIRE ROLE[,ROLE] [project=P] [cluster=C]   sets the roles that later writes require; no arguments clears them
 //	ACQUIRE LEASE HOLDER DURATION [TOKEN] [id=KEY]
 //	RELEASE LEASE [TOKEN]
-//	RELY LEASE TOKEN   the lease that all writes that follow depend on; without arguments: none
-//	RESTORE            encodes the set and decodes it again
-//	BACKUP [STORE]     makes a backup, as if of the store with this id
+//	RELY LEASE TOKEN   sets the lease that later writes depend on; no arguments clears it
+//	RESTORE            encodes the State and decodes it again
+//	BACKUP [STORE]     takes a backup, as if from the store with this ID
 //	RESTORE-BACKUP     restores the last backup
-//	ACCEPT CLUSTER     accepts the timeline for it
+//	ACCEPT CLUSTER     accepts the timeline for the cluster
 //	LIST, VIPS, AGENT CLUSTER, OWNERS CLUSTER (of its objects from generators), CALLERS PATH, ACKNOWLEDGED PATH, CLUSTER-OF NAME, LEASES, EDITS, HISTORY PATH, VERSION PATH RESOURCEVERSION
 //
-// The indented lines below a command are its result.
+// The indented lines below a command are its expected result.
 func TestApply(t *testing.T) {
 	eachFile(t, "testdata/apply/*.txt", func(t *testing.T, file string) {
 		data := testfile.Read(t, file)
@@ -62,10 +62,10 @@ type scenario struct {
 	at    time.Time
 	by    string
 
-	authorization *state.Authorization // of all writes
+	authorization *state.Authorization // required for all writes
 
-	on  *intent.Lease // that writes rely on
-	Txn *Command      // being read
+	on  *intent.Lease // the lease that writes depend on
+	Txn *Command      // the transaction being parsed
 
 	backup *state.State
 }
@@ -84,7 +84,7 @@ func (s *scenario) line(line string) string {
 	case "AT":
 		at, err := time.Parse("15:04:05", rest)
 		s.must(err)
-		s.at = time.Date(2026, 1, 1, at.Hour(), at.Minute(), at.Second(), 0, time.UTC).In(time.FixedZone("", 3600)) // as if proposed elsewhere
+		s.at = time.Date(2026, 1, 1, at.Hour(), at.Minute(), at.Second(), 0, time.UTC).In(time.FixedZone("", 3600)) // as if proposed in another time zone
 		return ""
 	case "BY":
 		s.by = rest
@@ -140,7 +140,7 @@ func (s *scenario) line(line string) string {
 	return s.ask(word, rest)
 }
 
-// lostConflicts lists the parts of intents that are left out.
+// lostConflicts lists the parts of intents that are omitted because they lost a conflict.
 func (s *scenario) lostConflicts() (out string) {
 	for o := range s.state.Exported() {
 		for _, c := range s.state.Conflicts(o) {
@@ -172,7 +172,7 @@ func requirement(fields []string) *state.Authorization {
 	return &state.Authorization{Groups: []string{"ops"}, Required: []intent.RoleRequirement{q}}
 }
 
-// lease parses a command about a lease.
+// lease parses an ACQUIRE or RELEASE command.
 func (s *scenario) lease(word string, fields []string) Command {
 	s.t.Helper()
 	c := Command{Kind: Release, Lease: &intent.Lease{Name: fields[0]}}
@@ -244,8 +244,8 @@ func (s *scenario) must(err error) {
 
 func (s *scenario) apply(c Command) string { return s.write(write{Command: c}) }
 
-// write applies a write to the set. It checks the
-// invariants of the new set, and that the old one has not changed.
+// write applies c to the scenario's State. It checks that the new State satisfies the invariants and that the
+// old State is unchanged.
 func (s *scenario) write(c write) string {
 	s.t.Helper()
 	c.At, c.By, c.Authorization = s.at, s.by, s.authorization
@@ -304,7 +304,7 @@ func outcome(r Result, err error) string {
 	return b.String()
 }
 
-// ask runs a line that changes nothing.
+// ask runs a read-only command and returns its output.
 func (s *scenario) ask(word, rest string) string {
 	s.t.Helper()
 	var b strings.Builder
@@ -377,7 +377,8 @@ func leaseText(l intent.Lease) string {
 	return fmt.Sprintf("%s: %s with token %s from %s to %s", l.Name, l.Holder, l.Token, l.GrantedAt.Format(time.TimeOnly), l.ExpiresAt.Format(time.TimeOnly))
 }
 
-// versionOf returns the field by which the scenarios recognize a version of a cluster.
+// versionOf returns the text that identifies a cluster record's version in the scenarios: its resource version
+// and network.
 func versionOf(o *intent.Object) string {
 	if o == nil {
 		return "nothing"

@@ -5,7 +5,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Authorize refuses a command whose author lacks a role that it takes.
+// Authorize rejects a command whose author lacks a required role.
 func Authorize(s *state.State, c Command) error {
 	if c.Authorization == nil {
 		return nil

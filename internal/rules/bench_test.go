@@ -12,14 +12,14 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// fleet returns a set of about n intents: groups of a hundred services, each
-// with a client and an access point, on ten clusters.
+// fleet returns a State with about n intents on ten clusters. Each group contains 100 services, and each
+// service has one client and one access point.
 func fleet(b *testing.B, n int) *state.State {
 	b.Helper()
 	s, at := state.New(), time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	var ops []intent.Op
 	flush := func() {
-		s, ops = mustApply(b, s, Command{Kind: Transact, At: at, Ops: ops}), nil // through the log, as objects come to be in memory
+		s, ops = mustApply(b, s, Command{Kind: Transact, At: at, Ops: ops}), nil // go through the log encoding, so that objects are allocated as in production
 	}
 	add := func(p intent.Path, spec intent.Spec, labels map[string]string) {
 		op := putOp(p, spec, labels)
@@ -69,7 +69,7 @@ func benchClient() *intent.ClientSpec {
 
 var benchSizes = []int{10, 1_000, 100_000}
 
-// BenchmarkApply applies one command to sets of several sizes.
+// BenchmarkApply applies one command to States of several sizes.
 func BenchmarkApply(b *testing.B) {
 	for _, n := range benchSizes {
 		s := fleet(b, n)
@@ -94,15 +94,15 @@ func BenchmarkApply(b *testing.B) {
 					if err != nil {
 						b.Fatal(err)
 					}
-					st, i = next, i+1 // each changes something: the description
+					st, i = next, i+1 // every iteration changes the description, so no write is a no-op
 				}
 			})
 		}
 	}
 }
 
-// BenchmarkApplyIdentified applies a command with an idempotency key to a set
-// that remembers the maximum of keys.
+// BenchmarkApplyIdentified applies a command with an idempotency key to a State that already stores the maximum
+// number of keys.
 func BenchmarkApplyIdentified(b *testing.B) {
 	st, i := fleet(b, 1000), 0
 	p := intent.Path(testGroup + "group-0/traffic-group-intents/t/inbound-intents/service-1")
@@ -123,7 +123,7 @@ func BenchmarkApplyIdentified(b *testing.B) {
 	}
 }
 
-// BenchmarkFromRecords decodes a set and reports how much memory it needs.
+// BenchmarkFromRecords decodes a State and reports how much memory it uses.
 func BenchmarkFromRecords(b *testing.B) {
 	for _, n := range benchSizes {
 		b.Run(fmt.Sprintf("intents=%d", n), func(b *testing.B) {
@@ -148,7 +148,7 @@ func BenchmarkFromRecords(b *testing.B) {
 	}
 }
 
-// BenchmarkHistory searches the entries of one object in a full history.
+// BenchmarkHistory searches a full history for one object's entries.
 func BenchmarkHistory(b *testing.B) {
 	s := fleet(b, 100_000)
 	b.ReportAllocs()
@@ -159,7 +159,7 @@ func BenchmarkHistory(b *testing.B) {
 	}
 }
 
-// BenchmarkList reads one collection of a hundred.
+// BenchmarkList lists a collection of 100 services.
 func BenchmarkList(b *testing.B) {
 	s := fleet(b, 100_000)
 	b.ReportAllocs()

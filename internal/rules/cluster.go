@@ -8,23 +8,23 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// checkAuthorities requires that no other cluster has one of the cluster's
-// authorities.
+// checkAuthorities checks that no other cluster uses any of the hosts in spec.Authorities.
 func (tx *txn) checkAuthorities(o *intent.Object, spec *intent.ClusterSpec) error {
 	var v field.Violations
 	for i, a := range spec.Authorities {
 		for other := range tx.next.Lookup(state.ByAuthority, a) {
 			if other != o.Path {
-				v.In("spec").In("authorities").At(i).Add("%q is an authority of cluster %s already", a, other.ClusterName())
+				v.In("spec").In("authorities").At(i).Add("%q is already in the authorities of cluster %s", a, other.ShortClusterName())
 			}
 		}
 	}
-	return conflictError(&v, "another cluster's istiod connects to the same name, so connections of the two could not be distinguished")
+	return conflictError(&v, "another cluster's istiod connects to the same host name, so the hub could not distinguish their connections")
 }
 
-// revokePredecessor revokes the certificates of a deleted cluster whose name is registered again. The time of the
-// registration does that, unless the cluster was just revoked: its later certificates may then begin in the future.
-// Neither does it if the record is from an export, which has the time of the first registration.
+// revokePredecessor revokes the certificates of a deleted cluster whose name is registered again. Normally the
+// new registration time revokes them implicitly, but there are two exceptions. If the cluster's certificates
+// were just revoked, its newer certificates may have a start time in the future. If the record comes from an
+// export, it has the original registration time.
 func (tx *txn) revokePredecessor(record *intent.Object) {
 	tombstone, wasDeleted := tx.next.Tombstone(record.Path)
 	switch last, now := tombstone.RevokedBefore, tx.at.Truncate(time.Second); {

@@ -10,15 +10,15 @@ import (
 // CommandKind is the type of a command.
 type CommandKind string
 
-// The commands.
+// Valid values of [CommandKind].
 const (
-	Transact       CommandKind = "transact"    // applies Ops, all or none
+	Transact       CommandKind = "transact"    // applies Ops atomically
 	ControlRollout CommandKind = "rollout"     // applies Control
 	Quarantine     CommandKind = "quarantine"  // applies Quarantine
 	Restore        CommandKind = "restore"     // restores Backup
-	Acquire        CommandKind = "acquire"     // grants or renews Lease; a renewal keeps the revision
-	Release        CommandKind = "release"     // ends Lease; keeps the revision
-	Acknowledge    CommandKind = "acknowledge" // stores Acknowledgments; keeps the revision
+	Acquire        CommandKind = "acquire"     // grants or renews Lease; a renewal does not change the revision
+	Release        CommandKind = "release"     // ends Lease; does not change the revision
+	Acknowledge    CommandKind = "acknowledge" // stores Acknowledgments; does not change the revision
 )
 
 // Command is a request to change the state. Only its outcome is replicated.
@@ -26,11 +26,11 @@ type Command struct {
 	Kind CommandKind
 	At   time.Time
 
-	By       string // the author; empty if the server does not identify callers
-	Confined bool   // the author may write to some projects only
+	By       string // the author; empty if the hub does not authenticate callers
+	Confined bool   // the author may write only to certain projects
 
-	// Authorization lists the roles that the author needs. It is nil if no role binding has to allow the
-	// command: for the server's own commands, and for admins in the server's configuration.
+	// Authorization lists the roles that the author needs. It is nil if the command requires no role binding,
+	// as for the hub's own commands and for admins named in the node's configuration.
 	Authorization *state.Authorization
 
 	// ID is the client's idempotency key, or "". A command whose ID was applied before is not applied again.
@@ -41,7 +41,7 @@ type Command struct {
 	Ops        []intent.Op
 	Rollout    *RolloutPlan  // clusters receive the changes of Ops in waves
 	Supersedes []intent.Path // active rollouts that Ops replace
-	Lease      *intent.Lease // in a transaction: the lease that it depends on
+	Lease      *intent.Lease // for a transaction, the lease that it is conditional on
 
 	// HealthProblems returns the hashes of a cluster's current problems, for a rollout that reaches the cluster. It may be nil.
 	HealthProblems func(cluster intent.Path) []uint32

@@ -9,8 +9,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// TestApplyRefusesMalformed applies commands that no decoder returns, but that
-// other code in the process could make.
+// TestApplyRefusesMalformed applies malformed commands that no decoder would return, but that other code in the
+// process could construct.
 func TestApplyRefusesMalformed(t *testing.T) {
 	p := intent.ClusterPath("acme", "a")
 	o := &intent.Object{Path: p, Metadata: intent.Metadata{Name: "a"}, Spec: &intent.ClusterSpec{}}

@@ -8,9 +8,9 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// checkConflicts returns an error with the violations in v, and those of the conflicts that a
-// transaction gives an intent. Existing conflicts pass, so that they never block a revocation.
-// The conflicts of a migration also pass.
+// checkConflicts returns an error that contains the violations in v and any new conflicts that the transaction
+// causes for the intent o. Existing conflicts are allowed, so that they never block revoking access. Conflicts
+// that are part of a migration are also allowed.
 func (tx *txn) checkConflicts(o *intent.Object, v *field.Violations) error {
 	violations := v.All()
 	if conflicts := tx.next.FindConflicts(o); len(conflicts) > 0 {
@@ -24,10 +24,10 @@ func (tx *txn) checkConflicts(o *intent.Object, v *field.Violations) error {
 	if len(violations) == 0 {
 		return nil
 	}
-	return &intent.Error{Kind: intent.Conflict, Detail: "it conflicts with another intent", Violations: violations}
+	return &intent.Error{Kind: intent.Conflict, Detail: "the object conflicts with another intent", Violations: violations}
 }
 
-// isWithin reports whether another conflict is the same, on at least the same clusters.
+// isWithin reports whether other is the same conflict as c and covers all of c's clusters.
 func isWithin(c, other state.Conflict) bool {
 	isSame := c.Other == other.Other && c.Field() == other.Field()
 	return isSame && len(state.CommonClusters(c.Clusters, other.Clusters)) == len(c.Clusters)

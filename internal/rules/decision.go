@@ -14,13 +14,13 @@ import (
 // Result describes the effect of a command.
 type Result struct {
 	state.Result
-	Objects []*intent.Object // for each operation: the object after it, or nil if it was deleted
+	Objects []*intent.Object // for each operation, the resulting object, or nil if it was deleted
 	Effects []intent.Effect  // for each operation
-	Rollout intent.Path      // that the command has started, or ""
+	Rollout intent.Path      // the rollout that the command started, or ""
 
-	// Repeated is true if a command with the same ID was applied before, so that this one changes nothing.
-	// Revision, Effects and Rollout are then those of the first command. Objects and Lease are the current
-	// ones, or nil if they are gone.
+	// Repeated is true if a command with the same ID was already applied, so this command changes nothing.
+	// Revision, Effects and Rollout then describe the first command. Objects and Lease hold the current values,
+	// or nil if they no longer exist.
 	Repeated bool
 }
 
@@ -67,7 +67,7 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 	return d, nil
 }
 
-// Committed returns the result of the command, given that of its outcome.
+// Committed returns the command's final result, given the result of applying its outcome.
 func (d *Decision) Committed(applied state.Result) Result {
 	r := d.Result
 	if r.Repeated {
@@ -91,8 +91,8 @@ func (d *Decision) Committed(applied state.Result) Result {
 	return r
 }
 
-// Commit decides a command and commits it to a store. The errors are those of [state.Writer.Update].
-// It is for the server's own writes. Those of users go through package intentapi/pipeline.
+// Commit decides a command and commits it to store. It returns the same errors as [state.Writer.Update]. It is
+// intended for the hub's own writes. User writes go through package intentapi/pipeline.
 func Commit(ctx context.Context, store state.Updater, c Command) (Result, error) {
 	var d *Decision
 	applied, err := store.Update(ctx, state.NormalPriority, func(st *state.State) (_ *state.Outcome, err error) {
@@ -123,16 +123,16 @@ type txn struct {
 	*state.Txn
 	base, next *state.State
 
-	// The metadata of the objects that are written.
+	// Metadata for the objects that the transaction writes.
 	revision intent.Revision
 	at       time.Time
 
-	rolloutAuthor  string                      // of the rollout whose change the command stores
-	healthProblems func(intent.Path) []uint32  // of the command
-	knownMatchKeys map[*intent.Object][]string // by routing rule, because each is compared with all others
+	rolloutAuthor  string                      // author of the rollout whose change the command stores
+	healthProblems func(intent.Path) []uint32  // Command.HealthProblems
+	knownMatchKeys map[*intent.Object][]string // cached per route, because each route is compared with all others
 
-	wantedVIPs    map[intent.Path]intent.VIP // of new intents, which had them in an export or a backup
-	reservedVIPs  map[string]intent.VIP      // of the rollout that is being applied
+	wantedVIPs    map[intent.Path]intent.VIP // addresses that new intents had in an export or a backup
+	reservedVIPs  map[string]intent.VIP      // addresses reserved by the rollout being applied
 	allocatedVIPs map[string]intent.VIP      // by host
 }
 
@@ -142,7 +142,7 @@ func begin(st *state.State, at time.Time) *txn {
 	return &txn{Txn: tx, base: st, next: next, revision: next.Revision(), at: next.Time(), wantedVIPs: map[intent.Path]intent.VIP{}}
 }
 
-// changeObjects applies a command that writes objects, and then updates the objects that follow from them.
+// changeObjects applies a command that writes objects, and then updates the objects derived from them.
 func (tx *txn) changeObjects(c Command, r *Result) error {
 	var overlaps []Overlap
 	var err error
@@ -182,7 +182,7 @@ func (tx *txn) applyTransaction(c Command, r *Result) ([]Overlap, error) {
 	diverted := divertedOps(overlaps, c.Supersedes)
 	overlaps = slices.DeleteFunc(overlaps, func(o Overlap) bool { return slices.Contains(c.Supersedes, o.Rollout.Path) })
 	for _, p := range c.Supersedes {
-		event := waves.Event{Action: waves.Supersede, By: c.By, Reason: "a newer change has replaced it"}
+		event := waves.Event{Action: waves.Supersede, By: c.By, Reason: "replaced by a newer change"}
 		if err := tx.moveRollout(p, *tx.base.Get(p).RolloutSpec(), event); err != nil {
 			return nil, err
 		}

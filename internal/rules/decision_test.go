@@ -19,8 +19,8 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// TestSerializability decides random writes on a State that lacks the latest writes. Each must have the same
-// effect as on the latest State.
+// TestSerializability evaluates random writes against a stale State that lacks the latest writes. Each write
+// must have the same effect as if it had been evaluated against the latest State.
 func TestSerializability(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		states := []*state.State{populatedState(rt)}
@@ -33,7 +33,7 @@ func TestSerializability(t *testing.T) {
 			case 17:
 				w = write{Command: Command{Kind: Quarantine, Quarantine: &QuarantineChange{Cluster: lengthen("C/acme/a"), IsRelease: latest.IsShutOut(lengthen("C/acme/a"))}}}
 			}
-			for i := 1; i < len(w.Ops); i++ { // it could be compared with the provisional revision of an earlier operation
+			for i := 1; i < len(w.Ops); i++ { // IfMatch could be compared with an earlier operation's provisional revision
 				w.Ops[i].IfMatch = nil
 			}
 			w.At = time.Unix(int64(latest.Revision()), 0)
@@ -58,7 +58,7 @@ func TestSerializability(t *testing.T) {
 	})
 }
 
-// populatedState returns a State in which most random operations find their parents.
+// populatedState returns a State that contains the parent objects of most random operations.
 func populatedState(t *rapid.T) *state.State {
 	s := seededState(t)
 	for _, group := range someGroups {
@@ -72,7 +72,8 @@ func populatedState(t *rapid.T) *state.State {
 	return s
 }
 
-// hasUntrackedChange reports whether a cluster is new or has sent its first report. Neither makes a decision stale.
+// hasUntrackedChange reports whether a cluster was created or sent its first report between earlier and s.
+// Neither change makes a decision stale.
 func hasUntrackedChange(earlier, s *state.State) bool {
 	return slices.ContainsFunc(slices.Collect(s.List(intent.KindCluster, "")), func(o *intent.Object) bool {
 		return earlier.Get(o.Path) == nil || !earlier.HasAcknowledgments(o.Path) && s.HasAcknowledgments(o.Path)
@@ -80,7 +81,7 @@ func hasUntrackedChange(earlier, s *state.State) bool {
 }
 
 // effectOf describes the result of a write. It omits the names of new rollouts and draining routes, and the
-// versions in a rollout's change, because they contain the revision at which the write was decided.
+// versions in a rollout's change, because they contain the revision at which the write was evaluated.
 func effectOf(t testingT, s *state.State, r Result, err error) []string {
 	lines := []string{fmt.Sprintln(r.Revision, r.Effects, r.Repeated, r.Lease, err, maps.Collect(vipsOf(s).Scan))}
 	for _, c := range r.Changes {
@@ -102,7 +103,7 @@ func effectOf(t testingT, s *state.State, r Result, err error) []string {
 	return lines
 }
 
-// TestRevisionsOfCommit decides writes at revision 1, and commits them after an unrelated write.
+// TestRevisionsOfCommit evaluates writes at revision 1 and commits them after an unrelated write.
 func TestRevisionsOfCommit(t *testing.T) {
 	seen := seededState(t)
 	latest := mustApply(t, seen, transaction(putOp("/v2/projects/p/logical-clouds/other", &intent.LogicalCloudSpec{Namespace: "other"}, nil)))
@@ -126,8 +127,8 @@ func TestRevisionsOfCommit(t *testing.T) {
 	}
 }
 
-// TestReplayUnderOtherRules restarts a store with a stricter and a looser limit. The accepted
-// write must stay, and the rejected write must not appear.
+// TestReplayUnderOtherRules restarts a store with a stricter and a looser limit. After the log is replayed, the
+// accepted write must still exist and the rejected write must not appear.
 func TestReplayUnderOtherRules(t *testing.T) {
 	defer func(was int) { maxChildren[intent.KindClient] = was }(maxChildren[intent.KindClient])
 	config := raftstore.DefaultConfig()

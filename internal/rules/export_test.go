@@ -13,14 +13,15 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// TestObjectsWithStateInAnotherStore writes the objects of a random store with their states to
-// an empty one. Each must then have the same state there.
+// TestObjectsWithStateInAnotherStore copies the objects of a random store, with their object states, to an
+// empty store. Each object must have the same state in both stores.
 func TestObjectsWithStateInAnotherStore(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		from := seededState(rt)
 		for range rapid.IntRange(1, 25).Draw(rt, "commands") {
 			next, _, _ := randomCommand(rt).apply(rt, from)
-			// A new store rejects what a write of a cluster may leave behind.
+			// Writing a cluster record can leave conflicts or references to missing clusters, which a new store
+			// would reject.
 			needsCleanup := func(o *intent.Object) bool { return len(next.Conflicts(o))+len(next.MissingClusters(o)) > 0 }
 			if !slices.ContainsFunc(slices.Collect(next.Exported()), needsCleanup) {
 				from = next

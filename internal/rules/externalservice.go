@@ -16,23 +16,23 @@ func (tx *txn) checkExternalServiceOrResource(o *intent.Object) error {
 	return tx.checkResource(o)
 }
 
-// checkExternalService requires that an outside host has one meaning per namespace and
-// cluster, and is not a name inside the mesh.
+// checkExternalService checks that an external host has only one definition per namespace and cluster, and is
+// not a name inside the mesh.
 //
-// External services of the same host share one ServiceEntry. Istiod merges several only
-// if they are alike, and of several DestinationRules it uses the policy of one.
-// So external services of one host may differ only in their apps, ports and credentials.
+// External services with the same host share one ServiceEntry. istiod merges ServiceEntries only if they are
+// compatible, and uses the policy of only one DestinationRule per host. External services with the same host
+// may therefore differ only in their apps, ports and credentials.
 func (tx *txn) checkExternalService(o *intent.Object) error {
 	spec := o.ExternalServiceSpec()
 	var v field.Violations
 	at := v.In("spec").In("externalServiceName")
 	host := spec.ExternalServiceName
 	for other := range tx.next.ServicesOwningHost(host) {
-		at.Add("host %q is the global name of %s: call that as its client", host, document.Mention(other))
+		at.Add("host %q is the global name of %s: add the app as a client of that service instead", host, document.Mention(other))
 	}
 	if service := state.ServiceOfHost(host); service != "" {
 		for other := range tx.next.Lookup(state.ByService, service) {
-			at.Add("host %q is the Kubernetes name of %s: call that as its client", host, document.Mention(other))
+			at.Add("host %q is the Kubernetes name of %s: add the app as a client of that service instead", host, document.Mention(other))
 		}
 	}
 	tx.checkAddresses(spec.Endpoints, v.In("spec").In("endpoints"))

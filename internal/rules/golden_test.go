@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// eachFile runs a test for each file that a pattern matches.
+// eachFile runs test as a subtest for each file that matches pattern.
 func eachFile(t *testing.T, pattern string, test func(t *testing.T, file string)) {
 	t.Helper()
 	files := testfile.Glob(t, pattern)
@@ -21,7 +21,7 @@ func eachFile(t *testing.T, pattern string, test func(t *testing.T, file string)
 
 const testGroup = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/"
 
-// The test files have short paths: G/web/T/t/I/cart is an inbound intent.
+// The test files use abbreviated paths. For example, G/web/T/t/I/cart is a service.
 var (
 	shortPairs = []string{
 		"C/", "/v2/cluster-providers/", "G/", testGroup, "/T/", "/traffic-group-intents/", "/I/", "/inbound-intents/",
@@ -31,7 +31,7 @@ var (
 	longMember = regexp.MustCompile(`(/v2/cluster-providers/[^/ ]+)/clusters/`)
 )
 
-// shorten shortens the paths in a text.
+// shorten abbreviates the paths in text.
 func shorten(text string) string {
 	return shortener.Replace(longMember.ReplaceAllString(text, "$1/"))
 }
@@ -44,7 +44,7 @@ func reversed(pairs []string) []string {
 	return out
 }
 
-// lengthen returns the path for a short one.
+// lengthen expands an abbreviated path.
 func lengthen(short string) intent.Path {
 	if rest, ok := strings.CutPrefix(short, "C/"); ok {
 		provider, cluster, _ := strings.Cut(rest, "/")

@@ -9,8 +9,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// checkGroup requires that a group's clusters exist, and that it keeps the
-// service accounts of clients.
+// checkGroup checks that the clusters in a group's placements exist, and that the group is consistent with its
+// logical cloud.
 func (tx *txn) checkGroup(c state.Change, spec *intent.GroupSpec) error {
 	var v field.Violations
 	for i, p := range spec.Placements {
@@ -20,7 +20,7 @@ func (tx *txn) checkGroup(c state.Change, spec *intent.GroupSpec) error {
 		return err
 	}
 	tx.checkLogicalCloud(c.New, &v)
-	return conflictError(&v, "it contradicts the logical cloud")
+	return conflictError(&v, "the group conflicts with its logical cloud")
 }
 
 // samePlacement reports whether two versions of a group have the same

@@ -48,7 +48,7 @@ func TestGroupClients(t *testing.T) {
 		}
 	}
 	for _, op := range []intent.Op{fleettest.RemoveOp(scraper), fleettest.PutOp(t, scraper+"/access-points/ap", fleettest.AccessPointSpec("PUT"))} {
-		if err := m.Apply(op); err == nil || !strings.Contains(err.Error(), "is inherited from the clients of its group") {
+		if err := m.Apply(op); err == nil || !strings.Contains(err.Error(), "is inherited from its group's clients") {
 			t.Errorf("%s %s: got %v", op.Method, op.Path, err)
 		}
 	}

@@ -15,18 +15,17 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// TestAsOfProperties applies random commands, restores among them, and keeps the set of
-// each revision. Then it goes back from the last set to each revision that the history
-// claims to have, at once and step by step.
+// TestAsOfProperties applies random commands, including restores, and saves the State at each revision. It then
+// rewinds the last State to each revision that the history claims to cover, both directly and step by step.
 func TestAsOfProperties(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		s := seededState(rt)
 		states := map[intent.Revision]*state.State{s.Revision(): s}
-		lastGap := s.Revision() // of the last command that may break the history
+		lastGap := s.Revision() // the revision of the last command that may leave a gap in the history
 		for range rapid.IntRange(10, 50).Draw(rt, "commands") {
 			c := randomCommand(rt)
 			if c.settings != nil && rapid.IntRange(0, 9).Draw(rt, "configure") != 7 { // rapid prefers small numbers
-				continue // settings break the history
+				continue // changing the settings leaves a gap in the history
 			}
 			if rapid.IntRange(0, 49).Draw(rt, "restore") == 31 {
 				revisions := slices.Sorted(maps.Keys(states))
@@ -68,8 +67,8 @@ func TestAsOfProperties(t *testing.T) {
 	})
 }
 
-// generated returns as text the inputs of the clusters' configuration: the objects, their
-// index, and the addresses of hosts.
+// generated returns a text dump of the inputs to the clusters' configuration: the objects, their index, and the
+// hosts' virtual addresses.
 func generated(t testingT, s *state.State) string {
 	t.Helper()
 	var b strings.Builder
@@ -95,8 +94,8 @@ func generated(t testingT, s *state.State) string {
 	return b.String()
 }
 
-// TestExactSince checks from which revision on the history has all that the objects of a
-// cluster depend on.
+// TestExactSince checks the earliest revision from which the history contains everything that a cluster's
+// objects depend on.
 func TestExactSince(t *testing.T) {
 	a, b := intent.ClusterPath("acme", "a"), intent.ClusterPath("acme", "b")
 	generator := intent.Path("/v2/generators/g")
@@ -106,7 +105,7 @@ func TestExactSince(t *testing.T) {
 	for _, step := range []struct {
 		name    string
 		command write
-		a, b    string // since when, ! if the cluster was registered there; "" if it does not exist
+		a, b    string // the revision, with "!" if the cluster was registered in it; "" if the cluster does not exist
 	}{
 		{"a cluster", put(a, &intent.ClusterSpec{}), "1!", "1"},
 		{"another cluster", put(b, &intent.ClusterSpec{}), "1!", "2!"},
@@ -136,7 +135,7 @@ func TestExactSince(t *testing.T) {
 	}
 }
 
-// TestHistoryIsBounded changes an object of one MiB 70 times.
+// TestHistoryIsBounded updates a 1 MiB object 70 times.
 func TestHistoryIsBounded(t *testing.T) {
 	cluster, text := intent.ClusterPath("acme", "a"), strings.Repeat("x", 1<<20)
 	s := state.New()

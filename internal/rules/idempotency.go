@@ -14,10 +14,10 @@ import (
 // MaxIdempotencyKeyBytes limits the length of a command's ID.
 const MaxIdempotencyKeyBytes = 200
 
-// effects maps the first letter of each effect to it.
+// effects maps the first letter of each effect to the effect.
 var effects = map[byte]intent.Effect{'c': intent.Created, 'r': intent.Replaced, 'u': intent.Unchanged, 'd': intent.Deleted}
 
-// digest identifies the request of a command, without its time and author.
+// digest returns a hash of the command's request, excluding its time and author.
 func (c Command) digest() (string, error) {
 	data, err := json.Marshal([]any{c.Kind, c.Ops, c.Lease, c.Control})
 	if err != nil {
@@ -43,14 +43,14 @@ func findRepeated(st *state.State, c Command) (*Decision, error) {
 		return nil, nil
 	}
 	if len(c.ID) > MaxIdempotencyKeyBytes {
-		return nil, intent.Errorf(intent.Malformed, "an idempotency key takes at most %d bytes, has %d", MaxIdempotencyKeyBytes, len(c.ID))
+		return nil, intent.Errorf(intent.Malformed, "an idempotency key must be at most %d bytes, but is %d", MaxIdempotencyKeyBytes, len(c.ID))
 	}
 	receipt, ok := st.Receipt(c.Tenant, c.ID)
 	if !ok {
 		return nil, nil
 	}
 	if receipt.Digest != c.Digest {
-		return nil, intent.Errorf(intent.Conflict, "the idempotency key %q was used for another request, at revision %s: take a new key for each request", c.ID, receipt.Revision)
+		return nil, intent.Errorf(intent.Conflict, "the idempotency key %q was already used for a different request, at revision %s: use a new key for each request", c.ID, receipt.Revision)
 	}
 
 	d := &Decision{Outcome: &state.Outcome{}, Next: st}

@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// TestIdempotencyKeysAreLimited uses more idempotency keys than the store remembers,
-// and restarts it in between.
+// TestIdempotencyKeysAreLimited uses more idempotency keys than the store retains, and restarts the store
+// partway through.
 func TestIdempotencyKeysAreLimited(t *testing.T) {
 	s := state.New()
 	p := intent.ClusterPath("acme", "a")

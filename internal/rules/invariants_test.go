@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// dump returns the content of a set as text: its records, then its index and usage.
+// dump returns the content of s as text: its records, followed by its index and usage.
 func dump(t testingT, s *state.State) string {
 	t.Helper()
 	var b strings.Builder
@@ -37,7 +37,7 @@ func dump(t testingT, s *state.State) string {
 	return b.String()
 }
 
-// restore encodes a set and decodes it again.
+// restore encodes s and decodes it again.
 func restore(t testingT, s *state.State) *state.State {
 	t.Helper()
 	again, err := state.FromRecords(decoded(s.Records()))
@@ -63,10 +63,12 @@ func decoded(records iter.Seq[state.Record]) iter.Seq2[state.Record, error] {
 	}
 }
 
-// checkInvariants checks the invariants of a State: its index follows from its
-// objects, its records restore all of it, every object has its parent, exactly the
-// hosts in use have virtual addresses, no two hosts share one, and services accept
-// the tokens of the users in their access points.
+// checkInvariants checks the invariants of a State:
+//   - The index is consistent with the objects.
+//   - The records are sufficient to restore the whole State.
+//   - Every object's parent exists.
+//   - A host has a virtual address if and only if it is in use, and no two hosts share an address.
+//   - Services accept the tokens of the users in their access points.
 func checkInvariants(t testingT, s *state.State) {
 	t.Helper()
 	restored := restore(t, s)
@@ -141,9 +143,8 @@ func checkInvariants(t testingT, s *state.State) {
 	}
 }
 
-// checkRuleInvariants checks that the objects which a routing rule names exist, that
-// the rule suits its service, and that no other rule of the service has the same
-// matches and priority.
+// checkRuleInvariants checks that the objects that a routing rule references exist, that the rule is compatible
+// with its service, and that no other rule of the service has the same matches and priority.
 func checkRuleInvariants(t testingT, s *state.State, p intent.Path, r *intent.RoutingRuleSpec) {
 	t.Helper()
 	names := []intent.Path{}
@@ -171,7 +172,7 @@ func checkRuleInvariants(t testingT, s *state.State, p intent.Path, r *intent.Ro
 	}
 }
 
-// checkExternals checks that no two services use the same name and path, or port, of a cluster's
+// checkExternals checks that no two services use the same host name and path, or the same port, on a cluster's
 // ingress gateways.
 func checkExternals(t testingT, s *state.State) {
 	t.Helper()
@@ -204,14 +205,14 @@ func checkExternals(t testingT, s *state.State) {
 	}
 }
 
-// testingT has the common methods of *testing.T, *testing.B and *rapid.T.
+// testingT contains the methods that *testing.T, *testing.B and *rapid.T have in common.
 type testingT interface {
 	Helper()
 	Fatal(args ...any)
 	Fatalf(format string, args ...any)
 }
 
-// mustApply returns the set after a command that must be accepted.
+// mustApply applies c to s and returns the new State. It fails the test if c is rejected.
 func mustApply(t testingT, s *state.State, c Command) *state.State {
 	t.Helper()
 	next, _, err := write{Command: c}.apply(t, s)
@@ -221,8 +222,9 @@ func mustApply(t testingT, s *state.State, c Command) *state.State {
 	return next
 }
 
-// checkSelections checks that the cache has the current records of the clusters that each choice includes.
-// It also fills the cache, so that the next State has stale selections unless it replaces them.
+// checkSelections checks that the selection cache contains the current records of the clusters that each
+// selector matches. It also fills the cache, so that the next State has stale selections unless it replaces
+// them.
 func checkSelections(t testingT, s *state.State) {
 	t.Helper()
 	for _, kind := range []intent.Kind{intent.KindGroup, intent.KindIstioResource} {
@@ -263,7 +265,8 @@ func oldestFirst(s *state.State) []*state.HistoryEntry {
 	return entries
 }
 
-// privateTree returns a B-tree of a State. No query lists a whole tree, so none would show a leftover entry.
+// privateTree returns the unexported B-tree of s with the given field name. No query lists a whole tree, so a
+// leftover entry can only be detected this way.
 func privateTree(s *state.State, name string) any {
 	return *(*any)(reflect.ValueOf(s).Elem().FieldByName(name).FieldByName("btree").Addr().UnsafePointer())
 }

@@ -6,14 +6,14 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// maxLeases limits the leases of a store: a few for each cluster of a large
-// fleet. Expired leases count until their place is needed.
+// maxLeases limits the number of leases in a store. It allows a few per cluster in a large fleet. Expired
+// leases count toward the limit, and are removed only when it is reached.
 const maxLeases = 20_000
 
 // changeLease applies an Acquire or Release command. The state machine compares the token and the expiry.
 func (tx *txn) changeLease(c Command) error {
 	if c.Lease == nil || field.CheckName(c.Lease.Name) != "" {
-		return intent.Errorf(intent.Malformed, "a lease needs a name")
+		return intent.Errorf(intent.Malformed, "a lease requires a valid name")
 	}
 	change := state.LeaseChange{Lease: *c.Lease, IsRelease: c.Kind == Release}
 	if isGrant := c.Kind == Acquire && c.Lease.Token == 0; isGrant && tx.base.LeaseCount() >= maxLeases {
@@ -23,7 +23,7 @@ func (tx *txn) changeLease(c Command) error {
 			}
 		}
 		if len(change.Expired) == 0 {
-			return intent.Errorf(intent.Conflict, "there are %d leases already, which is the limit: release some", maxLeases)
+			return intent.Errorf(intent.Conflict, "the limit of %d leases has been reached: release unused leases", maxLeases)
 		}
 	}
 	tx.ChangeLease(change)

@@ -10,8 +10,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// TestLeasesAreLimited acquires the maximum of leases. The next one has to wait
-// until one expires.
+// TestLeasesAreLimited acquires the maximum number of leases. Another lease can't be acquired until an existing
+// lease expires.
 func TestLeasesAreLimited(t *testing.T) {
 	s := state.New()
 	acquire := func(i int, at int64) error {

@@ -10,18 +10,17 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// An Overlap lists the operations of a write that concern the objects of an active rollout, by
-// their indexes.
+// An Overlap lists the indexes of a write's operations that touch the objects of an active rollout.
 type Overlap struct {
 	Rollout *intent.Object
 
-	// Repeated operations say the same as the rollout. They are left to it, so that a folder of
-	// documents can be applied again.
+	// Repeated operations make the same change as the rollout. They are left for the rollout to deliver, so
+	// that a directory of documents can be applied again.
 	Repeated []int
-	// Withdrawing operations delete objects that only the rollout has.
+	// Withdrawing operations delete objects that exist only in the rollout.
 	Withdrawing []int
-	// Overriding operations are stored at once, and take their objects out of the rollout. A write
-	// of the stored content is one, because that is how a change is reverted.
+	// Overriding operations are stored immediately, and remove their objects from the rollout. Writing an
+	// object's currently stored content counts as overriding, because that is how a change is reverted.
 	Overriding []int
 }
 
@@ -47,7 +46,7 @@ func overlapWith(s *state.State, rollout *intent.Object, ops []intent.Op) Overla
 		return out
 	}
 	staged := s.WithRollout(rollout)
-	// A DELETE that names a stored object never waits for a rollout: it may revoke access.
+	// An explicit DELETE of a stored object never waits for a rollout, because it may revoke access.
 	deletesAtOnce := func(op intent.Op) bool {
 		return op.Method == intent.Delete && s.Stored(op.Path) != nil && (!op.Prune || staged.Stored(op.Path) != nil)
 	}
@@ -64,7 +63,8 @@ func overlapWith(s *state.State, rollout *intent.Object, ops []intent.Op) Overla
 		case slices.ContainsFunc(ops, func(other intent.Op) bool { return covers(other, op.Path) && deletesAtOnce(other) }):
 			out.Overriding = append(out.Overriding, i)
 		case (op.Path.Kind() == intent.KindCluster || r.Progress.Phase == waves.RollingBack) && hasContent(s, last):
-			// Installers write their clusters all the time, and a rollback leads to this content anyway.
+			// Not an override: installers rewrite their cluster records constantly, and a rollback restores
+			// this content anyway.
 		case hasContent(staged, last), last.Method == intent.Delete && len(indexes) == 1:
 			out.Repeated = append(out.Repeated, i)
 		default:
@@ -74,12 +74,12 @@ func overlapWith(s *state.State, rollout *intent.Object, ops []intent.Op) Overla
 	return out
 }
 
-// covers reports whether an operation decides on the object at a path.
+// covers reports whether op writes or deletes the object at p, directly or by deleting an ancestor.
 func covers(op intent.Op, p intent.Path) bool {
 	return op.Path == p || op.Method == intent.Delete && p.IsDeletedWith(op.Path)
 }
 
-// hasContent reports whether the object of an operation exists with the same content.
+// hasContent reports whether op's object is already stored in s with the same content.
 func hasContent(s *state.State, op intent.Op) bool {
 	if s.Stored(op.Path) == nil || op.Object == nil {
 		return false
@@ -88,7 +88,8 @@ func hasContent(s *state.State, op intent.Op) bool {
 	return effect == intent.Unchanged
 }
 
-// divertedOps returns the effects of the operations that leave the stored objects alone, by index.
+// divertedOps returns the effects of the operations that affect only a rollout and not the stored objects,
+// keyed by operation index.
 func divertedOps(overlaps []Overlap, superseded []intent.Path) map[int]intent.Effect {
 	out := map[int]intent.Effect{}
 	for _, o := range overlaps {
@@ -104,12 +105,13 @@ func divertedOps(overlaps []Overlap, superseded []intent.Path) map[int]intent.Ef
 	return out
 }
 
-// amendRollout takes the objects out of a rollout that a command has overridden or withdrawn. The
-// rest goes on: a folder may arrive in several commands, and the later ones still repeat that rest.
+// amendRollout removes the objects that a command has overridden or withdrawn from a rollout. The rest of the
+// rollout continues, because a directory may be applied in several commands, and the later commands still
+// repeat the remaining changes.
 func (tx *txn) amendRollout(c Command, o Overlap) error {
 	p, r := o.Rollout.Path, *o.Rollout.RolloutSpec()
 	if c.Rollout != nil && len(o.Overriding) > 0 {
-		return intent.Errorf(intent.Conflict, "rollout %s changes the same objects differently: wait for it to end, or abort it", p.Name())
+		return intent.Errorf(intent.Conflict, "rollout %s is making a different change to the same objects: wait for it to end, or abort it", p.Name())
 	}
 	if len(o.Repeated) > 0 && r.Progress.Phase == waves.RollingBack {
 		err := intent.Errorf(intent.Conflict, "rollout %s is rolling this change back: correct the change, or wait for the rollback to end", p.Name())
@@ -135,18 +137,18 @@ func (tx *txn) amendRollout(c Command, o Overlap) error {
 	first := c.Ops[taken[0]].Path
 	rest, err := resolveRollout(tx.Snapshot(), p, rest)
 	if err == nil && len(rest.Resolved.Ops) > 0 && !slices.ContainsFunc(o.Overriding, func(i int) bool { return rest.Writes(c.Ops[i].Path) }) {
-		reason := fmt.Sprintf("a later write takes the %s out of it", document.Mention(first))
+		reason := fmt.Sprintf("a later write removed %s from the rollout", document.Mention(first))
 		return tx.moveRollout(p, rest, waves.Event{Action: waves.Amend, By: c.By, Reason: reason})
 	}
-	return tx.supersede(p, r, c, fmt.Errorf("both write the %s", document.Mention(first)))
+	return tx.supersede(p, r, c, fmt.Errorf("both change %s", document.Mention(first)))
 }
 
-// opsAfterDeletions returns the operations of a rollout without some objects that they create. s has
-// the rollout's change. The deletions have their usual side effects, so that they admit no further caller.
+// opsAfterDeletions returns a rollout's operations without the objects that deletions remove. s must include
+// the rollout's change. The deletions have their usual side effects, so that they never widen access.
 func opsAfterDeletions(s *state.State, ops, deletions []intent.Op) []intent.Op {
 	out, trial := slices.Clone(ops), begin(s, s.Time())
 	if trial.transact(deletions, nil, &Result{}) != nil {
-		return nil // the rest needs these objects, and a revocation must not fail for that
+		return nil // the remaining operations depend on these objects, but that must not block revoking access
 	}
 	for _, c := range trial.Changes() {
 		hasPath := func(op intent.Op) bool { return op.Path == c.Path }
@@ -176,19 +178,21 @@ func (tx *txn) amendRollouts(c Command, overlaps []Overlap) error {
 		if len(o.Repeated) == 0 {
 			continue
 		}
-		// The content would be lost, or all clusters would have to get it at once.
+		// If the rollout has ended, the repeated content would either be lost or have to reach all clusters at
+		// once.
 		progress := tx.next.Get(o.Rollout.Path).RolloutSpec().Progress
 		if progress.Phase.IsFinal() && slices.ContainsFunc(o.Repeated, func(i int) bool { return !hasContent(tx.Snapshot(), c.Ops[i]) }) {
-			if c.Confined { // the reason may name objects of another project
-				return intent.Errorf(intent.Conflict, "the write repeats a part of rollout %s, and would end it: abort the rollout first", o.Rollout.Path.Name())
+			if c.Confined { // the reason may name objects in another project
+				return intent.Errorf(intent.Conflict, "this write repeats part of rollout %s but would also end that rollout: abort the rollout first", o.Rollout.Path.Name())
 			}
-			return intent.Errorf(intent.Conflict, "the write repeats a part of rollout %s, and would end it (%s): abort the rollout first", o.Rollout.Path.Name(), progress.Reason)
+			return intent.Errorf(intent.Conflict, "this write repeats part of rollout %s but would also end that rollout (%s): abort the rollout first", o.Rollout.Path.Name(), progress.Reason)
 		}
 	}
 	return nil
 }
 
-// rolloutThatCreates returns the active rollout that alone has an object, or nil.
+// rolloutThatCreates returns the active rollout that creates the object at p, or nil if the object is already
+// stored or no rollout creates it.
 func rolloutThatCreates(s *state.State, p intent.Path) *intent.Object {
 	for _, o := range s.RolloutsAt(p) {
 		if s.Stored(p) == nil && slices.ContainsFunc(o.RolloutSpec().Ops, func(op intent.Op) bool { return op.Path == p && op.Object != nil }) {

@@ -16,10 +16,9 @@ import (
 
 var smallRange = netip.MustParsePrefix("10.9.0.0/30")
 
-// TestApplyProperties applies random commands to two sets, one of which is
-// sometimes encoded and decoded again. The two must stay equal and keep their
-// invariants, and no set may change after it was made. Sometimes the commands
-// restore an earlier set.
+// TestApplyProperties applies random commands to two States, one of which is occasionally encoded and decoded
+// again. The two States must stay equal and satisfy the invariants, and no State may be mutated after it is
+// created. Some of the commands restore an earlier State.
 func TestApplyProperties(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		one, two := seededState(rt), seededState(rt)
@@ -56,9 +55,9 @@ func TestApplyProperties(t *testing.T) {
 			case 2:
 				backup = inAnotherStore(rt, one, "other")
 			}
-			_ = apply(c) // A random command may be refused.
+			_ = apply(c) // A random command may be rejected.
 		}
-		if backup.Settings() != one.Settings() { // A store refuses such a backup.
+		if backup.Settings() != one.Settings() { // A store rejects a backup with different settings.
 			backup = one
 		}
 		if err := apply(write{Command: restoreOf(rt, backup)}); err != nil {
@@ -131,7 +130,7 @@ func checkResult(t *rapid.T, base, next *state.State, c Command, r Result, err e
 	}
 }
 
-// seededState returns a set with the clusters and groups that the random commands refer to.
+// seededState returns a State with the clusters and groups that the random commands refer to.
 func seededState(t testingT) *state.State {
 	t.Helper()
 	var ops []intent.Op
@@ -144,8 +143,8 @@ func seededState(t testingT) *state.State {
 	return mustApply(t, state.New(), transaction(ops...))
 }
 
-// TestConcurrentApply builds on a chain of sets as the log does, while previews
-// build on each of them and readers read them all. It is for the race detector.
+// TestConcurrentApply builds a chain of States as the log does, while previews derive new States from each of
+// them and readers read them all. It is meant to be run with the race detector.
 func TestConcurrentApply(t *testing.T) {
 	s := seededState(t)
 	service := func(name string) Command {
@@ -156,7 +155,7 @@ func TestConcurrentApply(t *testing.T) {
 	states := []*state.State{s}
 	for i := range 50 {
 		next := mustApply(t, s, service(fmt.Sprint("in-", i)))
-		states = append(states, next) // shares its services with the one after it
+		states = append(states, next) // shares its services with the next State
 		s = mustApply(t, next, Command{Kind: Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: intent.ClusterPath("acme", "a"), Types: map[string]intent.Acknowledgment{fmt.Sprint(i): {Version: "v"}}}}})
 		states = append(states, s)
 		for _, old := range states[max(0, len(states)-4):] {

@@ -14,24 +14,24 @@ type QuarantineChange struct {
 	IsRetirement bool
 	IsRelease    bool // ends both a quarantine and a retirement
 
-	NeedsNewTrustDomain bool // with a release: the cluster gets a new machine, and the old machine stays excluded
+	NeedsNewTrustDomain bool // for a release: the cluster moves to a new machine, and the old machine stays excluded
 }
 
-// changeQuarantine applies a Quarantine command. No other object can prevent it.
+// changeQuarantine applies a Quarantine command. No other object can block it.
 func (tx *txn) changeQuarantine(q *QuarantineChange) error {
 	if q == nil || q.Cluster.Kind() != intent.KindCluster {
-		return intent.Errorf(intent.Malformed, "a quarantine needs the path of a cluster")
+		return intent.Errorf(intent.Malformed, "a quarantine requires a cluster path")
 	}
 	old := tx.base.Get(q.Cluster)
 	if old == nil {
-		return intent.Errorf(intent.NotFound, "the %s does not exist", document.Mention(q.Cluster))
+		return intent.Errorf(intent.NotFound, "%s not found", document.Mention(q.Cluster))
 	}
 
 	record := *old
 	m := &record.Metadata
 	switch {
 	case q.IsRelease && old.IsQuarantined() && old.IsRetired() && !q.NeedsNewTrustDomain:
-		return intent.Errorf(intent.Conflict, "the retired cluster is also quarantined, so a release would admit its stolen mesh CA: add --new-trust-domain")
+		return intent.Errorf(intent.Conflict, "the retired cluster is also quarantined, so releasing it would trust its stolen mesh CA again: add --new-trust-domain")
 	case q.IsRelease:
 		m.QuarantinedAt, m.RetiredAt = time.Time{}, time.Time{}
 	case q.IsRetirement:
@@ -56,7 +56,7 @@ func (tx *txn) changeQuarantine(q *QuarantineChange) error {
 		}
 	}
 	tx.recordFormerDomains()
-	tx.revokeCredentials(q.Cluster) // a release, too: another CA may have issued certificates meanwhile
+	tx.revokeCredentials(q.Cluster) // also on release, because another CA may have issued certificates in the meantime
 	return nil
 }
 
@@ -70,18 +70,19 @@ func (tx *txn) revokeCredentials(cluster intent.Path) {
 	}
 }
 
-// checkQuarantineHolds refuses an operation that would undo a part of a quarantine. old is the object before it.
+// checkQuarantineHolds rejects an operation that would undo part of a quarantine. old is the object before the
+// operation.
 func (tx *txn) checkQuarantineHolds(op intent.Op, old *intent.Object) error {
 	if op.Method == intent.Delete {
 		if old.IsQuarantined() && !old.IsRetired() {
-			return intent.Errorf(intent.Conflict, "the cluster is quarantined: run `meshwright cluster retire %s` before you delete it", op.Path.ClusterName())
+			return intent.Errorf(intent.Conflict, "the cluster is quarantined: run `meshwright cluster retire %s` before you delete it", op.Path.ShortClusterName())
 		}
 		return nil
 	}
 	switch spec := op.Object.Spec.(type) {
 	case *intent.ClusterSpec:
 		if old.IsQuarantined() && spec.TrustDomain != "" && spec.TrustDomain != old.ClusterSpec().TrustDomain {
-			return intent.Errorf(intent.Conflict, "the cluster is quarantined, so its trust domain can't be edited: run `meshwright cluster release %s --new-trust-domain`", op.Path.ClusterName())
+			return intent.Errorf(intent.Conflict, "the cluster is quarantined, so its trust domain can't be edited: run `meshwright cluster release %s --new-trust-domain`", op.Path.ShortClusterName())
 		}
 	case *intent.AgentSpec:
 		if len(spec.JoinTokens) > 0 {

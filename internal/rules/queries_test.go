@@ -12,15 +12,15 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// transaction returns the command with some operations.
+// transaction returns a Transact command with the given operations.
 func transaction(ops ...intent.Op) Command { return Command{Kind: Transact, Ops: ops} }
 
-// putOp returns the operation that stores an object as it is given, without defaults.
+// putOp returns an operation that stores an object exactly as given, without applying defaults.
 func putOp(p intent.Path, spec intent.Spec, labels map[string]string) intent.Op {
 	return intent.Op{Method: intent.Put, Path: p, Object: &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name(), Labels: labels}, Spec: spec}}
 }
 
-// short lists the short paths of values.
+// short returns the abbreviated paths of the values in seq, separated by spaces.
 func short[T any](seq iter.Seq[T], path func(T) intent.Path) string {
 	var out []string
 	for v := range seq {
@@ -88,6 +88,6 @@ func TestSetQueries(t *testing.T) {
 		t.Error("IsHTTP is wrong")
 	}
 	for range s.Children(lengthen("G/web")) {
-		break // an iteration may end early
+		break // the iterator must support stopping early
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// The defaults of a project's quota. That of the addresses is a part of the store's range.
+// Defaults for a project's quota. The default address quota is a fraction of the store's address range.
 const (
 	defaultIntents     = 10_000
 	defaultIntentBytes = 32 << 20
@@ -19,8 +19,8 @@ const (
 	adminsPartOfVIPs = 8 // tenants leave an eighth of the range free
 )
 
-// checkQuotas refuses a tenant's transaction by which a project grows beyond its quota. A project that an
-// admin has taken beyond it may stay there, or shrink.
+// checkQuotas rejects a tenant's transaction that grows a project beyond its quota. If an admin has already
+// taken a project over its quota, tenants may keep its usage unchanged or reduce it.
 func (tx *txn) checkQuotas() error {
 	growth := state.UsageGrowth(tx.Changes())
 	size := int(state.VIPRangeSize(tx.next.Settings()))
@@ -40,7 +40,7 @@ func (tx *txn) checkQuotas() error {
 			{"jwt entries with a jwksUri", "keySets", used.KeySets, more.KeySets, cmp.Or(quota.KeySets, defaultKeySets)},
 		} {
 			if m.more > 0 && m.used+m.more > m.limit {
-				return intent.Errorf(intent.Invalid, "project %s would have %d %s, and its quota.%s is %d: delete some intents, or ask an admin for a larger quota",
+				return intent.Errorf(intent.Invalid, "project %s would have %d %s, which exceeds its quota.%s of %d: delete some intents, or ask an admin for a larger quota",
 					project.Name(), m.used+m.more, m.noun, m.field, m.limit)
 			}
 		}
@@ -53,13 +53,13 @@ func (tx *txn) checkQuotas() error {
 }
 
 const (
-	defaultRolloutQuota = 4   // active rollouts of the tenants of a project
-	maxEndedOfTenants   = 20  // for each project, and for all installers together
-	maxEndedOfOthers    = 100 // for all authors who may edit all projects
+	defaultRolloutQuota = 4   // active tenant rollouts per project
+	maxEndedOfTenants   = 20  // ended rollouts kept per project, and for all installers combined
+	maxEndedOfOthers    = 100 // ended rollouts kept for all authors who may edit all projects, combined
 )
 
-// makeRoomForRollout refuses a tenant's rollout beyond the quota of a project, and deletes the oldest
-// rollouts that have ended. It touches no other share than those of the new rollout.
+// makeRoomForRollout rejects a tenant's rollout that would exceed a project's quota, and deletes the oldest
+// ended rollouts. It touches only the shares (see [state.RolloutShares]) that the new rollout counts against.
 func (tx *txn) makeRoomForRollout(r *intent.RolloutSpec) error {
 	for _, share := range state.RolloutShares(r) {
 		all := tx.next.RolloutsInShare(share)
@@ -70,7 +70,7 @@ func (tx *txn) makeRoomForRollout(r *intent.RolloutSpec) error {
 		if share.Kind() == intent.KindProject {
 			quota := cmp.Or(cmp.Or(tx.next.Project(share), &intent.ProjectSpec{}).Quota.Rollouts, defaultRolloutQuota)
 			if len(all)-len(ended) >= quota {
-				return intent.Errorf(intent.Invalid, "the project %s has reached its quota.rollouts of %d active rollouts: wait for one to end, abort one, or ask an admin to raise the quota", share.Name(), quota)
+				return intent.Errorf(intent.Invalid, "project %s has reached its quota.rollouts of %d active rollouts: wait for a rollout to end, abort one, or ask an admin to raise the quota", share.Name(), quota)
 			}
 		}
 		for _, o := range ended[:max(0, len(ended)-kept)] {

@@ -11,15 +11,14 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// The names that random commands use. They are few, so that commands often concern the
-// same objects.
+// The names that random commands use. The lists are short, so that commands often affect the same objects.
 var (
 	someClusters = []string{"a", "b"}
 	someGroups   = []string{"web", "app", "web-1"}
 	someNames    = []string{"x", "y"}
 )
 
-// randomPath draws the path of an object with these names.
+// randomPath draws a random object path that is built from the names above.
 func randomPath(t *rapid.T) intent.Path {
 	pick := func(names []string) string { return rapid.SampledFrom(names).Draw(t, "name") }
 	kind := rapid.SampledFrom([]intent.Kind{intent.KindCluster, intent.KindLogicalCloud, intent.KindGroup, intent.KindGroup, intent.KindTrafficGroup, intent.KindService, intent.KindService, intent.KindClient, intent.KindAccessPoint, intent.KindRoutingRule, intent.KindIstioResource, intent.KindRoleBinding}).Draw(t, "kind")
@@ -47,7 +46,7 @@ func randomPath(t *rapid.T) intent.Path {
 	return lengthen(tg + "/X/" + pick(someNames))
 }
 
-// randomSpec draws a legal spec for a path.
+// randomSpec draws a valid spec for the object at p.
 func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 	selector := func() intent.ClusterSelector {
 		var c intent.ClusterSelector
@@ -161,7 +160,7 @@ func randomOp(t *rapid.T) intent.Op {
 	return op
 }
 
-// randomState draws a legal state of an object.
+// randomState draws a valid object state for the object at p.
 func randomState(t *rapid.T, p intent.Path) *intent.ObjectState {
 	s := &intent.ObjectState{CreatedAt: time.Unix(rapid.Int64Range(0, 9).Draw(t, "created"), 0)}
 	if p.Kind() == intent.KindService {
@@ -207,8 +206,8 @@ func randomLease(t *rapid.T) *intent.Lease {
 	return &intent.Lease{Name: rapid.SampledFrom(someNames).Draw(t, "lease"), Token: intent.Revision(rapid.IntRange(0, 9).Draw(t, "token"))}
 }
 
-// TestRandomCommandsAreAccepted checks, with fixed seeds, that enough random commands are
-// accepted for the property tests to reach interesting sets.
+// TestRandomCommandsAreAccepted checks, with fixed seeds, that enough random commands are accepted for the
+// property tests to reach interesting States.
 func TestRandomCommandsAreAccepted(t *testing.T) {
 	const count = 200
 	s, accepted := seededState(t), 0

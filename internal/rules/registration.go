@@ -11,14 +11,14 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// These limit what an installer can add to the store and its history. After a burst, it may change its registration
-// once in each interval.
+// These constants rate-limit what an installer can add to the store and its history. After an initial burst, an
+// installer may change its registration once per interval.
 const (
 	registrationBurst    = 10
 	registrationInterval = 6 * time.Minute
 )
 
-// IsRegistration reports whether a command writes a cluster, and is not an admin's.
+// IsRegistration reports whether c writes a cluster record on behalf of someone other than an admin.
 func IsRegistration(s *state.State, c Command) bool {
 	if c.Kind != Transact || !slices.ContainsFunc(c.Ops, func(op intent.Op) bool { return op.Path.Kind() == intent.KindCluster }) {
 		return false
@@ -29,8 +29,9 @@ func IsRegistration(s *state.State, c Command) bool {
 	return !s.HasRole(c.By, c.Authorization.Groups, intent.RoleRequirement{Roles: []intent.Role{intent.Admin}})
 }
 
-// writeRegistration applies the record that an installer has sent, whatever the route. The fields that it may change
-// are written, and the others are ignored and listed in the cluster's status, which creates no revision.
+// writeRegistration applies a cluster record that an installer has sent through any API endpoint. It writes the
+// fields that the installer may change. Other fields are ignored and listed in the cluster's status, which does
+// not create a revision.
 func (tx *txn) writeRegistration(c Command, r *Result) error {
 	op := c.Ops[0]
 	if err := checkRegistration(tx.base, c); err != nil {
@@ -44,7 +45,7 @@ func (tx *txn) writeRegistration(c Command, r *Result) error {
 	}
 	changes := tx.Changes()
 	if slices.ContainsFunc(changes, func(c state.Change) bool { return c.Path.Kind() == intent.KindRollout }) {
-		return withOp(intent.Errorf(intent.Conflict, "the record contradicts a rollout: try again when that has ended"), 0, op.Path)
+		return withOp(intent.Errorf(intent.Conflict, "the cluster record conflicts with an active rollout: try again after the rollout has ended"), 0, op.Path)
 	}
 
 	last := cmp.Or(tx.base.Registration(op.Path), &intent.RegistrationStatus{})
@@ -52,7 +53,7 @@ func (tx *txn) writeRegistration(c Command, r *Result) error {
 		return nil
 	}
 	if due := last.RefilledAt.Add(-(registrationBurst - 1) * registrationInterval); tx.at.Before(due) {
-		return withOp(intent.Errorf(intent.Conflict, "an installer may change its claim %d times in a row, and then once in %s: try again at %s",
+		return withOp(intent.Errorf(intent.Conflict, "an installer may change its cluster record %d times in a row, and then once every %s: try again at %s",
 			registrationBurst, registrationInterval, due.Add(time.Second).Format(time.RFC3339)), 0, op.Path)
 	}
 	refilledAt := tx.at.Add(max(last.RefilledAt.Sub(tx.at), 0) + registrationInterval)
@@ -60,25 +61,28 @@ func (tx *txn) writeRegistration(c Command, r *Result) error {
 	return nil
 }
 
-// checkRegistration refuses a registration that is more than one record, or that changes the labels. Groups place their apps,
-// with their keys, by label, so an installer could otherwise choose the apps and keys that its cluster receives.
+// checkRegistration rejects a registration that writes anything other than one cluster record, or that changes
+// the cluster's labels. Groups place their apps, along with their keys, by label, so an installer could
+// otherwise choose the apps and keys that its cluster receives.
 func checkRegistration(s *state.State, c Command) error {
 	op, rejection := c.Ops[0], intent.Errorf(intent.Forbidden, "%s has no role that allows this", c.By)
-	if len(c.Ops) > 1 || op.Method != intent.Put || op.State != nil || c.Rollout != nil {
+	isSinglePut := len(c.Ops) == 1 && op.Method == intent.Put
+	if !isSinglePut || op.State != nil || c.Rollout != nil {
 		return rejection
 	}
 	if err := checkShape(op); err != nil {
 		return err
 	}
 	if !maps.Equal(s.RecordOrDefault(op.Path).Metadata.Labels, op.Object.Metadata.Labels) {
-		rejection.Violations = []field.Violation{{Field: "/metadata/labels", Message: "decide which apps are placed on the cluster: only an admin may change them"}}
+		rejection.Violations = []field.Violation{{Field: "/metadata/labels", Message: "determine which apps are placed on the cluster, so only an admin may change them"}}
 		return rejection
 	}
 	return nil
 }
 
-// splitRegistration returns the record after a registration, and the ignored fields. All fields are ignored while a rollout changes
-// the record, because a write would take the record out of the rollout.
+// splitRegistration returns the cluster record that results from a registration, and the ignored fields. While
+// a rollout is changing the record, all fields are ignored, because a write would remove the record from the
+// rollout.
 func splitRegistration(s *state.State, c Command) (*intent.Object, map[string]string) {
 	cluster, claimed := c.Ops[0].Path, c.Ops[0].Object
 	old := s.RecordOrDefault(cluster)

@@ -10,20 +10,21 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Beyond these limits routes go at once, and the warnings of the write say whose calls may fail.
+// Beyond these limits, routes are removed immediately instead of draining, and the write's warnings list the
+// callers that may fail.
 const (
 	maxDrainingRoutesOfPods = 32
-	maxRetainedClusters     = 1000 // in each list of a draining route
+	maxRetainedClusters     = 1000 // per list in a draining route
 )
 
-// retainRoutes makes the draining routes for the routes that the command removes.
+// retainRoutes creates draining routes for the routes that the command removes.
 func (tx *txn) retainRoutes(c Command) {
 	if !tx.next.HasAcknowledgments("") {
 		return
 	}
 	var all []*intent.DrainingRouteSpec
 	changes := tx.Changes()
-	if c.Kind != ControlRollout { // a rollout that succeeds has had its draining routes from its start
+	if c.Kind != ControlRollout { // a successful rollout already created its draining routes when it started
 		all = findRemovedRoutes(tx.base, tx.next, changes)
 	}
 	for _, change := range changes {
@@ -39,8 +40,9 @@ func (tx *txn) retainRoutes(c Command) {
 	}
 }
 
-// routesRemovedByRollout returns the draining routes for a rollout that starts, or whose clusters lose some or all of its
-// change. They are stored for all clusters, and add nothing where the routes exist anyway.
+// routesRemovedByRollout returns the draining routes for a rollout that is starting, or whose change is being
+// partly or fully withdrawn from its clusters. The draining routes are stored for all clusters, and have no
+// effect where the routes still exist.
 func (tx *txn) routesRemovedByRollout(c state.Change) (out []*intent.DrainingRouteSpec) {
 	var was, is intent.RolloutSpec
 	if c.Old != nil {
@@ -61,7 +63,7 @@ func (tx *txn) routesRemovedByRollout(c state.Change) (out []*intent.DrainingRou
 	case phase == waves.RollingBack || !reflect.DeepEqual(was.Ops, is.Ops):
 		staged := tx.base.WithRollout(c.Old)
 		out = findRemovedRoutes(staged, tx.next, staged.ChangesTo(tx.next, slices.Concat(staged.RolloutPathsApart(tx.base), state.ChangedPaths(tx.Changes()))))
-		for _, r := range out { // the other clusters have never run the app
+		for _, r := range out { // the other clusters never ran the app
 			r.Servers = slices.DeleteFunc(r.Servers, func(cluster intent.Path) bool {
 				return !was.Progress.HasReached(cluster.ClusterName()) && !slices.Contains(tx.base.ClustersOfApp(r.Pods.Group, r.Pods.App), cluster)
 			})
@@ -73,8 +75,8 @@ func (tx *txn) routesRemovedByRollout(c state.Change) (out []*intent.DrainingRou
 	return out
 }
 
-// findRemovedRoutes returns a draining route for all pods to which changes between two States remove routes, if a
-// cluster that has confirmed anything may use these.
+// findRemovedRoutes returns a draining route for each set of pods that loses routes between old and next, if a
+// cluster that has acknowledged any configuration may be using those routes.
 func findRemovedRoutes(old, next *state.State, changes []state.Change) (out []*intent.DrainingRouteSpec) {
 	services, relabeled := servicesThatMayLoseRoutes(old, changes)
 	isDone := map[intent.AppPods]bool{}
@@ -98,8 +100,9 @@ func findRemovedRoutes(old, next *state.State, changes []state.Change) (out []*i
 	return out
 }
 
-// servicesThatMayLoseRoutes returns the services of a State whose names, subsets or clusters some changes may
-// alter, and the clusters that get other labels, in path order. A new cluster takes nothing away.
+// servicesThatMayLoseRoutes returns the services in old whose names, subsets or clusters may be altered by
+// changes, and the clusters whose labels change, in path order. It ignores new clusters, because they remove no
+// routes.
 func servicesThatMayLoseRoutes(old *state.State, changes []state.Change) (services map[intent.Path]bool, relabeled []intent.Path) {
 	services = map[intent.Path]bool{}
 	addGroup := func(group intent.Path) {
@@ -126,7 +129,8 @@ func servicesThatMayLoseRoutes(old *state.State, changes []state.Change) (servic
 	return services, relabeled
 }
 
-// addRemovedServers adds the clusters that the app leaves, and the callers that get an instance of their own.
+// addRemovedServers adds to r the clusters that the app is leaving, and the calling clusters that now run the
+// app themselves.
 func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, relabeled []intent.Path) {
 	was, is := old.Placement(r.Pods.Group, r.Pods.App), next.Placement(r.Pods.Group, r.Pods.App)
 	candidates := relabeled
@@ -155,7 +159,7 @@ func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, rela
 	}
 	if len(r.Callers) > 0 {
 		all := old.SelectClusters(was)
-		for p := range old.Lookup(state.ByRetainedPods, r.Pods.Key()) { // the callers may lack earlier moves, too
+		for p := range old.Lookup(state.ByRetainedPods, r.Pods.Key()) { // the callers may not have received earlier moves either
 			all = state.UniteClusters(all, old.FormerServers(old.Get(p).DrainingRouteSpec()))
 		}
 		if len(all) > 0 && max(len(all), len(r.Callers)) <= maxRetainedClusters {
@@ -169,7 +173,8 @@ func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, rela
 	}
 }
 
-// addRemovedNames adds the gateway host and the versions that the service of a service intent loses.
+// addRemovedNames adds to r the gateway host and the versions that a service loses when its intent changes from
+// was to is.
 func addRemovedNames(r *intent.DrainingRouteSpec, old, next *state.State, was, is *intent.Object) {
 	spec := intent.MergeServiceSpecs(next.IntentsOfService(is))
 	service := intent.RetainedService{Name: spec.ServiceName}
@@ -187,7 +192,7 @@ func addRemovedNames(r *intent.DrainingRouteSpec, old, next *state.State, was, i
 	}
 }
 
-// subsetsOf returns the versions of a service that callers may ask a gateway for.
+// subsetsOf returns the versions of a service that callers may request from a gateway.
 func subsetsOf(s *state.State, service *intent.Object) (out []intent.Subset) {
 	for rule := range s.RulesOfService(service) {
 		for _, subset := range rule.RoutingRuleSpec().Subsets() {

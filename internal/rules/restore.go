@@ -9,11 +9,11 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// restore makes the objects equal to those of a backup, without validating them again.
+// restore replaces the stored objects with those in a backup, without validating them again.
 //
-// A backup of this store's own past is an ordinary write, which never widens access to the hub. Any other
-// backup starts a new timeline, and also provides the role bindings, projects, rollouts and addresses.
-// In both cases, quarantines and revoked credentials stay.
+// Restoring a backup from this store's own history is an ordinary write, which never widens access to the hub.
+// Restoring any other backup starts a new timeline, and also restores role bindings, projects, rollouts and
+// addresses. In both cases, quarantines and credential revocations remain in effect.
 func (tx *txn) restore(c Command) error {
 	backup := c.Backup
 	if err := validateBackup(tx.base, backup); err != nil {
@@ -54,7 +54,7 @@ func (tx *txn) restore(c Command) error {
 	if err := r.endNewerRollouts(c); err != nil {
 		return err
 	}
-	for o := range tx.next.List(intent.KindCluster, "") { // only this read detects a cluster that is registered meanwhile
+	for o := range tx.next.List(intent.KindCluster, "") { // this read is the only one that detects a concurrently registered cluster
 		if err := tx.checkAuthorities(o, o.ClusterSpec()); err != nil {
 			return err
 		}
@@ -66,10 +66,10 @@ func (tx *txn) restore(c Command) error {
 // validateBackup returns an [intent.Error] if the backup can't be restored to s.
 func validateBackup(s *state.State, backup *state.State) error {
 	if backup.Format() > s.Format() {
-		return intent.Errorf(intent.Conflict, "the backup has format %d, and this store is at %d: try again when all of its members run a release that supports it", backup.Format(), s.Format())
+		return intent.Errorf(intent.Conflict, "the backup has format %d, but this store is at format %d: try again after upgrading all members to a release that supports the backup's format", backup.Format(), s.Format())
 	}
 	if was, is := backup.Settings(), s.Settings(); was.HostSuffix != is.HostSuffix || was.VIPv4 != is.VIPv4 || was.VIPv6 != is.VIPv6 {
-		return intent.Errorf(intent.Conflict, "the backup is of a store with host suffix %s and address ranges %s and %s, this one has %s, %s and %s: start its nodes with the backup's settings, and restore it then",
+		return intent.Errorf(intent.Conflict, "the backup is from a store with host suffix %s and address ranges %s and %s, but this store has %s, %s and %s: start the nodes with the backup's settings, and then restore it",
 			was.HostSuffix, was.VIPv4, was.VIPv6, is.HostSuffix, is.VIPv4, is.VIPv6)
 	}
 	return nil
@@ -82,18 +82,19 @@ type restorer struct {
 	isInPlace bool // see [state.State.Continues]
 }
 
-// restores reports whether the backup decides on an object. own is the store's version, or nil.
+// restores reports whether the backup's version of an object takes precedence over the store's. own is the
+// store's version, or nil.
 func (r restorer) restores(kind intent.Kind, own *intent.Object) bool {
 	switch kind {
-	case intent.KindSharedToken, intent.KindJoinRequest: // they may have been revoked or denied since
+	case intent.KindSharedToken, intent.KindJoinRequest: // they may have been revoked or denied since the backup
 		return false
-	case intent.KindFormerDomain: // those of the store and of the backup are merged
+	case intent.KindFormerDomain: // the store's and the backup's former domains are merged
 		return false
-	case intent.KindMeshCA: // a rotation may have removed a stolen root since
+	case intent.KindMeshCA: // a rotation may have removed a stolen root since the backup
 		return own == nil || !r.base.Timeline().IsRelated(r.backup.Timeline())
 	case intent.KindRoleBinding, intent.KindProject, intent.KindRollout, intent.KindDrainingRoute:
 		return !r.isInPlace
-	case intent.KindKeySet, intent.KindAgentCA: // their keys may have been replaced since
+	case intent.KindKeySet, intent.KindAgentCA: // their keys may have been replaced since the backup
 		return !r.isInPlace || own == nil
 	}
 	return true
@@ -115,13 +116,15 @@ func (r restorer) deleteObject(own *intent.Object) {
 	if own.Kind() != intent.KindCluster {
 		return
 	}
-	// With a tombstone, an installer would remove its objects. On a new timeline it keeps them if it can.
+	// A tombstone tells an installer to remove the cluster's objects. On a new timeline, omit it unless it is
+	// needed for a revocation.
 	if before := r.base.RevokedBefore(own.Path); r.isInPlace || !before.IsZero() {
 		r.PutTombstone(state.Tombstone{Cluster: own.Path, RevokedBefore: before})
 	}
 }
 
-// putObject stores an object of the backup, unless the store's own version, which may be nil, is the same.
+// putObject stores saved, an object from the backup, unless it equals the store's version own, which may be
+// nil.
 func (r restorer) putObject(saved, own *intent.Object) {
 	o := *r.mergeAgents(r.backup, saved, own)
 	if own != nil && (r.isInPlace || own.IsShutOut()) {
@@ -145,13 +148,13 @@ func (r restorer) putObject(saved, own *intent.Object) {
 	r.Put(&o)
 }
 
-// keepExclusions changes the restored record of a cluster so that a stolen or retired trust domain stays excluded.
+// keepExclusions adjusts a restored cluster record so that a stolen or retired trust domain stays excluded.
 func (r restorer) keepExclusions(restored, own *intent.Object) {
 	spec := *restored.ClusterSpec()
 	isStolen := r.stolenDomain(spec.TrustDomain) != nil
 	for holder := range r.base.Lookup(state.ByTrustDomain, spec.TrustDomain) {
 		isStolen = isStolen || isStolenHubCA(r.base.Get(holder))
-		break // a cluster with a CA from the hub is the only holder
+		break // a cluster with a CA from the hub never shares its trust domain
 	}
 	switch former := r.base.FormerDomain(spec.TrustDomain); {
 	case own != nil && (isStolen || own.IsQuarantined()):
@@ -164,19 +167,20 @@ func (r restorer) keepExclusions(restored, own *intent.Object) {
 	}
 }
 
-// hasSameState compares everything except the specs of an object in the store and in the backup.
+// hasSameState reports whether the store's and the backup's versions of an object are equal apart from their
+// specs.
 func (r restorer) hasSameState(own, saved *intent.Object) bool {
 	switch {
 	case !sameUserMetadata(own.Metadata, saved.Metadata), own.IsQuarantined() != saved.IsQuarantined(), own.IsRetired() != saved.IsRetired():
 		return false
-	case own.Kind() == intent.KindCluster: // its creation time decides which agents are valid
+	case own.Kind() == intent.KindCluster: // a cluster's creation time determines which agents are valid
 		return own.Metadata.CreatedAt.Equal(saved.Metadata.CreatedAt)
 	}
 	return r.isInPlace || r.base.VIP(r.base.HostWithVIP(own)) == r.backup.VIP(r.backup.HostWithVIP(saved))
 }
 
-// releaseAuthorities removes the authorities of the quarantined clusters that the backup lacks, because the
-// backup may assign these names to other clusters.
+// releaseAuthorities clears the authorities field of quarantined or retired clusters that are not in the
+// backup, because the backup may assign those host names to other clusters.
 func (r restorer) releaseAuthorities() {
 	for own := range r.base.List(intent.KindCluster, "") {
 		spec := *own.ClusterSpec()
@@ -187,7 +191,7 @@ func (r restorer) releaseAuthorities() {
 	}
 }
 
-// adoptVIPs gives all hosts the addresses that they have in the backup.
+// adoptVIPs assigns every host the addresses that it has in the backup.
 func (r restorer) adoptVIPs() {
 	for _, p := range r.pathsWithHosts() {
 		for _, host := range []string{hostWithVIP(r.base, p), hostWithVIP(r.next, p)} {
@@ -196,8 +200,8 @@ func (r restorer) adoptVIPs() {
 	}
 }
 
-// pauseRollouts pauses the rollouts that the backup brings back. Somebody may have aborted them since, and the
-// acknowledgments of clusters no longer count.
+// pauseRollouts pauses the rollouts that the restore brings back. Someone may have aborted them since the
+// backup, and the clusters' earlier acknowledgments are no longer valid.
 func (r restorer) pauseRollouts() {
 	for _, o := range r.next.ActiveRollouts() {
 		if o == r.base.Get(o.Path) {
@@ -205,7 +209,7 @@ func (r restorer) pauseRollouts() {
 		}
 		spec := *o.RolloutSpec()
 		pause := waves.Event{Action: waves.Pause, Revision: uint64(r.revision), At: r.at, Reason: "it was restored from a backup"}
-		spec.Progress, _ = spec.Progress.After(pause, &spec.Strategy) // a rollout that is paused or rolling back stays so
+		spec.Progress, _ = spec.Progress.After(pause, &spec.Strategy) // a rollout that is paused or rolling back keeps its phase
 		spec.Progress.Steps = slices.Clone(spec.Progress.Steps)
 		for i := range spec.Progress.Reached {
 			spec.Progress.Steps[i].StartRevision = pause.Revision
@@ -214,7 +218,7 @@ func (r restorer) pauseRollouts() {
 	}
 }
 
-// endNewerRollouts ends the rollouts that have started since the backup.
+// endNewerRollouts supersedes the rollouts that started after the backup.
 func (r restorer) endNewerRollouts(c Command) error {
 	for _, o := range r.base.ActiveRollouts() {
 		if r.backup.Get(o.Path) != nil {

@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// TestRestoreIntoNewStore checks that a new store takes over the history of a
-// backup, and that its own revisions differ from those in it.
+// TestRestoreIntoNewStore checks that a new store inherits a backup's history, and that the store's own
+// revisions differ from the revisions in the backup.
 func TestRestoreIntoNewStore(t *testing.T) {
 	old, p := newStore("old"), intent.ClusterPath("acme", "a")
 	for _, network := range []string{"n1", "n2"} {
@@ -39,7 +39,8 @@ func TestRestoreIntoNewStore(t *testing.T) {
 	}
 }
 
-// TestRestoreInPlace checks that a store's own backup reverts intents, but nothing that grants access to the hub.
+// TestRestoreInPlace checks that restoring a store's own backup reverts intents, but does not revert anything
+// that grants access to the hub.
 func TestRestoreInPlace(t *testing.T) {
 	a, b, project := lengthen("C/acme/a"), lengthen("C/acme/b"), intent.ProjectPath("p")
 	admin := func(user string) intent.Op {
@@ -66,7 +67,8 @@ func TestRestoreInPlace(t *testing.T) {
 	checkInvariants(t, next)
 }
 
-// TestRestoreBesideNewCluster registers a cluster while a restore gives its authority back to another one.
+// TestRestoreBesideNewCluster registers a cluster with an entry in its authorities field, while a concurrent
+// restore returns the same entry to another cluster.
 func TestRestoreBesideNewCluster(t *testing.T) {
 	a, b, spec := lengthen("C/acme/a"), lengthen("C/acme/b"), &intent.ClusterSpec{Authorities: []string{"x.example"}}
 	backup := mustApply(t, newStore("store"), transaction(putOp(a, spec, nil)))

@@ -7,8 +7,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// OpsToRestore returns the operations that revert a group, and everything below it, to an
-// earlier State. A host that exists keeps its virtual addresses.
+// OpsToRestore returns the operations that revert a group and its descendants to an earlier State. Existing
+// hosts keep their virtual addresses.
 func OpsToRestore(s *state.State, earlier *state.State, group intent.Path) []intent.Op {
 	ops := opsToRestore(s, earlier, group)
 	for _, p := range limitedBy(s, ops) {

@@ -17,7 +17,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// RolloutPlan makes a rollout out of a transaction.
+// RolloutPlan turns a transaction into a rollout.
 type RolloutPlan struct {
 	Strategy waves.Strategy
 	Steps    []waves.Step
@@ -31,8 +31,9 @@ type RolloutControl struct {
 	IfMatch []string // as in an Op
 }
 
-// resolveRollout validates the operations of a rollout against a State, and returns the rollout with their effect
-// and the addresses of their hosts. The objects have the same metadata each time.
+// resolveRollout validates a rollout's operations against st, and returns the rollout with their resolved
+// effect and the addresses reserved for their hosts. The resulting objects have the same metadata on every
+// call.
 func resolveRollout(st *state.State, p intent.Path, r intent.RolloutSpec) (intent.RolloutSpec, error) {
 	tx := begin(st, st.Time())
 	tx.revision, tx.at, tx.reservedVIPs = intent.RolloutStart(p), time.Time{}, r.ReservedVIPs
@@ -51,7 +52,8 @@ func resolveRollout(st *state.State, p intent.Path, r intent.RolloutSpec) (inten
 	return r, checkRolloutSize(&r)
 }
 
-// maxRolloutBytes lets a rollout, with its later events, fit into one block of a snapshot or a backup.
+// maxRolloutBytes ensures that a rollout, including its later events, fits into one block of a snapshot or
+// backup.
 const maxRolloutBytes = 3 << 20
 
 func checkRolloutSize(r *intent.RolloutSpec) error {
@@ -62,7 +64,8 @@ func checkRolloutSize(r *intent.RolloutSpec) error {
 	return err
 }
 
-// checkSameEffect requires that a resolved rollout has the same effect on a State with the changes of other rollouts.
+// checkSameEffect checks that a resolved rollout has the same effect on st, which includes the changes of other
+// rollouts.
 func checkSameEffect(st *state.State, p intent.Path, r intent.RolloutSpec) error {
 	other, err := resolveRollout(st, p, r)
 	if err == nil && !isSameEncoded(other.Resolved.Ops, r.Resolved.Ops) {
@@ -71,15 +74,16 @@ func checkSameEffect(st *state.State, p intent.Path, r intent.RolloutSpec) error
 	return err
 }
 
-// isSameEncoded compares two values in the form in which they are stored, where an empty list is like none.
+// isSameEncoded reports whether a and b have the same stored encoding, in which an empty list equals nil.
 func isSameEncoded(a, b any) bool {
 	first, err1 := intent.CBOREncoding.Marshal(a)
 	second, err2 := intent.CBOREncoding.Marshal(b)
 	return err1 == nil && err2 == nil && bytes.Equal(first, second)
 }
 
-// ImmediateOps returns the operations that take effect at once although their transaction starts a rollout, such
-// as the registration of a cluster. effects are those of the operations without a rollout.
+// ImmediateOps returns the operations that take effect immediately even though their transaction starts a
+// rollout, such as registering a cluster. effects holds the effect that each operation would have without a
+// rollout.
 func ImmediateOps(ops []intent.Op, effects []intent.Effect) (out []intent.Op) {
 	for i, op := range ops {
 		if effects[i] != intent.Unchanged && !canRollOut(op.Path, effects[i]) {
@@ -105,7 +109,7 @@ func (tx *txn) startRollout(c Command, effects []intent.Effect, diverted map[int
 			continue
 		}
 		kept := *cmp.Or(op.State, &intent.ObjectState{})
-		if kept.CreatedAt.IsZero() { // the generated objects contain it, so it must be the same each time
+		if kept.CreatedAt.IsZero() { // generated objects contain the creation time, so it must be stable
 			kept.CreatedAt = tx.at
 		}
 		op.IfMatch, op.IfNoneMatch, op.Prune, op.State = nil, false, false, &kept
@@ -139,12 +143,12 @@ func (tx *txn) startRollout(c Command, effects []intent.Effect, diverted map[int
 	return tx.moveRollout(p, r, waves.Event{Action: waves.Start, By: c.By})
 }
 
-// canRollOut reports whether an effect on an object can hold for some clusters only.
+// canRollOut reports whether the effect e on the object at p can be limited to a subset of clusters.
 func canRollOut(p intent.Path, e intent.Effect) bool {
 	return p.Group() != "" || p.Kind() == intent.KindCluster && e == intent.Replaced
 }
 
-// checkIndependent refuses a new rollout that overlaps or contradicts an active one.
+// checkIndependent rejects a new rollout that overlaps or conflicts with an active rollout.
 func checkIndependent(s *state.State, p intent.Path, r *intent.RolloutSpec) error {
 	refuse := func(o *intent.Object) error {
 		if r.Confined && !slices.ContainsFunc(o.RolloutSpec().Projects, r.HasProject) {
@@ -160,13 +164,13 @@ func checkIndependent(s *state.State, p intent.Path, r *intent.RolloutSpec) erro
 		}
 	}
 	active := s.ActiveRollouts()
-	states := make([]*state.State, len(active)) // each has the change of one more rollout
+	states := make([]*state.State, len(active)) // states[i] includes the changes of active[:i+1]
 	for i, o := range active {
 		s = s.WithRollout(o)
 		states[i] = s
 	}
 	isRefused := func(i int) bool {
-		return checkSameEffect(states[i], p, *r) != nil // its text could name objects of another project
+		return checkSameEffect(states[i], p, *r) != nil // the error is discarded because it could name objects in another project
 	}
 	if len(active) == 0 || !isRefused(len(active)-1) {
 		return nil
@@ -174,12 +178,13 @@ func checkIndependent(s *state.State, p intent.Path, r *intent.RolloutSpec) erro
 	return refuse(active[sort.Search(len(active)-1, isRefused)])
 }
 
-// errTaken returns the rejection of a tenant's write that contradicts the rollout of others. It names nothing of theirs.
+// errTaken returns the error for a tenant's write that conflicts with someone else's rollout. It reveals
+// nothing about that rollout.
 func errTaken() error {
-	return intent.Errorf(intent.Conflict, "the write claims a name that is taken, or removes an object that is in use: choose another name, try again later, or ask an admin")
+	return intent.Errorf(intent.Conflict, "this write uses a name that is already taken, or removes an object that is in use: choose another name, try again later, or ask an admin")
 }
 
-// reportedFailures returns the objects that the installers and agents of some clusters complain of.
+// reportedFailures returns the objects that the installers and agents of the steps' clusters report as failed.
 func reportedFailures(s *state.State, steps []waves.Step) map[string]intent.Failures {
 	var out map[string]intent.Failures
 	for _, step := range steps {
@@ -202,7 +207,7 @@ func (tx *txn) controlRollout(c Command) error {
 	control := cmp.Or(c.Control, &RolloutControl{})
 	o := tx.base.Get(control.Rollout)
 	if o == nil || o.Kind() != intent.KindRollout {
-		return intent.Errorf(intent.NotFound, "the rollout %s does not exist", field.Clip(control.Rollout.Name()))
+		return intent.Errorf(intent.NotFound, "rollout %s not found", field.Clip(control.Rollout.Name()))
 	}
 	if err := checkConditions(intent.Op{IfMatch: control.IfMatch}, o); err != nil {
 		return err
@@ -228,18 +233,18 @@ func (tx *txn) completeRollout(r *intent.RolloutSpec) error {
 			tx.Put(op.Object)
 		}
 	}
-	tx.recordFormerDomains() // their expiry counts from now
+	tx.recordFormerDomains() // their expiry is measured from now
 	_, err := tx.allocateVIPs()
 	return err
 }
 
-// moveRollout stores a rollout as it is after an event.
+// moveRollout applies the event e to a rollout and stores the result.
 func (tx *txn) moveRollout(p intent.Path, r intent.RolloutSpec, e waves.Event) error {
 	e.Revision, e.At = uint64(tx.revision), tx.at
 	reached := r.Progress.Reached
 	var err error
 	if r.Progress, err = r.Progress.After(e, &r.Strategy); err != nil {
-		return intent.Errorf(intent.Conflict, "rollout %s can't do this: %s", p.Name(), err)
+		return intent.Errorf(intent.Conflict, "this action is not allowed for rollout %s: %s", p.Name(), err)
 	}
 	if r.Progress.Reached > reached && tx.healthProblems != nil {
 		known := slices.Clone(r.KnownProblems)
@@ -264,8 +269,8 @@ func (tx *txn) putRollout(p intent.Path, r intent.RolloutSpec) {
 	tx.put(intent.PutOp(p, &r), tx.next.Get(p))
 }
 
-// carryRollouts resolves the active rollouts again that the command may affect. The command wins,
-// because it may be the repair of an outage: a rollout that no longer fits is superseded.
+// carryRollouts re-resolves the active rollouts that the command may affect. The command takes precedence,
+// because it may be fixing an outage, so a rollout that is no longer valid is superseded.
 func (tx *txn) carryRollouts(c Command) error {
 	changed := slices.DeleteFunc(state.ChangedPaths(tx.Changes()), func(p intent.Path) bool { return p.Kind() == intent.KindRollout })
 	if len(changed) == 0 {
@@ -283,24 +288,27 @@ func (tx *txn) carryRollouts(c Command) error {
 
 // affectedRollouts returns the active rollouts whose resolved change may depend on the changed objects.
 func (tx *txn) affectedRollouts(c Command, changed []intent.Path) []*intent.Object {
-	// The limits that a rollout writes depend on objects of its group whose own rules read nothing of the rollout.
+	// The access restrictions that a rollout writes depend on other objects in its group, whose own validation
+	// reads nothing from the rollout.
 	nearby := tx.next.RolloutsAt(changed...)
 	if c.Kind == Quarantine && !c.Quarantine.IsRelease {
 		return nearby // reading other rollouts would let them delay the quarantine
 	}
-	// The rules accept a cluster without reading the intents that conflict there, so its read set says too little.
+	// Validating a cluster does not read the intents that may conflict on it, so the read set is not
+	// sufficient.
 	writesCluster := slices.ContainsFunc(changed, func(p intent.Path) bool { return p.Kind() == intent.KindCluster })
 	return slices.DeleteFunc(tx.next.ActiveRollouts(), func(o *intent.Object) bool {
 		return !writesCluster && !slices.Contains(nearby, o) && !tx.next.MayDependOn(o)
 	})
 }
 
-// carryRollout updates the resolved change of a rollout, or returns why the command contradicts the rollout.
+// carryRollout updates a rollout's resolved change. It returns an error that explains why if the command
+// conflicts with the rollout.
 func (tx *txn) carryRollout(c Command, o *intent.Object, changed []intent.Path) error {
 	old := o.RolloutSpec()
 	isNew := tx.base.Get(o.Path) == nil
 	if i := slices.IndexFunc(changed, old.Writes); i >= 0 && c.Kind == Transact && !isNew { // as a side effect of an operation
-		return fmt.Errorf("both write the %s", document.Mention(changed[i]))
+		return fmt.Errorf("both change %s", document.Mention(changed[i]))
 	}
 	st := tx.Snapshot()
 	r, err := resolveRollout(st, o.Path, *old)
@@ -326,8 +334,8 @@ func (tx *txn) carryRollout(c Command, o *intent.Object, changed []intent.Path) 
 	return nil
 }
 
-// supersede ends a rollout that the command contradicts. It refuses the write of a tenant instead, if the
-// rollout changes other projects or clusters than the write does.
+// supersede ends a rollout that conflicts with the command. If the command is a tenant's write and the rollout
+// also changes other projects or clusters, it rejects the write instead.
 func (tx *txn) supersede(p intent.Path, r intent.RolloutSpec, c Command, contradiction error) error {
 	if c.Kind == Transact && c.Confined {
 		isWritten := map[intent.Path]bool{}
@@ -338,9 +346,9 @@ func (tx *txn) supersede(p intent.Path, r intent.RolloutSpec, c Command, contrad
 			return errTaken()
 		}
 	}
-	if _, isInvalid := errors.AsType[*intent.Error](contradiction); isInvalid && r.Confined { // it may name objects of another project
-		contradiction = errors.New("its change is no longer valid, and a dry run shows why")
+	if _, isInvalid := errors.AsType[*intent.Error](contradiction); isInvalid && r.Confined { // the error may name objects in another project
+		contradiction = errors.New("the rollout's change is no longer valid; use a dry run to see why")
 	}
-	reason := "a later write contradicts it: " + document.DescribeError(contradiction)
+	reason := "a later write conflicts with the rollout: " + document.DescribeError(contradiction)
 	return tx.moveRollout(p, r, waves.Event{Action: waves.Supersede, By: c.By, Reason: reason})
 }

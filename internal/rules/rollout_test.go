@@ -14,11 +14,11 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// randomRolloutCommand draws a plain write, the start of a rollout, or an action on an active one.
+// randomRolloutCommand draws a plain write, the start of a rollout, or an action on an active rollout.
 func randomRolloutCommand(t *rapid.T, s *state.State) write {
 	ops := rapid.Custom(func(t *rapid.T) intent.Op {
 		op := randomOp(t)
-		if rapid.Bool().Draw(t, "in a service") { // so that writes and rollouts often meet
+		if rapid.Bool().Draw(t, "in a service") { // so that writes and rollouts often overlap
 			below := rapid.SampledFrom([]string{"/K/x/A/ap", "/K/x", "", "/R/x", "/K/x/A/other", "/K/y", "/R/y"}).Draw(t, "below")
 			p := lengthen("G/web/T/t/I/" + rapid.SampledFrom([]string{"x", "x", "y"}).Draw(t, "service") + below)
 			op = putOp(p, randomSpec(t, p), nil)
@@ -43,7 +43,8 @@ func randomRolloutCommand(t *rapid.T, s *state.State) write {
 	return c
 }
 
-// TestRolloutDependsOnSelectedClusters checks a dependency that reaches the trees only through the cache of selections.
+// TestRolloutDependsOnSelectedClusters checks a dependency that is read only through the selection cache, and
+// not directly from the State's B-trees.
 func TestRolloutDependsOnSelectedClusters(t *testing.T) {
 	group := func(name, env string) []intent.Op {
 		placement := intent.Placement{App: "x", Selector: &intent.Selector{MatchLabels: map[string]string{env: "yes"}}}
@@ -75,7 +76,7 @@ func TestRolloutDependsOnSelectedClusters(t *testing.T) {
 	}
 }
 
-// checkResolved checks that each active rollout stores the change that its operations would have now.
+// checkResolved checks that each active rollout stores the change that its operations would produce against s.
 func checkResolved(t testingT, s *state.State) {
 	t.Helper()
 	for _, o := range s.ActiveRollouts() {
@@ -90,8 +91,8 @@ func checkResolved(t testingT, s *state.State) {
 	}
 }
 
-// TestRolloutKeepsClientLimited rolls out the deletion of a client's last ALLOW access point. Meanwhile the
-// client loses its own limit, so the rollout has to write one.
+// TestRolloutKeepsClientLimited rolls out the deletion of a client's last ALLOW access point. During the
+// rollout, the client's own access restriction is removed, so the rollout must write the restriction itself.
 func TestRolloutKeepsClientLimited(t *testing.T) {
 	p := lengthen("G/web/T/t/I/x/K/c")
 	client := func(access string) intent.Op { return putOp(p, &intent.ClientSpec{App: "c", Access: access}, nil) }

@@ -9,11 +9,11 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 )
 
-// A rollout is a write that takes time, so its author must be allowed to make it until its end. Otherwise
-// it is rolled back: a stop would leave some clusters with a change that nobody may make, and an end at
-// once would put clients ahead of their servers. No action leads from a rollback to the change again.
+// A rollout is a long-running write, so its author must remain authorized until it ends. Otherwise the rollout
+// is rolled back. Pausing it would leave some clusters with an unauthorized change, and ending it immediately
+// would update clients before their servers. No action can resume the change once a rollback has started.
 
-// setAuthor notes the author of a rollout, and the roles that must stay bound to the author.
+// setAuthor records a rollout's author and the roles that the author must keep.
 func setAuthor(r *intent.RolloutSpec, c Command) {
 	r.By, r.Confined = c.By, c.Confined
 	if c.Authorization == nil {
@@ -26,7 +26,7 @@ func setAuthor(r *intent.RolloutSpec, c Command) {
 			r.Required = append(r.Required, q)
 		}
 	}
-	if !r.Confined { // no project's grants have limited the change
+	if !r.Confined { // the change was not checked against any project's grants
 		r.Required = append(r.Required, intent.EditAllProjects)
 	}
 }
@@ -34,7 +34,7 @@ func setAuthor(r *intent.RolloutSpec, c Command) {
 // abortUnauthorizedRollouts rolls back the rollouts whose authors have lost a role.
 func (tx *txn) abortUnauthorizedRollouts(c Command) error {
 	if c.Kind == Quarantine {
-		return nil // it changes no role binding, and must not depend on the rollouts of tenants
+		return nil // a quarantine changes no role bindings, and must not depend on tenants' rollouts
 	}
 	for _, o := range tx.next.ActiveRollouts() {
 		r := o.RolloutSpec()
@@ -47,8 +47,8 @@ func (tx *txn) abortUnauthorizedRollouts(c Command) error {
 	return nil
 }
 
-// lostRole describes a role that the author of a rollout has lost, or returns "". The grants of a
-// project are about generated objects, so package clusters/rollout checks them.
+// lostRole describes a role that a rollout's author has lost, or returns "". Project grants apply to generated
+// objects, so package clusters/rollout checks them instead.
 func (tx *txn) lostRole(r *intent.RolloutSpec) string {
 	for _, q := range r.Required {
 		if !tx.next.HasRole(r.By, r.Groups, q) {

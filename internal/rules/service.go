@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// defaultAuthorization fills in the authorization of a service.
+// defaultAuthorization sets a service's authorization field to its default if the field is empty.
 func defaultAuthorization(o *intent.Object) {
 	in, ok := o.Spec.(*intent.ServiceSpec)
 	if !ok || in.Authorization != "" {
@@ -21,7 +21,7 @@ func defaultAuthorization(o *intent.Object) {
 	o.Spec = &filled
 }
 
-// checkAgreement refuses a service intent that contradicts another one of the same service.
+// checkAgreement rejects a service intent that conflicts with another intent for the same service.
 func (tx *txn) checkAgreement(in *intent.Object, v *field.Violations) {
 	for _, other := range tx.next.IntentsOfService(in) {
 		if other.Path != in.Path {
@@ -30,8 +30,8 @@ func (tx *txn) checkAgreement(in *intent.Object, v *field.Violations) {
 	}
 }
 
-// checkService requires that the service intent's global host belongs to its service alone, that
-// no other service intent of the service contradicts it, and that it has no new [Conflict].
+// checkService checks that a service intent's global name belongs only to its service, that it agrees with the
+// service's other intents, and that it has no new [state.Conflict].
 func (tx *txn) checkService(in *intent.Object) error {
 	if err := tx.checkPodLabels(in); err != nil {
 		return err
@@ -48,7 +48,7 @@ func (tx *txn) checkService(in *intent.Object) error {
 	}
 	at := v.In("spec").In(name)
 	if msg := field.CheckHost(host); msg != "" {
-		at.Add("the global name would be %s", msg)
+		at.Add("the resulting global name is invalid: %s", msg)
 	}
 	for other := range tx.next.ServicesOwningHost(host) {
 		if !tx.mayShareHost(in, tx.next.Get(other)) {
@@ -59,7 +59,7 @@ func (tx *txn) checkService(in *intent.Object) error {
 		at.Add("host %q is claimed by the ServiceEntry in %s", host, document.Mention(other))
 	}
 	for other := range tx.next.Lookup(state.ByRuleHost, host) {
-		at.Add("host %q has the DestinationRule in %s, and istiod would follow the older of two: move its settings to trafficPolicy, and delete it", host, document.Mention(other))
+		at.Add("host %q already has a DestinationRule in %s, and istiod would use only the older of the two rules: move its settings to trafficPolicy, and delete it", host, document.Mention(other))
 	}
 	for other := range tx.next.Lookup(state.ByExternalServiceHost, host) {
 		at.Add("host %q is declared as an external service by %s", host, document.Mention(other))
@@ -84,7 +84,7 @@ func (tx *txn) checkService(in *intent.Object) error {
 	return tx.checkRoutingRules(in)
 }
 
-// checkPodLabels requires labels for the pods of a service, because its policies select the pods by them.
+// checkPodLabels checks that a service has pod labels, which its policies use to select the pods.
 func (tx *txn) checkPodLabels(service *intent.Object) error {
 	if tx.next.PodLabels(service) != "" {
 		return nil
@@ -105,8 +105,8 @@ func (tx *txn) mayShareHost(a, b *intent.Object) bool {
 // each route for each port, so a small request could otherwise generate gigabytes.
 const maxServiceSize = 50_000
 
-// checkServiceSize rejects a service that exceeds [maxServiceSize]. The size does not depend on
-// clusters, so a service that was accepted once stays valid as the fleet grows.
+// checkServiceSize rejects a service that exceeds [maxServiceSize]. The size does not depend on clusters, so an
+// accepted service stays valid as the fleet grows.
 func (tx *txn) checkServiceSize(in *intent.Object) error {
 	var clients, routes int
 	ports := map[int]bool{}
@@ -135,10 +135,9 @@ func (tx *txn) checkServiceSize(in *intent.Object) error {
 		maxServiceSize, clients, len(ports), routes, size)
 }
 
-// checkKubernetesName refuses a global name that is the Kubernetes name of
-// another service. The clients' namespaces get a ServiceEntry for the global
-// name, which takes precedence over the Kubernetes service, so calls to that
-// service would arrive here.
+// checkKubernetesName rejects a global name that is another service's Kubernetes name. The clients' namespaces
+// receive a ServiceEntry for the global name, which takes precedence over the Kubernetes Service, so calls to
+// the other service would be routed to this one.
 func (tx *txn) checkKubernetesName(in *intent.Object, v *field.Violations) {
 	spec, namespace := in.ServiceSpec(), tx.next.Namespace(in.Path)
 	words := strings.SplitN(tx.next.Host(in), ".", 4)
@@ -155,18 +154,18 @@ func (tx *txn) checkKubernetesName(in *intent.Object, v *field.Violations) {
 	}
 	for other := range tx.next.Lookup(state.ByHost, spec.ServiceName+"."+namespace) {
 		if !tx.mayShareHost(in, tx.next.Get(other)) {
-			v.In("serviceName").Add("%s.%s, a Kubernetes name of the service, is the global name of %s", spec.ServiceName, namespace, document.Mention(other))
+			v.In("serviceName").Add("the service's Kubernetes name %s.%s is already the global name of %s", spec.ServiceName, namespace, document.Mention(other))
 		}
 	}
 }
 
-// checkScope refuses a split by cluster for a service whose calls stay in their cluster.
+// checkScope rejects a split by cluster for a service whose calls stay in the caller's cluster.
 func (tx *txn) checkScope(in *intent.Object) error {
 	if tx.next.Visibility(in).Scope() != intent.ScopeCluster {
 		return nil
 	}
 	if rule := tx.next.RuleSplittingByCluster(in); rule != "" {
-		return intent.Errorf(intent.Conflict, "the %s splits calls by cluster, and with scope cluster no call leaves its own: take the clusters out of the split, or widen the scope", document.Mention(rule))
+		return intent.Errorf(intent.Conflict, "%s splits calls by cluster, but with scope cluster calls never leave the caller's cluster: remove the clusters from the split, or widen the scope", document.Mention(rule))
 	}
 	return nil
 }

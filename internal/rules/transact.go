@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// transact applies the operations in order, then validates the result of all of
-// them together. diverted is the result of [divertedOps].
+// transact applies the operations in order, then validates their combined result. diverted is the result of
+// [divertedOps].
 func (tx *txn) transact(ops []intent.Op, diverted map[int]intent.Effect, r *Result) error {
 	for i, op := range ops {
 		o, effect, err := tx.applyOrDivert(op, diverted[i])
@@ -28,7 +28,7 @@ func (tx *txn) transact(ops []intent.Op, diverted map[int]intent.Effect, r *Resu
 	return tx.validateChanges(ops)
 }
 
-// withOp adds to an [intent.Error] which operation it is about.
+// withOp annotates an [intent.Error] with the index and path of the operation that caused it.
 func withOp(err error, i int, p intent.Path) error {
 	if e, ok := err.(*intent.Error); ok {
 		e.Op = i
@@ -37,8 +37,8 @@ func withOp(err error, i int, p intent.Path) error {
 	return err
 }
 
-// applyOrDivert is applyOp, unless the operation has an effect on a rollout alone. Its conditions
-// are about the stored object in both cases.
+// applyOrDivert is like applyOp, but does not apply an operation that affects only a rollout. In both cases,
+// preconditions are evaluated against the stored object.
 func (tx *txn) applyOrDivert(op intent.Op, diverted intent.Effect) (*intent.Object, intent.Effect, error) {
 	old := tx.next.Stored(op.Path)
 	if diverted == "" || old != nil && op.Method == intent.Create {
@@ -47,7 +47,7 @@ func (tx *txn) applyOrDivert(op intent.Op, diverted intent.Effect) (*intent.Obje
 	return old, diverted, cmp.Or(checkShape(op), checkConditions(op, old))
 }
 
-// applyOp applies one operation and returns the object after it.
+// applyOp applies one operation and returns the resulting object.
 func (tx *txn) applyOp(op intent.Op) (*intent.Object, intent.Effect, error) {
 	if err := checkShape(op); err != nil {
 		return nil, "", err
@@ -63,7 +63,7 @@ func (tx *txn) applyOp(op intent.Op) (*intent.Object, intent.Effect, error) {
 		return nil, intent.Deleted, tx.delete(op, old)
 	}
 	if old != nil && op.Method == intent.Create {
-		return nil, "", intent.Errorf(intent.Conflict, "the %s exists already: use PUT to replace it", op.Path.Kind().Noun())
+		return nil, "", intent.Errorf(intent.Conflict, "the %s already exists: use PUT to replace it", op.Path.Kind().Noun())
 	}
 	if err := tx.checkParent(op.Path); err != nil {
 		return nil, "", err
@@ -90,18 +90,20 @@ func (tx *txn) applyOp(op intent.Op) (*intent.Object, intent.Effect, error) {
 	return o, intent.Replaced, nil
 }
 
-// checkShape refuses operations that could not come from a decoded request. It
-// does not look at fields, which are validated when the request is decoded.
+// checkShape rejects operations that could not have come from a decoded request. It does not check fields,
+// which are validated when the request is decoded.
 func checkShape(op intent.Op) error {
 	p, kind, err := intent.ParsePath(string(op.Path))
 	if err != nil {
 		return err
 	}
 	if p != op.Path {
-		return intent.Errorf(intent.Malformed, "the path must be written %s", p)
+		return intent.Errorf(intent.Malformed, "the path must be in its canonical form, %s", p)
 	}
-	if kind == intent.KindRollout || kind == intent.KindFormerDomain || kind == intent.KindDrainingRoute && op.Method != intent.Delete {
-		return intent.Errorf(intent.Malformed, "a %s is written by the server only", kind.Noun())
+	isReadOnly := kind == intent.KindRollout || kind == intent.KindFormerDomain
+	isDeleteOnly := kind == intent.KindDrainingRoute
+	if isReadOnly || isDeleteOnly && op.Method != intent.Delete {
+		return intent.Errorf(intent.Malformed, "a %s can be written only by the hub", kind.Noun())
 	}
 	switch op.Method {
 	case intent.Delete:
@@ -111,7 +113,7 @@ func checkShape(op intent.Op) error {
 		return intent.Errorf(intent.Malformed, "method %q is not one of POST, PUT, DELETE", field.Clip(string(op.Method)))
 	}
 	if op.Object == nil || reflect.TypeOf(op.Object.Spec) != reflect.TypeOf(intent.NewSpec(kind)) || reflect.ValueOf(op.Object.Spec).IsNil() {
-		return intent.Errorf(intent.Malformed, "a %s needs an object, a whole %s", op.Method, kind.Noun())
+		return intent.Errorf(intent.Malformed, "a %s operation requires a complete %s object", op.Method, kind.Noun())
 	}
 	return nil
 }
@@ -134,28 +136,28 @@ func checkConditions(op intent.Op, old *intent.Object) error {
 	return intent.Errorf(intent.Precondition, "If-Match: the object is at resourceVersion %s: read it again and repeat the change", old.Metadata.ResourceVersion)
 }
 
-// checkParent requires that the object's parent exists.
+// checkParent checks that the object's parent exists.
 func (tx *txn) checkParent(p intent.Path) error {
 	if tx.next.IsInherited(p.Parent()) {
 		return inheritedError(p.Parent())
 	}
 	if parent := p.Parent(); parent != "" && tx.next.Get(parent) == nil {
 		if o := rolloutThatCreates(tx.base, parent); o != nil {
-			return intent.Errorf(intent.Conflict, "its parent, the %s, exists only in rollout %s: wait for it to end, or abort it", document.Mention(parent), o.Path.Name())
+			return intent.Errorf(intent.Conflict, "its parent, %s, exists only in rollout %s: wait for the rollout to end, or abort it", document.Mention(parent), o.Path.Name())
 		}
 	}
 	if group := p.Parent().Group(); group != "" && tx.next.Get(group) == nil {
-		return intent.Errorf(intent.NotFound, "the %s does not exist: create it first", document.Mention(group))
+		return intent.Errorf(intent.NotFound, "%s not found: create it first", document.Mention(group))
 	}
 	if parent := p.Parent(); parent != "" && tx.next.Get(parent) == nil {
-		return intent.Errorf(intent.Conflict, "its parent, the %s, does not exist: create it first", document.Mention(parent))
+		return intent.Errorf(intent.Conflict, "its parent, %s, does not exist: create it first", document.Mention(parent))
 	}
 	return nil
 }
 
 // inheritedError rejects a change to an object that a service inherits from its group.
 func inheritedError(p intent.Path) error {
-	return intent.Errorf(intent.Conflict, "the %s is inherited from the clients of its group: change the group, or give the service its own client of that name", document.Mention(p))
+	return intent.Errorf(intent.Conflict, "%s is inherited from its group's clients: change the group, or add a client with that name to the service", document.Mention(p))
 }
 
 // put stores the operation's object and fills in the read-only metadata. It
@@ -196,13 +198,14 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 }
 
 func sameUserMetadata(a, b intent.Metadata) bool {
-	return a.Name == b.Name && a.Description == b.Description &&
-		a.UserData1 == b.UserData1 && a.UserData2 == b.UserData2 && maps.Equal(a.Labels, b.Labels)
+	hasSameUserData := a.UserData1 == b.UserData1 && a.UserData2 == b.UserData2
+	hasSameText := a.Name == b.Name && a.Description == b.Description
+	return hasSameText && hasSameUserData && maps.Equal(a.Labels, b.Labels)
 }
 
-// delete removes an object, and with Cascade everything below it. Objects that Meshwright
-// itself has written don't prevent it: the results of generators go with their generator
-// and their cluster, and the agent record and the join requests go with their cluster.
+// delete removes an object and, with Cascade, its descendants. Objects written by Meshwright itself never block
+// a deletion: generator results are deleted with their generator or cluster, and the agent record and join
+// requests are deleted with their cluster.
 func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 	if tx.next.IsInherited(op.Path) {
 		return inheritedError(op.Path)
@@ -213,7 +216,7 @@ func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 	var below []*intent.Object
 	for o := range tx.next.Children(op.Path) {
 		if !op.Cascade && o.Kind() != intent.KindGeneratorResult {
-			return intent.Errorf(intent.Conflict, "it still has children, %s for one: delete them first, or all at once with --cascade or ?cascade=true", document.Mention(o.Path))
+			return intent.Errorf(intent.Conflict, "the object still has children, such as %s: delete them first, or delete everything with --cascade or ?cascade=true", document.Mention(firstWritten(tx.next, o.Path)))
 		}
 		below = append(below, o)
 	}
@@ -234,12 +237,11 @@ func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 	return nil
 }
 
-// maxChildren limits how many objects may be below one service or client. All of
-// them are generated anew when one changes, and together they are one object
-// for the proxies.
+// maxChildren limits the number of children of each kind under one parent. All children of a service or client
+// are regenerated when one of them changes, and they form a single object for the proxies.
 var maxChildren = map[intent.Kind]int{intent.KindClient: 1000, intent.KindAccessPoint: 200, intent.KindRoutingRule: 200, intent.KindGenerator: 32}
 
-// checkChildLimit refuses a new object when its parent has the maximum of its kind.
+// checkChildLimit rejects a new object if its parent already has the maximum number of children of that kind.
 func (tx *txn) checkChildLimit(p intent.Path) error {
 	most, bounded := maxChildren[p.Kind()]
 	if !bounded {
@@ -250,15 +252,15 @@ func (tx *txn) checkChildLimit(p intent.Path) error {
 		if n++; n == most {
 			where := "in the store"
 			if parent := p.Parent(); parent != "" {
-				where = "below the " + parent.Kind().Noun()
+				where = "in this " + parent.Kind().Noun()
 			}
-			return intent.Errorf(intent.Conflict, "%d objects of this kind are %s already, which is the limit", most, where)
+			return intent.Errorf(intent.Conflict, "the limit of %d objects of this kind %s has been reached", most, where)
 		}
 	}
 	return nil
 }
 
-// restoreState gives a new object the state that another store had.
+// restoreState applies state exported from another store to a new object.
 func (tx *txn) restoreState(o *intent.Object, saved *intent.ObjectState) {
 	if !saved.CreatedAt.IsZero() {
 		o.Metadata.CreatedAt = state.NormalizeTime(saved.CreatedAt)
@@ -267,4 +269,15 @@ func (tx *txn) restoreState(o *intent.Object, saved *intent.ObjectState) {
 	if saved.VirtualAddresses != nil {
 		tx.wantedVIPs[o.Path] = *saved.VirtualAddresses
 	}
+}
+
+// firstWritten returns p, unless p is a traffic group that the hub created implicitly. It then returns the first object
+// in that traffic group, if there is one, because users recognize only the objects that they have written.
+func firstWritten(st *state.State, p intent.Path) intent.Path {
+	if document.IsImplicit(p) {
+		for child := range st.Children(p) {
+			return child.Path
+		}
+	}
+	return p
 }

@@ -90,7 +90,7 @@ func TestChildLimit(t *testing.T) {
 	if err := put(serviceAt+"/clients/b/access-points/x", `{"action":"ALLOW"}`); err != nil {
 		t.Errorf("another client can't have an access point: %v", err)
 	}
-	want := "200 objects of this kind are below the client already, which is the limit"
+	want := "the limit of 200 objects of this kind in this client has been reached"
 	if err := put(serviceAt+"/clients/a/access-points/x", `{"action":"ALLOW"}`); err == nil || err.(*intent.Error).Detail != want || err.(*intent.Error).Kind != intent.Conflict {
 		t.Errorf("one access point more than the maximum: %v, want %s", err, want)
 	}

@@ -13,10 +13,11 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// WithClusterDefaults returns a copy of a cluster's record with its trust domain and the source of its mesh CA.
+// WithClusterDefaults returns a copy of a cluster record with defaults for its trust domain and mesh CA source.
 //
-// An update that omits these fields keeps their values. A new cluster gets a CA from the hub if the hub has an issuing CA,
-// and then its own trust domain. Otherwise somebody else sets up its Istio, so the record assumes Istio's default.
+// An update that omits these fields keeps their current values. If the hub has an issuing CA, a new cluster
+// defaults to a CA from the hub and a unique trust domain. Otherwise Istio is set up by someone else, so the
+// record assumes Istio's default trust domain.
 func WithClusterDefaults(st *state.State, cluster intent.Path, record *intent.Object) *intent.Object {
 	spec := *record.ClusterSpec()
 	var defaults intent.ClusterSpec
@@ -43,8 +44,9 @@ func WithClusterDefaults(st *state.State, cluster intent.Path, record *intent.Ob
 
 var separators = regexp.MustCompile(`[^a-z0-9]+`)
 
-// NewTrustDomain returns a trust domain for a cluster's name that is neither in use nor excluded, such as
-// shop-7.mesh.internal, or else shop-7-2.mesh.internal. Its first label is unique, because patterns compare only that label.
+// NewTrustDomain returns a trust domain, derived from the cluster name, that is neither in use nor excluded:
+// for example shop-7.mesh.internal, or shop-7-2.mesh.internal if that is taken. Its first label is unique,
+// because patterns compare only that label.
 func NewTrustDomain(st *state.State, name string) string {
 	const maxLength = 56 // leaves room for a number in a DNS label
 	label := separators.ReplaceAllString(strings.ToLower(name), "-")
@@ -58,8 +60,8 @@ func NewTrustDomain(st *state.State, name string) string {
 	return domain
 }
 
-// checkTrustDomain requires that a cluster with a CA from the hub can be told apart from all other clusters,
-// and that no cluster takes the trust domain of a stolen one.
+// checkTrustDomain checks that a cluster with a CA from the hub has a unique trust domain, and that no cluster
+// takes over a stolen cluster's trust domain.
 func (tx *txn) checkTrustDomain(o *intent.Object, spec *intent.ClusterSpec) error {
 	var v field.Violations
 	domain, hasHubCA := v.In("spec").In("trustDomain"), spec.MeshCA == intent.CAFromHub
@@ -67,7 +69,7 @@ func (tx *txn) checkTrustDomain(o *intent.Object, spec *intent.ClusterSpec) erro
 		v.In("spec").In("dataPlane").Add(intent.ZtunnelRejectsHubCA)
 	}
 	if hasHubCA && spec.TrustDomain == intent.IstioTrustDomain {
-		domain.Add("a cluster with a CA from the hub needs its own trust domain, such as %s. Other clusters refuse its running pods until these have the new trust domain: see docs/tasks/join-running-istio.md",
+		domain.Add("a cluster with a CA from the hub needs its own trust domain, such as %s. Other clusters will refuse calls from its running pods until those pods use the new trust domain: see docs/tasks/join-running-istio.md",
 			NewTrustDomain(tx.next, o.Path.Name()))
 	}
 	for other := range tx.next.Lookup(state.ByTrustDomain, spec.TrustDomain) {
@@ -75,15 +77,15 @@ func (tx *txn) checkTrustDomain(o *intent.Object, spec *intent.ClusterSpec) erro
 			continue
 		}
 		if hasHubCA || tx.next.Get(other).ClusterSpec().MeshCA == intent.CAFromHub {
-			domain.Add("cluster %s already has %q, and a cluster with a CA from the hub can't share its trust domain: omit the field, or choose another value", other.ClusterName(), spec.TrustDomain)
+			domain.Add("cluster %s already uses %q, and a cluster with a CA from the hub can't share its trust domain: omit the field, or choose another value", other.ShortClusterName(), spec.TrustDomain)
 		}
 		break // if several clusters share the trust domain, none has a CA from the hub
 	}
 	if stolen := tx.stolenDomain(spec.TrustDomain); stolen != nil && !o.IsQuarantined() {
 		domain.Add("%q belonged to the quarantined cluster %s, whose mesh CA may be valid until %s: omit the field, or choose another value",
-			spec.TrustDomain, stolen.Cluster.ClusterName(), stolen.ExpiresAt.Format(time.DateOnly))
+			spec.TrustDomain, stolen.Cluster.ShortClusterName(), stolen.ExpiresAt.Format(time.DateOnly))
 	}
-	return conflictError(&v, "the cluster can't have this trust domain or mesh CA")
+	return conflictError(&v, "the cluster can't use this trust domain or mesh CA")
 }
 
 // stolenDomain returns the record of a former trust domain whose stolen CA may still be valid, or nil.
@@ -94,8 +96,8 @@ func (tx *txn) stolenDomain(domain string) *intent.FormerDomainSpec {
 	return nil
 }
 
-// recordFormerDomains records the trust domains that the changes so far take from clusters. A pattern would
-// otherwise admit them.
+// recordFormerDomains records the trust domains that clusters have stopped using in this transaction. Otherwise
+// a trust domain pattern would continue to allow them.
 func (tx *txn) recordFormerDomains() {
 	hasRecorded := false
 	for _, c := range tx.Changes() {
@@ -104,13 +106,16 @@ func (tx *txn) recordFormerDomains() {
 		}
 		domain := c.Old.ClusterSpec().TrustDomain
 		keepsDomain := c.New != nil && c.New.ClusterSpec().TrustDomain == domain
-		if keepsDomain || domain == intent.IstioTrustDomain || tx.next.HasTrustDomain(domain) && !isStolenHubCA(c.Old) {
+		if keepsDomain || domain == intent.IstioTrustDomain {
+			continue
+		}
+		if tx.next.HasTrustDomain(domain) && !isStolenHubCA(c.Old) {
 			continue
 		}
 		former := intent.FormerDomainSpec{TrustDomain: domain, Cluster: c.Path, Since: tx.at, IsStolen: c.Old.IsQuarantined(), IsRetired: c.Old.IsRetired()}
 		former.ExpiresAt = tx.at.Add(meshca.Lifetime + 24*time.Hour)
 		if c.Old.ClusterSpec().MeshCA != intent.CAFromHub {
-			former.ExpiresAt = tx.at.AddDate(10, 0, 0) // the default of istiod and of Istio's tools
+			former.ExpiresAt = tx.at.AddDate(10, 0, 0) // the default CA lifetime in istiod and Istio's tools
 		}
 		if former.IsStolen {
 			tx.markEarlierDomainsStolen(c.Path)
@@ -143,7 +148,8 @@ func isStolenHubCA(record *intent.Object) bool {
 	return record.IsQuarantined() && record.ClusterSpec().MeshCA == intent.CAFromHub
 }
 
-// putFormerDomain stores a former trust domain. It never weakens an earlier record.
+// putFormerDomain stores a former trust domain. It never shortens an existing record's expiry or clears its
+// stolen flag.
 func (tx *txn) putFormerDomain(former intent.FormerDomainSpec) {
 	if known := tx.next.FormerDomain(former.TrustDomain); known != nil && known.ExpiresAt.After(former.ExpiresAt) {
 		former.Since, former.ExpiresAt = known.Since, known.ExpiresAt

@@ -16,7 +16,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// domainFleet is a store whose commands happen at a time that the test sets.
+// domainFleet is a store that applies commands at a time that the test controls.
 type domainFleet struct {
 	t     *testing.T
 	state *state.State
@@ -27,7 +27,7 @@ func newDomainFleet(t *testing.T) *domainFleet {
 	return &domainFleet{t, fleettest.NewMemoryStore().State(), time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)}
 }
 
-// run applies a command, whose error must contain wantError, or be nil if that is empty.
+// run applies c. The error must contain wantError, or be nil if wantError is empty.
 func (f *domainFleet) run(wantError string, c rules.Command) {
 	f.t.Helper()
 	c.At = f.now
@@ -89,11 +89,12 @@ func TestClusterDefaults(t *testing.T) {
 	f.put("", "d/twin", intent.ClusterSpec{TrustDomain: "pki.example", MeshCA: intent.CAFromCluster})
 	f.put("needs its own trust domain", "d/local", intent.ClusterSpec{TrustDomain: "cluster.local", MeshCA: intent.CAFromHub})
 	f.apply("", intent.PutOp(intent.AgentPath(intent.ClusterPath("a", "early")), &intent.AgentSpec{JoinTokens: []intent.JoinToken{{UsedBy: "key"}}}))
-	f.put("Other clusters refuse its running pods", "a/early", intent.ClusterSpec{MeshCA: intent.CAFromHub})
+	f.put("Other clusters will refuse calls from its running pods", "a/early", intent.ClusterSpec{MeshCA: intent.CAFromHub})
 	f.put("ztunnel rejects", "b/shop-7", intent.ClusterSpec{DataPlane: intent.Mixed})
 }
 
-// TestStolenDomainStaysExcluded tries each way in which a stolen trust domain could return before its CA has expired.
+// TestStolenDomainStaysExcluded tries each way in which a stolen trust domain could become trusted again before
+// its CA has expired.
 func TestStolenDomainStaysExcluded(t *testing.T) {
 	f, shop := newDomainFleet(t), intent.ClusterPath("a", "shop-7")
 	change := func(wantError string, q rules.QuarantineChange) {

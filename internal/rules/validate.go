@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// conflictError returns violations that depend on other objects as an [intent.Error], or nil if
-// there are none.
+// conflictError returns the violations in v as an [intent.Error] of kind [intent.Conflict], or nil if there are
+// none.
 func conflictError(v *field.Violations, detail string) error {
 	return intent.ErrorOf(intent.Conflict, v, detail)
 }
@@ -47,22 +47,20 @@ func (tx *txn) validateChanges(ops []intent.Op) error {
 	return nil
 }
 
-// affectedObjects maps the objects that have to be validated again to the
-// change that is the reason: a change of the object itself, of its group, or of
-// another intent.
+// affectedObjects maps each object that must be revalidated to the changed object that caused it: the object
+// itself, its group, or another intent.
 type affectedObjects map[intent.Path]intent.Path
 
-// add marks p as affected by a change of cause. A change of p itself takes
-// precedence, because then the error can point at the fields of the request.
+// add marks p as affected by a change to cause. A change to p itself takes precedence, because the error can
+// then point at fields in the request.
 func (a affectedObjects) add(p, cause intent.Path) {
 	if _, ok := a[p]; !ok || p == cause {
 		a[p] = cause
 	}
 }
 
-// attribute assigns an error about p to the operation that caused it. If that
-// operation is about another object, its body does not contain the fields in
-// question, so they become part of the error's detail.
+// attribute assigns an error about p to the operation that caused it. If that operation targets a different
+// object, its body does not contain the invalid fields, so the violations are folded into the error's detail.
 func (a affectedObjects) attribute(err error, ops []intent.Op, p intent.Path) error {
 	cause := a[p]
 	if e, ok := err.(*intent.Error); ok && cause != p {
@@ -112,14 +110,14 @@ func (tx *txn) validateChange(c state.Change, services, resources affectedObject
 	case *intent.ClientSpec:
 		if spec.Group != nil && spec.Group.Path().Project() == c.Path.Project() && tx.next.Get(spec.Group.Path()) == nil {
 			var v field.Violations
-			v.In("spec").In("group").Add("%s does not exist", document.Mention(spec.Group.Path()))
+			v.In("spec").In("group").Add("%s not found", document.Mention(spec.Group.Path()))
 			return conflictError(&v, "the client's group does not exist: create it first")
 		}
 		services.add(c.Path.Service(), c.Path)
 	case *intent.IstioResourceSpec:
 		var v field.Violations
 		tx.checkClusters(c.Path, v.In("spec").In("clusters").In("clusters"), spec.Clusters.Clusters)
-		if err := conflictError(&v, "it names a cluster that does not exist: register it first"); err != nil {
+		if err := conflictError(&v, "the Istio resource names a cluster that does not exist: register the cluster first"); err != nil {
 			return err
 		}
 		tx.addAffected(c.New, c.Path, services, resources)
@@ -127,14 +125,13 @@ func (tx *txn) validateChange(c state.Change, services, resources affectedObject
 		resources.add(c.Path, c.Path)
 	case *intent.GeneratorResultSpec:
 		if cluster := c.Path.ResultCluster(); tx.next.Get(cluster) == nil {
-			return intent.Errorf(intent.Conflict, "the %s does not exist", document.Mention(cluster))
+			return intent.Errorf(intent.Conflict, "%s not found", document.Mention(cluster))
 		}
 	}
 	return nil
 }
 
-// addAffected marks o, or everything below it, as affected by a change of
-// cause.
+// addAffected marks o, or its descendants, as affected by a change to cause.
 func (tx *txn) addAffected(o *intent.Object, cause intent.Path, services, resources affectedObjects) {
 	if o.Kind() == intent.KindIstioResource {
 		resources.add(o.Path, cause)
@@ -160,23 +157,24 @@ func (tx *txn) addAffected(o *intent.Object, cause intent.Path, services, resour
 	}
 }
 
-// checkClusters requires that the clusters which the object at p names exist.
+// checkClusters checks that the clusters named by the object at p exist.
 func (tx *txn) checkClusters(p intent.Path, v *field.Violations, refs []intent.ClusterRef) {
 	for i, r := range refs {
 		if r.ClusterLabel == "" && tx.isUnknownCluster(r.Path(), state.ByCluster, p) {
-			v.At(i).Add("cluster %s/%s does not exist", r.ClusterProvider, r.Cluster)
+			v.At(i).Add("cluster %s not found", r.Path().ShortClusterName())
 		}
 	}
 }
 
-// isUnknownCluster reports whether the object at p starts to name a cluster that does not exist. An
-// object may keep the name of a cluster that was deleted. class is the index of these references.
+// isUnknownCluster reports whether the object at p adds a reference to a cluster that does not exist. An object
+// may keep an existing reference to a deleted cluster. class is the index that tracks these references.
 func (tx *txn) isUnknownCluster(cluster intent.Path, class state.Index, p intent.Path) bool {
 	return tx.next.Get(cluster) == nil && !slices.Contains(slices.Collect(tx.base.Lookup(class, string(cluster))), p)
 }
 
-// checkUnreferenced refuses to delete an object that others refer to, except a cluster. A client of another project
-// does not count: while its group is missing, it is like a client whose app is placed nowhere.
+// checkUnreferenced rejects the deletion of an object that other objects refer to, unless it is a cluster.
+// References from clients in other projects are ignored: while its group is missing, such a client behaves as
+// if its app had no placement.
 func (tx *txn) checkUnreferenced(c state.Change) error {
 	if err := tx.checkRouteReferences(c.Path); err != nil {
 		return err
@@ -185,15 +183,15 @@ func (tx *txn) checkUnreferenced(c state.Change) error {
 	var reason string
 	switch c.Path.Kind() {
 	case intent.KindGroup:
-		class, reason = state.ByClientGroup, "has an app of this group as its client: delete that first"
+		class, reason = state.ByClientGroup, "refers to an app in this group: delete that client first"
 	case intent.KindLogicalCloud:
-		class, reason = state.ByLogicalCloud, "names this logical cloud: delete it first, or give it another one"
+		class, reason = state.ByLogicalCloud, "refers to this logical cloud: delete the group first, or move it to another logical cloud"
 	default:
 		return nil
 	}
 	for p := range tx.next.Lookup(class, string(c.Path)) {
 		if class != state.ByClientGroup || p.Project() == c.Path.Project() {
-			return intent.Errorf(intent.Conflict, "the %s %s", document.Mention(p), reason)
+			return intent.Errorf(intent.Conflict, "%s %s", document.Mention(p), reason)
 		}
 	}
 	return nil

@@ -10,8 +10,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// allocateVIPs releases the addresses of hosts that no longer need them, then allocates
-// addresses for new hosts. With an error it returns the object that got no address.
+// allocateVIPs releases the addresses of hosts that no longer need them, then allocates addresses for new
+// hosts. On error, it also returns the path of the object for which allocation failed.
 func (tx *txn) allocateVIPs() (intent.Path, error) {
 	paths := tx.pathsWithHosts()
 	for _, p := range paths {
@@ -60,8 +60,9 @@ func hostWithVIP(st *state.State, p intent.Path) string {
 	return ""
 }
 
-// shareVIPs counts the addresses of a new external service's host as allocated even if another external service has them already.
-// A rollout then reserves them, and keeps them if the other one, which may be another project's, is deleted.
+// shareVIPs marks the addresses of a new external service's host as allocated, even if another external service
+// already uses them. A rollout then reserves the addresses, and keeps them if the other external service, which
+// may be in another project, is deleted.
 func (tx *txn) shareVIPs() {
 	for _, c := range tx.Changes() {
 		if c.New == nil || c.Path.Kind() != intent.KindExternalService {
@@ -73,8 +74,8 @@ func (tx *txn) shareVIPs() {
 	}
 }
 
-// allocateWantedVIPs gives new hosts the addresses that their intents had in another store,
-// as far as they are free.
+// allocateWantedVIPs assigns new hosts the addresses that their intents had in another store, if those
+// addresses are free.
 func (tx *txn) allocateWantedVIPs() {
 	for _, p := range slices.Sorted(maps.Keys(tx.wantedVIPs)) {
 		host, vip := hostWithVIP(tx.next, p), tx.wantedVIPs[p]
@@ -96,13 +97,14 @@ func (tx *txn) setVIP(host string, vip intent.VIP) {
 	tx.SetVIP(host, vip)
 }
 
-// chooseVIP returns the addresses for a new host: those that a rollout has reserved, or the first free ones from
-// a hash of the host. Two stores with the same hosts therefore agree on their addresses, except after a collision.
+// chooseVIP returns the addresses for a new host: the addresses reserved by a rollout, or else the first free
+// addresses starting from a hash of the host. Two stores with the same hosts therefore assign the same
+// addresses, unless there is a collision.
 func (tx *txn) chooseVIP(host string) (intent.VIP, error) {
 	if vip, isReserved := tx.reservedVIP(host); isReserved {
 		return vip, nil
 	}
-	usable := state.VIPRangeSize(tx.next.Settings()) - 2 // without the network and broadcast addresses
+	usable := state.VIPRangeSize(tx.next.Settings()) - 2 // exclude the network and broadcast addresses
 	sum := sha256.Sum256([]byte(host))
 	first := binary.BigEndian.Uint32(sum[:]) % usable
 	for i := range usable {
@@ -110,10 +112,10 @@ func (tx *txn) chooseVIP(host string) (intent.VIP, error) {
 			return vip, nil
 		}
 	}
-	return intent.VIP{}, intent.Errorf(intent.Conflict, "no virtual address is left in %s: delete services or external services, or give the store a larger range", tx.next.Settings().VIPv4)
+	return intent.VIP{}, intent.Errorf(intent.Conflict, "no virtual address is left in %s: delete services or external services, or configure a larger range for the store", tx.next.Settings().VIPv4)
 }
 
-// reservedVIP returns the addresses that a host has on the clusters of a rollout.
+// reservedVIP returns the addresses that a rollout has reserved for host.
 func (tx *txn) reservedVIP(host string) (vip intent.VIP, isReserved bool) {
 	if vip, isReserved = tx.reservedVIPs[host]; isReserved {
 		return vip, true

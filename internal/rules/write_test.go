@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A write is a command, or a change of the settings.
+// A write is either a command or a settings change.
 type write struct {
 	Command
 	settings *intent.Settings
@@ -29,7 +29,7 @@ func (w write) apply(t testingT, s *state.State) (*state.State, Result, error) {
 	return w.applyLagging(t, s, s)
 }
 
-// applyLagging commits the write through a node that has only seen an earlier State.
+// applyLagging commits the write to latest through a lagging node that has only applied the earlier State seen.
 func (w write) applyLagging(t testingT, seen, latest *state.State) (*state.State, Result, error) {
 	t.Helper()
 	var d *Decision
@@ -46,8 +46,8 @@ func (w write) applyLagging(t testingT, seen, latest *state.State) (*state.State
 	return log.latest, d.Committed(applied), nil
 }
 
-// An encodingLog is a node that catches up at its first proposal or barrier. Package fleettest has a similar log, but
-// imports this package.
+// An encodingLog simulates a lagging node that catches up at its first proposal or barrier. Package fleettest
+// has a similar log, which can't be used here because fleettest imports this package.
 type encodingLog struct {
 	t            testingT
 	seen, latest *state.State
@@ -73,19 +73,19 @@ func (l *encodingLog) Propose(_ context.Context, o *state.Outcome) (state.Result
 	return result, err
 }
 
-// newStore returns the empty State of a store with an ID.
+// newStore returns the empty State of a store with the given ID.
 func newStore(id string) *state.State {
 	s, _, _ := state.New().Apply(&state.Outcome{StoreID: id}, time.Time{})
 	return s
 }
 
-// restoreOf returns the command that restores a backup of a State.
+// restoreOf returns the command that restores a backup of s.
 func restoreOf(t testingT, s *state.State) Command {
 	t.Helper()
 	return Command{Kind: Restore, At: time.Unix(50, 0), Backup: restore(t, s.ForBackup())}
 }
 
-// inAnotherStore returns a State with the same content on the first timeline of another store.
+// inAnotherStore returns a copy of s that is on the first timeline of the store with the given ID.
 func inAnotherStore(t testingT, s *state.State, id string) *state.State {
 	t.Helper()
 	records := slices.Collect(s.Records())

@@ -7,8 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Agent returns the agent record of a cluster. It is empty before the
-// first one can join.
+// Agent returns a cluster's agent record, or the zero value if the cluster has none.
 func (s *State) Agent(cluster intent.Path) intent.AgentSpec {
 	if o := s.Get(intent.AgentPath(cluster)); o != nil {
 		return *o.AgentSpec()
@@ -16,47 +15,49 @@ func (s *State) Agent(cluster intent.Path) intent.AgentSpec {
 	return intent.AgentSpec{}
 }
 
-// HasAgent reports whether the store has any trace of an agent of a cluster. A revocation alone is
-// none, because each quarantine makes one.
+// HasAgent reports whether the store has any record of an agent for the cluster. A revocation alone does not
+// count, because every quarantine creates one.
 func (s *State) HasAgent(cluster intent.Path) bool {
 	agent := s.Agent(cluster)
 	hasOnlyRevocation := !agent.CertificatesValidFrom.IsZero() && len(agent.JoinTokens) == 0 && agent.Accepted == intent.Acceptance{}
 	return s.AgentStatus(cluster).Report != nil || s.Get(intent.AgentPath(cluster)) != nil && !hasOnlyRevocation
 }
 
-// IsHeld reports whether the agent of a cluster has last reported that it holds back an update.
-func (s *State) IsHeld(cluster intent.Path) bool {
+// HasPausedUpdates reports whether the cluster's agent last reported that it has paused updates.
+func (s *State) HasPausedUpdates(cluster intent.Path) bool {
 	report := s.AgentStatus(cluster).Report
-	return report != nil && report.HeldBack != ""
+	return report != nil && report.PauseReason != ""
 }
 
-// HasJoinedAgent reports whether an agent of a cluster has joined, or has ever reported. Unlike for
-// [State.HasAgent], an unused join token does not count.
+// HasJoinedAgent reports whether an agent has joined or ever reported for the cluster. Unlike [State.HasAgent],
+// it ignores unused join tokens.
 func (s *State) HasJoinedAgent(cluster intent.Path) bool {
 	return s.AgentStatus(cluster).Report != nil ||
 		slices.ContainsFunc(s.Agent(cluster).JoinTokens, func(t intent.JoinToken) bool { return t.UsedBy != "" })
 }
 
-// AgentCertificatesValidFrom returns the time before which the agent authority must have
-// issued no certificate that is valid for a cluster. It is not earlier than the cluster
-// itself: the agents of a deleted cluster do not belong to a new one of the same name.
+// AgentCertificatesValidFrom returns the earliest issue time of a valid agent certificate for the cluster. It
+// is never earlier than the cluster's creation, so that a deleted cluster's agents are not valid for a new
+// cluster with the same name.
 func (s *State) AgentCertificatesValidFrom(cluster intent.Path) time.Time {
 	from := s.RevokedBefore(cluster)
 	if o := s.Get(cluster); o != nil && o.Metadata.CreatedAt.After(from) {
-		from = o.Metadata.CreatedAt.Truncate(time.Second) // certificates have no fractions of seconds
+		from = o.Metadata.CreatedAt.Truncate(time.Second) // certificate times have a resolution of one second
 	}
 	return from
 }
 
-// HasSameAgents reports whether nothing that decides about agents differs between two
-// versions of a State. It takes the same short time for any number of agents.
+// HasSameAgents reports whether s and other have the same agent records, agent CA, mesh CA and timeline. It
+// runs in constant time.
 func (s *State) HasSameAgents(other *State) bool {
-	return s.tree(intent.KindAgent) == other.tree(intent.KindAgent) && s.tree(intent.KindAgentCA) == other.tree(intent.KindAgentCA) &&
-		s.tree(intent.KindMeshCA) == other.tree(intent.KindMeshCA) && s.timeline.ID == other.timeline.ID
+	isSame := func(kind intent.Kind) bool { return s.tree(kind) == other.tree(kind) }
+	hasSameObjects := isSame(intent.KindAgent) && isSame(intent.KindAgentCA) && isSame(intent.KindMeshCA)
+	return hasSameObjects && s.timeline.ID == other.timeline.ID
 }
 
-// WithRevokedAgents returns the agent record of a cluster in which all agents that have joined until now are
-// revoked. They can't use their tokens or approvals to get another certificate. Unused tokens stay valid.
+// WithRevokedAgents returns a copy of the cluster's agent record in which all agents that have joined so far
+// are revoked. Those agents can't reuse their tokens or approvals to obtain another certificate. Unused tokens
+// stay valid.
 func (s *State) WithRevokedAgents(cluster intent.Path, now time.Time) intent.AgentSpec {
 	agent := s.Agent(cluster)
 	agent.CertificatesValidFrom, agent.JoinTokens = s.NextRevocation(cluster, now), slices.Clone(agent.JoinTokens)

@@ -7,8 +7,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// RoleBindings yields the role bindings of a user and its groups that are in force. A binding
-// that names several of them is yielded several times.
+// RoleBindings yields the role bindings in effect for a user and the user's groups. A binding that names
+// several of these subjects is yielded once for each.
 func (s *State) RoleBindings(user string, groups []string) iter.Seq[*intent.RoleBindingSpec] {
 	return func(yield func(*intent.RoleBindingSpec) bool) {
 		subjects := []intent.Subject{{User: user}}
@@ -17,7 +17,7 @@ func (s *State) RoleBindings(user string, groups []string) iter.Seq[*intent.Role
 		}
 		for _, subject := range subjects {
 			for p := range s.Lookup(BySubject, subjectKey(subject)) {
-				if b := s.Get(p).RoleBindingSpec(); s.IsInForce(b) && !yield(b) {
+				if b := s.Get(p).RoleBindingSpec(); s.IsInEffect(b) && !yield(b) {
 					return
 				}
 			}
@@ -25,12 +25,12 @@ func (s *State) RoleBindings(user string, groups []string) iter.Seq[*intent.Role
 	}
 }
 
-// IsInForce reports whether a role binding counts. One for a quarantined cluster does not.
-func (s *State) IsInForce(b *intent.RoleBindingSpec) bool {
+// IsInEffect reports whether a role binding is in effect. A binding for a quarantined or retired cluster is not.
+func (s *State) IsInEffect(b *intent.RoleBindingSpec) bool {
 	return b.Cluster == "" || !s.IsShutOut(intent.ParseClusterName(b.Cluster))
 }
 
-// subjectKey returns the index value of the subject. A user and a group may have the
+// subjectKey returns the index value for a subject. It has a prefix because a user and a group may have the
 // same name.
 func subjectKey(s intent.Subject) string {
 	if s.User != "" {
@@ -39,15 +39,14 @@ func subjectKey(s intent.Subject) string {
 	return "group/" + s.Group
 }
 
-// Authorization lists the roles that a write requires of its author. They are checked in each attempt of the write,
-// so a role that is revoked meanwhile no longer counts.
+// Authorization lists the roles that a write requires of its author. They are checked on every attempt of the
+// write, so revoking a role takes effect even during retries.
 type Authorization struct {
-	Groups   []string                 // of the author
+	Groups   []string                 // the author's groups
 	Required []intent.RoleRequirement // all of them must be met by role bindings
 }
 
-// HasRole reports whether the role bindings of a user and its groups meet a
-// requirement.
+// HasRole reports whether the role bindings of a user and the user's groups meet the requirement q.
 func (s *State) HasRole(user string, groups []string, q intent.RoleRequirement) bool {
 	if slices.Contains(q.Roles, intent.AnyRole) {
 		return true
@@ -60,11 +59,13 @@ func (s *State) HasRole(user string, groups []string, q intent.RoleRequirement) 
 	return false
 }
 
-// IsEdge reports whether a user, or one of its groups, is bound to the role edge for a cluster.
-func (s *State) IsEdge(user string, groups []string, cluster intent.Path) bool {
+// HasClusterRole reports whether a user, or one of the user's groups, has the cluster role for cluster.
+func (s *State) HasClusterRole(user string, groups []string, cluster intent.Path) bool {
 	if s.IsShutOut(cluster) {
 		return false
 	}
-	isBound := func(subject intent.Subject) bool { return s.has(ByEdge, cluster.ClusterName()+"/"+subjectKey(subject)) }
+	isBound := func(subject intent.Subject) bool {
+		return s.has(ByClusterRole, cluster.ClusterName()+"/"+subjectKey(subject))
+	}
 	return isBound(intent.Subject{User: user}) || slices.ContainsFunc(groups, func(g string) bool { return isBound(intent.Subject{Group: g}) })
 }

@@ -25,14 +25,14 @@ func (c Change) Effect() intent.Effect {
 	return intent.Replaced
 }
 
-// Transaction has all changes of one write.
+// Transaction holds all changes made by one write.
 type Transaction struct {
 	Revision    intent.Revision
 	Changes     []Change
 	TraceParent string // continues [Outcome.TraceParent]
 }
 
-// ChangesTo returns how the objects at some paths differ in another State, in path order.
+// ChangesTo returns the changes from s to next for the objects at paths, in path order.
 func (s *State) ChangesTo(next *State, paths []intent.Path) []Change {
 	return changesAt(s, next, slices.Compact(slices.Sorted(slices.Values(paths))))
 }

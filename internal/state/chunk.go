@@ -9,7 +9,7 @@ import (
 // The State keeps the chunks, and applies the outcome when the last one arrives.
 type Chunk struct {
 	ID     string    `json:"id"`     // random, and the same for all chunks of an outcome
-	Number int       `json:"number"` // counts from 0
+	Number int       `json:"number"` // zero-based
 	IsLast bool      `json:"last,omitempty"`
 	Data   []byte    `json:"data"`
 	At     time.Time `json:"at,omitzero"` // when the chunk was applied
@@ -18,12 +18,12 @@ type Chunk struct {
 // chunkTimeout is how long a State keeps a chunk whose outcome is incomplete.
 const chunkTimeout = 30 * time.Minute
 
-// applyChunk stores a chunk, or applies the outcome that it completes. The error is [ErrStale] if an
-// earlier chunk is missing.
+// applyChunk stores a chunk or, if it is the last chunk, applies the completed outcome. It returns [ErrStale]
+// if an earlier chunk is missing.
 func (s *State) applyChunk(c Chunk, at time.Time) (*State, Result, error) {
 	next, unchanged := s.withoutCaches(), Result{Revision: s.revision}
 	if !c.IsLast {
-		c.At = later(NormalizeTime(at), s.at) // chunks expire by the time of the State
+		c.At = later(NormalizeTime(at), s.at) // chunks expire according to the State's clock
 		next.chunks = append(slices.Clip(s.chunks), c)
 		return next, unchanged, nil
 	}
@@ -48,7 +48,7 @@ func (s *State) applyChunk(c Chunk, at time.Time) (*State, Result, error) {
 	return next.Apply(outcome, at)
 }
 
-// dropExpiredChunks frees the chunks of proposers that have given up, in a State that is being built.
+// dropExpiredChunks removes the chunks of abandoned proposals. s must still be under construction.
 func (s *State) dropExpiredChunks(now time.Time) {
 	isExpired := func(c Chunk) bool { return now.Sub(c.At) > chunkTimeout }
 	if slices.ContainsFunc(s.chunks, isExpired) {

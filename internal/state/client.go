@@ -14,8 +14,8 @@ func (s *State) ClientClusters(client *intent.Object) []intent.Path {
 	return s.ClustersOfApp(intent.ClientGroup(client), client.ClientSpec().App)
 }
 
-// ClientNamespaces returns the namespaces from which a client calls, in order:
-// those of its spec, or else the one of its app's group.
+// ClientNamespaces returns the sorted namespaces from which a client calls: the namespaces in its spec, or else
+// the namespace of its app's group.
 func (s *State) ClientNamespaces(client *intent.Object) []string {
 	if named := client.ClientSpec().Namespaces; len(named) > 0 {
 		return slices.Compact(slices.Sorted(slices.Values(named)))
@@ -33,7 +33,7 @@ func (s *State) IsOutsideClient(client *intent.Object) bool {
 	return len(spec.Namespaces) == 0 && len(spec.CIDRs) > 0 && len(s.ClientClusters(client)) == 0
 }
 
-// ClientsWithCIDRs returns the clients of a service whose CIDRs apply at ingress gateways, in path order.
+// ClientsWithCIDRs returns a service's clients whose CIDRs are enforced at ingress gateways, in path order.
 func (s *State) ClientsWithCIDRs(service intent.Path) (out []*intent.Object) {
 	for client := range s.List(intent.KindClient, service) {
 		if spec := client.ClientSpec(); len(spec.CIDRs) > 0 && !spec.Plaintext {
@@ -43,7 +43,7 @@ func (s *State) ClientsWithCIDRs(service intent.Path) (out []*intent.Object) {
 	return out
 }
 
-// HasPlaintextClient reports whether a client calls a service without a sidecar.
+// HasPlaintextClient reports whether the service has a client that calls without a sidecar.
 func (s *State) HasPlaintextClient(service intent.Path) bool {
 	for client := range s.List(intent.KindClient, service) {
 		if client.ClientSpec().Plaintext {
@@ -80,11 +80,13 @@ func (s *State) ClientsInNamespace(namespace string, cluster intent.Path) []*int
 	return out
 }
 
-// fewClients is the number of clients that cost less to read than the groups of a cluster.
+// fewClients is the number of clients up to which reading the clients is cheaper than reading a cluster's
+// groups.
 const fewClients = 256
 
-// clientsNaming returns the clients that name a namespace, at least those whose group is on a cluster.
-// It avoids reading the cluster's groups, of which other tenants may have thousands.
+// clientsNaming returns clients that list namespace in their spec. The result includes at least those whose
+// group is placed on cluster. When possible, it avoids reading the cluster's groups, because other tenants may
+// have thousands.
 func (s *State) clientsNaming(namespace string, cluster intent.Path) (paths []intent.Path) {
 	for p := range s.lookupPrefix(ByClientNamespace, namespace+"/") {
 		if paths = append(paths, p); len(paths) > fewClients {
@@ -101,8 +103,8 @@ func (s *State) clientsNaming(namespace string, cluster intent.Path) (paths []in
 	return paths
 }
 
-// CrossGroupClients yields the clients that are declared below another group's
-// service and whose app belongs to the given group.
+// CrossGroupClients yields the clients whose app belongs to group but that are declared on another group's
+// service.
 func (s *State) CrossGroupClients(group intent.Path) iter.Seq[intent.Path] {
 	return s.Lookup(ByClientGroup, string(group))
 }

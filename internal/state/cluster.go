@@ -5,9 +5,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// ClusterByAuthority returns the cluster whose istiod connects to a host name
-// or address of Meshwright, or "". It accepts every form that
-// [field.NormalizeAuthority] accepts.
+// ClusterByAuthority returns the cluster whose istiod connects to Meshwright at the given host name or address,
+// or "". authority may be in any form that [field.NormalizeAuthority] accepts.
 func (s *State) ClusterByAuthority(authority string) intent.Path {
 	for p := range s.Lookup(ByAuthority, field.NormalizeAuthority(authority)) {
 		return p

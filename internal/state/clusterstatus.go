@@ -7,8 +7,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// ClusterStatus returns the reports of a cluster, which the caller must not modify. It is empty
-// if the cluster is unknown or has never reported anything.
+// ClusterStatus returns a cluster's reports, which the caller must not modify. The result is empty if the
+// cluster is unknown or has never reported anything.
 //
 //go:noinline
 func (s *State) ClusterStatus(cluster intent.Path) intent.ClusterStatus {
@@ -16,7 +16,8 @@ func (s *State) ClusterStatus(cluster intent.Path) intent.ClusterStatus {
 	return status
 }
 
-// HasAcknowledgments reports whether a cluster has ever confirmed anything. For "" it reports whether any has.
+// HasAcknowledgments reports whether cluster has ever acknowledged or reported anything. If cluster is "", it
+// reports whether any cluster has.
 //
 //go:noinline
 func (s *State) HasAcknowledgments(cluster intent.Path) bool {
@@ -26,28 +27,29 @@ func (s *State) HasAcknowledgments(cluster intent.Path) bool {
 	return !s.ClusterStatus(cluster).IsEmpty()
 }
 
-// AgentStatus returns the last report of a cluster's agent, which is zero if there is none.
+// AgentStatus returns the last report from a cluster's agent, or the zero value if there is none.
 func (s *State) AgentStatus(cluster intent.Path) intent.AgentStatus {
 	return *cmp.Or(s.ClusterStatus(cluster).Agent, &intent.AgentStatus{})
 }
 
-// AcknowledgedSnapshot returns the last snapshot that all istiods of a cluster had, which is zero if there is none.
+// AcknowledgedSnapshot returns the last snapshot that all of a cluster's istiods had, or the zero value if
+// there is none.
 func (s *State) AcknowledgedSnapshot(cluster intent.Path) intent.Acknowledgment {
 	return *cmp.Or(s.ClusterStatus(cluster).Snapshot, &intent.Acknowledgment{})
 }
 
-// Facts returns the last report of a cluster's facts, which is zero if there is none.
+// Facts returns a cluster's last reported facts, or the zero value if there are none.
 func (s *State) Facts(cluster intent.Path) intent.FactsStatus {
 	return *cmp.Or(s.ClusterStatus(cluster).Facts, &intent.FactsStatus{})
 }
 
-// InstallerStatus returns the last report about a cluster's bundle, which is zero if there is none.
+// InstallerStatus returns the last report about a cluster's bundle, or the zero value if there is none.
 func (s *State) InstallerStatus(cluster intent.Path) intent.InstallerStatus {
 	return *cmp.Or(s.ClusterStatus(cluster).Installer, &intent.InstallerStatus{})
 }
 
-// updateStatus stores each report of an update unless a newer one is known. It ignores the reports of clusters
-// that were deleted or quarantined while the outcome was on its way.
+// updateStatus stores each report in update unless a newer report is already stored. It ignores reports from
+// clusters that were deleted, quarantined or retired while the outcome was in flight.
 func (tx *Txn) updateStatus(update intent.ClusterStatus) {
 	if record := tx.next.Get(update.Cluster); record == nil || record.IsShutOut() {
 		return
@@ -62,12 +64,12 @@ func (tx *Txn) updateStatus(update intent.ClusterStatus) {
 
 	if a := update.Agent; a != nil && (s.Agent == nil || a.At.After(s.Agent.At)) {
 		s.Agent = a
-		// A good report also confirms its snapshot, because the next report may be a bad one.
-		// No cluster can confirm a revision that the store has not reached.
+		// An exact report also acknowledges its snapshot. Record that separately, because the next report may
+		// not be exact. A cluster can't acknowledge a revision that the store has not reached.
 		if a.Report.IsExact() && tx.next.AcknowledgedSnapshot(s.Cluster).Revision < a.Revision && a.Revision <= tx.base.revision {
 			s.Snapshot = new(a.Acknowledgment)
 		}
-		// An agent's report about a bundle says nothing once the agent has lost its permissions.
+		// An agent's bundle report is obsolete once the agent has lost its permissions.
 		if a.Report != nil && a.Report.OnlyRelays && tx.next.InstallerStatus(s.Cluster).IsFromAgent {
 			s.Installer = nil
 		}
@@ -84,10 +86,10 @@ func (tx *Txn) updateStatus(update intent.ClusterStatus) {
 	writable(tx, &tx.next.statuses).Set(s.Cluster, s)
 }
 
-// supersedes reports whether a is newer than the known acknowledgment. An istiod that
-// reconnects to another node may be reported by both, in either order. The revision decides
-// which is newer; the nodes' clocks decide only within one revision,
-// and for a report without a revision, which is about a configuration that the hub does not know.
+// supersedes reports whether a is newer than the known acknowledgment. When an istiod reconnects to another
+// node, both nodes may report it, in either order, so the revision determines which report is newer. Timestamps
+// are compared only if the revisions are equal, or if a has no revision because it describes a configuration
+// that the hub does not recognize.
 func supersedes(a, known intent.Acknowledgment) bool {
 	if a.Revision != known.Revision && a.Revision > 0 {
 		return a.Revision > known.Revision
@@ -95,7 +97,8 @@ func supersedes(a, known intent.Acknowledgment) bool {
 	return a.At.After(known.At)
 }
 
-// supersedesInstaller is like supersedes, but the clocks also decide within one bundle, and for agents.
+// supersedesInstaller is like supersedes, but also compares timestamps if both reports are about the same
+// bundle or either comes from an agent.
 func supersedesInstaller(i, known *intent.InstallerStatus) bool {
 	if i.Version == known.Version || i.IsFromAgent || known.IsFromAgent {
 		return i.At.After(known.At)

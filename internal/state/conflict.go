@@ -9,31 +9,30 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Some intents conflict only on a cluster that receives both, such as two services with the same
-// external name. A write of an intent is rejected if it creates such a conflict. A write of a
-// cluster is accepted, and the newer intent is then left out on that cluster.
-// See docs/design/conflicts.md.
+// Some intents conflict only on a cluster that receives both, such as two services with the same external name.
+// Writing an intent is rejected if it creates such a conflict. Writing a cluster is accepted, and the newer
+// intent is then omitted on that cluster. See docs/design/conflicts.md.
 
-// A Part is the part of an intent that a conflict can leave out. Its value is for messages.
+// A Part is the part of an intent that can be omitted because of a conflict. Its value is used in messages.
 type Part string
 
-// The parts. None of them contains the authorization policies of a service.
+// Valid values of [Part]. None of them includes a service's authorization policies.
 const (
 	WholeIntent      Part = "this intent" // an external service or an Istio resource
 	ServicePart      Part = "the service, except its policies,"
 	ExposurePart     Part = "the external exposure"
 	RoutingPart      Part = "the routing"
-	JWTPart          Part = "the access with JWTs"
+	JWTPart          Part = "the JWT-based access"
 	SidecarScopePart Part = "the sidecar scope"
-	PolicyNamePart   Part = "the name" // of an Istio resource that protects pods, which is delivered under another name
+	PolicyNamePart   Part = "the name" // for an Istio resource that protects pods, which is delivered under another name instead
 )
 
-// A Conflict says that a part of an intent contradicts another intent on some clusters.
+// A Conflict records that part of an intent conflicts with another intent on some clusters.
 type Conflict struct {
 	Part     Part
-	Other    intent.Path   // "" if the intent contradicts the records of the clusters
+	Other    intent.Path   // "" if the intent conflicts with the cluster records
 	Clusters []intent.Path // in path order
-	IsLost   bool          // the part is left out on these clusters
+	IsLost   bool          // the part is omitted on these clusters
 
 	IsMigration bool // see [State.canMigrate]
 
@@ -45,19 +44,20 @@ func (c *Conflict) Field() string {
 	return strings.ReplaceAll(strings.TrimPrefix(c.Violations[0].Field, "/"), "/", ".")
 }
 
-// Conflicts returns the conflicts of an object of the State, which may be nil. Callers must not modify them.
+// Conflicts returns the conflicts of o, which must be an object in s or nil. Callers must not modify the
+// result.
 func (s *State) Conflicts(o *intent.Object) []Conflict {
 	if known, ok := s.conflicts.Load(o); ok {
 		return known.([]Conflict)
 	}
 	f := s.findConflicts(o)
-	if f.hasCompared { // most intents have no candidate, and are not worth the memory
+	if f.hasCompared { // most intents have no candidates for a conflict, and are not worth caching
 		s.conflicts.Store(o, f.found)
 	}
 	return f.found
 }
 
-// LostConflicts returns the conflicts because of which parts of an intent are left out on a cluster.
+// LostConflicts returns the conflicts that cause parts of the intent o to be omitted on cluster.
 func (s *State) LostConflicts(o *intent.Object, cluster intent.Path) (lost []Conflict) {
 	for _, c := range s.Conflicts(o) {
 		if c.IsLost && contains(c.Clusters, cluster) {
@@ -67,14 +67,14 @@ func (s *State) LostConflicts(o *intent.Object, cluster intent.Path) (lost []Con
 	return lost
 }
 
-// IsLeftOut reports whether a part of an intent is left out on a cluster.
+// IsLeftOut reports whether part of the intent o is omitted on cluster.
 func (s *State) IsLeftOut(o *intent.Object, part Part, cluster intent.Path) bool {
 	return slices.ContainsFunc(s.LostConflicts(o, cluster), func(c Conflict) bool {
 		return c.Part == part || c.Part == ServicePart && part == ExposurePart
 	})
 }
 
-// ClustersWithoutService returns the clusters on which the [ServicePart] of a service is left out, in path order.
+// ClustersWithoutService returns the clusters on which a service's [ServicePart] is omitted, in path order.
 func (s *State) ClustersWithoutService(service *intent.Object) (clusters []intent.Path) {
 	for _, c := range s.Conflicts(service) {
 		if c.IsLost && c.Part == ServicePart {
@@ -84,11 +84,12 @@ func (s *State) ClustersWithoutService(service *intent.Object) (clusters []inten
 	return clusters
 }
 
-// A conflictFinder collects the conflicts of one intent. Each kind of conflict must be found from both sides.
+// A conflictFinder collects the conflicts of one intent. Each kind of conflict must be detected from both
+// sides.
 type conflictFinder struct {
 	state       *State
 	own         *intent.Object
-	clusters    []intent.Path // of the intent
+	clusters    []intent.Path // the intent's clusters
 	found       []Conflict
 	hasCompared bool
 }
@@ -119,11 +120,11 @@ func (s *State) findConflicts(o *intent.Object) *conflictFinder {
 	return f
 }
 
-// A conflictCheck adds violations below the intent's spec if it finds a conflict. cluster is the
-// name of the first cluster that has both intents.
+// A conflictCheck adds violations under the intent's spec if it finds a conflict. cluster is the name of the
+// first cluster that receives both intents.
 type conflictCheck func(spec *field.Violations, cluster string)
 
-// compare runs a check if the intent and another one have a cluster in common.
+// compare runs check if the intent and other have a cluster in common.
 func (f *conflictFinder) compare(part Part, other *intent.Object, check conflictCheck) {
 	if other.Path == f.own.Path {
 		return
@@ -134,8 +135,8 @@ func (f *conflictFinder) compare(part Part, other *intent.Object, check conflict
 	f.compareOn(f.clusters, f.state.placedClusters(other), part, other, check)
 }
 
-// compareOn is like compare, for the given clusters of the two intents. other is nil for a conflict
-// with the records of the clusters.
+// compareOn is like compare, but takes the two intents' clusters as arguments. other is nil for a conflict with
+// the cluster records.
 func (f *conflictFinder) compareOn(ours, theirs []intent.Path, part Part, other *intent.Object, check conflictCheck) {
 	f.hasCompared = true
 	first := firstCommon(ours, theirs)
@@ -143,7 +144,7 @@ func (f *conflictFinder) compareOn(ours, theirs []intent.Path, part Part, other 
 		return
 	}
 	var v field.Violations
-	check(v.In("spec"), first.ClusterName())
+	check(v.In("spec"), first.ShortClusterName())
 	if len(v.All()) == 0 {
 		return
 	}
@@ -161,8 +162,8 @@ func (f *conflictFinder) compareOn(ours, theirs []intent.Path, part Part, other 
 	f.found = append(f.found, c)
 }
 
-// oldestOwner returns the object whose age counts for an intent in a conflict with another. The
-// service intents of a service keep or lose its name and its routing together.
+// oldestOwner returns the object whose age determines whether o wins a conflict with other. All intents for one
+// service win or lose its name and its routing together.
 func (s *State) oldestOwner(o, other *intent.Object, part Part) *intent.Object {
 	switch {
 	case part == ServicePart:

@@ -7,8 +7,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// DataPlane returns the data plane of a group's app on a cluster: that of its placement, or else of
-// the group, or else of the cluster.
+// DataPlane returns the data plane of a group's app on a cluster. The placement's setting takes precedence over
+// the group's, which takes precedence over the cluster's.
 func (s *State) DataPlane(group intent.Path, app string, cluster *intent.Object) intent.DataPlane {
 	if g := s.Get(group); g != nil {
 		spec := g.GroupSpec()
@@ -21,12 +21,12 @@ func (s *State) DataPlane(group intent.Path, app string, cluster *intent.Object)
 	return cmp.Or(cluster.ClusterSpec().DataPlane, intent.Sidecar)
 }
 
-// PlacementPlane is [State.DataPlane] for the app of a group's placement with an index.
+// PlacementPlane is like [State.DataPlane] for the app in the group's i-th placement.
 func PlacementPlane(group *intent.GroupSpec, i int, cluster *intent.Object) intent.DataPlane {
 	return cmp.Or(group.Placements[i].DataPlane, group.DataPlane, cluster.ClusterSpec().DataPlane, intent.Sidecar)
 }
 
-// MayUseAmbient reports, in constant time, whether any cluster or group says something of data planes.
+// MayUseAmbient reports, in constant time, whether any cluster or group specifies a data plane.
 func (s *State) MayUseAmbient() bool {
 	// Callers skip work only if the result is false, so only that result belongs in the read set.
 	found := false
@@ -40,7 +40,7 @@ func (s *State) MayUseAmbient() bool {
 	return found
 }
 
-// hasAmbientFields reports whether an object names a data plane.
+// hasAmbientFields reports whether o specifies a data plane.
 func hasAmbientFields(o *intent.Object) bool {
 	switch spec := o.Spec.(type) {
 	case *intent.ClusterSpec:

@@ -12,16 +12,16 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// DescribeClusters returns a short phrase for distinct clusters in path order. It names up to three, and
-// describes more by the labels that they have in common:
+// DescribeClusters returns a short description of clusters, which must be distinct and in path order. It names
+// up to three clusters, and describes larger sets by their common labels:
 //
-//	edge/a, edge/b
+//	shop-1, shop-2
 //	300 clusters with tier=shop
-//	298 clusters with tier=shop (not edge/shop-1, edge/shop-2)
+//	298 clusters with tier=shop (not shop-1, shop-2)
 //	75 clusters with tier=shop in region north
-//	40 of the 300 clusters with tier=shop (edge/shop-1 and others)
+//	40 of the 300 clusters with tier=shop (shop-1 and others)
 //
-// Lists without a common cluster have different phrases.
+// Disjoint lists always have different descriptions.
 func (s *State) DescribeClusters(clusters []intent.Path) string {
 	if len(clusters) <= response.MaxNamedClusters {
 		return clusterNames(clusters)
@@ -29,7 +29,7 @@ func (s *State) DescribeClusters(clusters []intent.Path) string {
 	selector, matching := s.narrowestSelector(s.commonLabels(clusters))
 	switch others := len(matching) - len(clusters); {
 	case selector == "":
-		return fmt.Sprintf("%d clusters (%s and others)", len(clusters), slices.MinFunc(clusters, natural.Compare).ClusterName())
+		return fmt.Sprintf("%d clusters (%s and others)", len(clusters), slices.MinFunc(clusters, natural.Compare).ShortClusterName())
 	case others == 0:
 		return fmt.Sprintf("%d clusters with %s", len(clusters), selector)
 	case others <= response.MaxNamedClusters:
@@ -39,11 +39,12 @@ func (s *State) DescribeClusters(clusters []intent.Path) string {
 	if regions := s.regionsOf(clusters, matching); regions != "" {
 		return fmt.Sprintf("%d clusters with %s in %s", len(clusters), selector, regions)
 	}
-	return fmt.Sprintf("%d of the %d clusters with %s (%s and others)", len(clusters), len(matching), selector, slices.MinFunc(clusters, natural.Compare).ClusterName())
+	return fmt.Sprintf("%d of the %d clusters with %s (%s and others)", len(clusters), len(matching), selector, slices.MinFunc(clusters, natural.Compare).ShortClusterName())
 }
 
-// NameClusters returns the names under which an answer lists equal clusters, which are in path order: their
-// own, or for more than [response.MaxNamedClusters] that of a group, which it adds to the answer's groups once.
+// NameClusters returns the names under which a response lists clusters that have identical results. clusters
+// must be in path order. Up to [response.MaxNamedClusters] clusters are listed by name. More are replaced by
+// the name of a cluster group, which is added to groups if it is not already there.
 func (s *State) NameClusters(groups *[]response.ClusterGroup, clusters []intent.Path) []string {
 	names := sortedNames(clusters)
 	if len(clusters) <= response.MaxNamedClusters {
@@ -61,7 +62,8 @@ func (s *State) NameClusters(groups *[]response.ClusterGroup, clusters []intent.
 	return []string{name}
 }
 
-// regionsOf names the few regions in which some clusters are all of those in a larger list, or returns "".
+// regionsOf describes clusters by region, if they are exactly the clusters from among that are in a few
+// regions. Otherwise it returns "".
 func (s *State) regionsOf(clusters, among []intent.Path) string {
 	var regions []string
 	for _, o := range s.RecordsOf(clusters) {
@@ -84,7 +86,7 @@ func (s *State) regionsOf(clusters, among []intent.Path) string {
 	return "region " + strings.Join(regions, " or ")
 }
 
-// commonLabels returns the labels that all the clusters have. A cluster that the State lacks has none.
+// commonLabels returns the labels that all the clusters have. A cluster that is not in s has no labels.
 func (s *State) commonLabels(clusters []intent.Path) map[string]string {
 	var common map[string]string
 	for i, o := range s.RecordsOf(clusters) {
@@ -105,8 +107,8 @@ func (s *State) commonLabels(clusters []intent.Path) map[string]string {
 	return common
 }
 
-// narrowestSelector returns a label selector for the clusters that have all the labels, and these
-// clusters. It leaves out labels that exclude no further cluster.
+// narrowestSelector returns a label selector for the clusters that have all of labels, and the matching
+// clusters. It omits labels that do not narrow the selection.
 func (s *State) narrowestSelector(labels map[string]string) (selector string, matching []intent.Path) {
 	having := map[string][]intent.Path{}
 	for key, value := range labels {
@@ -129,7 +131,9 @@ func (s *State) narrowestSelector(labels map[string]string) (selector string, ma
 	return strings.Join(terms, ","), matching
 }
 
-func clusterNames(clusters []intent.Path) string { return strings.Join(sortedNames(clusters), ", ") }
+func clusterNames(clusters []intent.Path) string {
+	return intent.FormatClusters(sortedNames(clusters)...)
+}
 
 // sortedNames returns the names of clusters in natural order.
 func sortedNames(clusters []intent.Path) []string {

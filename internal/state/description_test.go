@@ -8,7 +8,8 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// TestDescribeClusters has nine shops, of which the first five are in the north, and a data center in the north.
+// TestDescribeClusters uses a fleet of nine shops and one data center. The first five shops and the data center
+// are in the north.
 func TestDescribeClusters(t *testing.T) {
 	path := func(digit rune) intent.Path { return intent.ClusterPath("edge", fmt.Sprintf("c%c", digit)) }
 	m := fleettest.NewMemoryStore()
@@ -17,16 +18,16 @@ func TestDescribeClusters(t *testing.T) {
 		m.MustApply(t, fleettest.PutOp(t, path(digit), &intent.ClusterSpec{Region: []string{"west", "mid", "east"}[i%4%3]}, "tier", "shop", "area", []string{"north", "south"}[i/5]))
 	}
 	for digits, want := range map[string]string{
-		"019":       "edge/c0, edge/c1, edge/c9",
+		"019":       "c0, c1, c9",
 		"012345678": "9 clusters with tier=shop",
 		"5678":      "4 clusters with area=south",
 		"01234":     "5 clusters with area=north,tier=shop",
-		"0234578":   "7 clusters with tier=shop (not edge/c1, edge/c6)",
-		"0156":      "4 of the 9 clusters with tier=shop (edge/c0 and others)",
+		"0234578":   "7 clusters with tier=shop (not c1, c6)",
+		"0156":      "4 of the 9 clusters with tier=shop (c0 and others)",
 		"1256":      "4 clusters with tier=shop in region east or mid",
 		"03478":     "5 clusters with tier=shop in region west",
-		"0159":      "4 clusters (edge/c0 and others)",
-		"012x":      "4 clusters (edge/c0 and others)",
+		"0159":      "4 clusters (c0 and others)",
+		"012x":      "4 clusters (c0 and others)",
 	} {
 		var clusters []intent.Path
 		for _, digit := range digits {

@@ -11,9 +11,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// A draining route keeps routes at east-west gateways for callers whose clusters lack a write, see
-// [intent.DrainingRouteSpec]. The command that removes the routes makes it, and package
-// clusters/draining deletes it.
+// A draining route keeps routes available at east-west gateways for callers whose clusters have not received a
+// write yet; see [intent.DrainingRouteSpec]. It is created by the command that removes the routes, and deleted
+// by package clusters/draining.
 
 // PodsOf returns the pods of a service.
 func (s *State) PodsOf(service *intent.Object) intent.AppPods {
@@ -21,7 +21,7 @@ func (s *State) PodsOf(service *intent.Object) intent.AppPods {
 	return intent.AppPods{Group: service.Path.Group(), App: spec.App, Namespace: s.Namespace(service.Path), AppLabel: s.PodLabels(service)}
 }
 
-// ServicesOfPods returns the services of an app that select some pods, in path order.
+// ServicesOfPods returns the app's services that select pods, in path order.
 func (s *State) ServicesOfPods(pods intent.AppPods) (out []*intent.Object) {
 	for o := range s.objectsAt(s.Lookup(ByPodSelector, pods.Namespace+"/"+pods.AppLabel)) {
 		if o.Path.Group() == pods.Group && o.ServiceSpec().App == pods.App {
@@ -39,8 +39,8 @@ func (s *State) DrainingRoutes(service *intent.Object) []*intent.Object {
 	return slices.Collect(s.objectsAt(s.Lookup(ByRetainedPods, s.PodsOf(service).Key())))
 }
 
-// DrainingRoutesWithServer yields the draining routes that have a cluster among their servers. For the cluster "" it
-// yields all that have servers.
+// DrainingRoutesWithServer yields the draining routes that list cluster as a server. If cluster is "", it
+// yields all draining routes that have servers.
 func (s *State) DrainingRoutesWithServer(cluster intent.Path) iter.Seq[intent.Path] {
 	return s.Lookup(ByRetainedServer, string(cluster))
 }
@@ -60,7 +60,7 @@ func addDrainingRouteKeys(r *intent.DrainingRouteSpec, add func(Index, string)) 
 	}
 }
 
-// FormerServers returns the servers of a draining route on which its app no longer runs, in path order.
+// FormerServers returns the draining route's servers that no longer run its app, in path order.
 func (s *State) FormerServers(r *intent.DrainingRouteSpec) []intent.Path {
 	if len(r.Servers) == 0 || len(s.ServicesOfPods(r.Pods)) == 0 {
 		return nil
@@ -71,10 +71,11 @@ func (s *State) FormerServers(r *intent.DrainingRouteSpec) []intent.Path {
 	})
 }
 
-// hostIndexes are the classes of the index by which an intent gives a host a meaning.
+// hostIndexes are the indexes in which an intent claims a host.
 var hostIndexes = []Index{ByHost, ByGatewayHost, ByExternalServiceHost, ByEntryHost, ByRuleHost}
 
-// CanRetainHost reports whether a former [State.GatewayHost] of a service has no other meaning.
+// CanRetainHost reports whether host, a former [State.GatewayHost] of the service, is not claimed by anything
+// else.
 func (s *State) CanRetainHost(service *intent.Object, host string) bool {
 	if slices.ContainsFunc(hostIndexes, func(c Index) bool { return s.has(c, host) }) {
 		return false
@@ -91,7 +92,8 @@ func (s *State) CanRetainHost(service *intent.Object, host string) bool {
 	return true
 }
 
-// DrainingRoutesWithHostOf returns the draining routes for which an object may decide [State.CanRetainHost].
+// DrainingRoutesWithHostOf returns the draining routes for which o may affect the result of
+// [State.CanRetainHost].
 func (s *State) DrainingRoutesWithHostOf(o *intent.Object) (out []intent.Path) {
 	for _, key := range s.keysOf(o) {
 		if parts := strings.Split(key, "\x00"); Index(parts[0]) == ByRetainedHost || slices.Contains(hostIndexes, Index(parts[0])) {
@@ -101,8 +103,8 @@ func (s *State) DrainingRoutesWithHostOf(o *intent.Object) (out []intent.Path) {
 	return out
 }
 
-// DrainingRouteCallers returns the clusters that may use the routes of a draining route, in path order. They are
-// those of the current clients: nobody waits for a client that was revoked. Callers must not modify the list.
+// DrainingRouteCallers returns the clusters that may be using a draining route, in path order. Only current
+// clients count, so a revoked client never delays draining. Callers must not modify the result.
 func (s *State) DrainingRouteCallers(r *intent.DrainingRouteSpec) []intent.Path {
 	var lists [][]intent.Path
 	for _, svc := range s.ServicesOfPods(r.Pods) {
@@ -115,13 +117,13 @@ func (s *State) DrainingRouteCallers(r *intent.DrainingRouteSpec) []intent.Path 
 		for client := range s.List(intent.KindClient, svc.Path) {
 			selectors = append(selectors, s.clientPlacement(client))
 		}
-		if spec.ExternalSupport && visibility.scope != intent.ScopeDefault { // its ingress gateways call other clusters
+		if spec.ExternalSupport && visibility.scope != intent.ScopeDefault { // the service's ingress gateways call other clusters
 			selectors = append(selectors, visibility.servers)
 		}
 		for _, callers := range selectors {
 			if lists = append(lists, visibility.callersOfServers(callers, r)); hasOtherNames {
 				lists = append(lists, visibility.remoteCallers(callers))
-				for _, other := range s.DrainingRoutes(svc) { // their callers use the names, too
+				for _, other := range s.DrainingRoutes(svc) { // their callers also use the old names
 					lists = append(lists, visibility.callersOfServers(callers, other.DrainingRouteSpec()))
 				}
 			}
@@ -130,7 +132,7 @@ func (s *State) DrainingRouteCallers(r *intent.DrainingRouteSpec) []intent.Path 
 	return UniteClusters(lists...)
 }
 
-// remoteCallers returns the clusters of a selector that may reach an instance on another cluster.
+// remoteCallers returns the clusters selected by callers that may reach an instance in another cluster.
 func (r Visibility) remoteCallers(callers intent.ClusterSelector) []intent.Path {
 	switch {
 	case r.scope == intent.ScopeCluster || len(r.state.SelectClusters(r.servers)) == 0:
@@ -143,7 +145,8 @@ func (r Visibility) remoteCallers(callers intent.ClusterSelector) []intent.Path 
 	})
 }
 
-// callersOfServers returns the clusters of a selector that reach another cluster only by the servers of a draining route.
+// callersOfServers returns the clusters selected by callers that can reach another cluster only through the
+// servers of a draining route.
 func (r Visibility) callersOfServers(callers intent.ClusterSelector, route *intent.DrainingRouteSpec) []intent.Path {
 	byValue := map[string][]intent.Path{} // the value is "" unless the scope is shared
 	for _, server := range r.state.FormerServers(route) {
@@ -166,14 +169,14 @@ func (r Visibility) callersOfServers(callers intent.ClusterSelector, route *inte
 	return UniteClusters(lists...)
 }
 
-// isRetainedOn reports whether a draining route has a cluster among the servers of the service.
+// isRetainedOn reports whether any of the service's draining routes lists server.
 func (r Visibility) isRetainedOn(server intent.Path) bool {
 	return slices.ContainsFunc(r.state.DrainingRoutes(r.service), func(o *intent.Object) bool { return contains(o.DrainingRouteSpec().Servers, server) })
 }
 
-// retainedCallers returns the clusters of a client that have got an instance of their own, and may still
-// call that on a server. Only the default scope depends on where the instances are, and it is no boundary: a
-// stated scope holds at once.
+// retainedCallers returns the client's clusters that now have a local instance but may still be calling the
+// instance on server. This applies only to the default scope, which depends on where the instances are and is
+// not a boundary. An explicit scope takes effect immediately.
 func (r Visibility) retainedCallers(client *intent.Object, server intent.Path) (out []intent.Path) {
 	if r.scope != intent.ScopeDefault {
 		return nil
@@ -186,8 +189,9 @@ func (r Visibility) retainedCallers(client *intent.Object, server intent.Path) (
 	return out
 }
 
-// DrainingRouteWait returns the revision that the callers of a draining route must confirm, and the time at which it
-// ends without them. While its rollout is active it does not end, and the time is zero.
+// DrainingRouteWait returns the revision that a draining route's callers must acknowledge, and the time at
+// which the route expires even if they have not. While its rollout is active, the route does not expire, and
+// until is zero.
 func (s *State) DrainingRouteWait(o *intent.Object) (since intent.Revision, until time.Time) {
 	rollout := s.Get(o.DrainingRouteSpec().Rollout)
 	if IsActiveRollout(rollout) {
@@ -197,7 +201,7 @@ func (s *State) DrainingRouteWait(o *intent.Object) (since intent.Revision, unti
 	return last.Revision(), last.Metadata.UpdatedAt.Add(intent.DrainingRouteLimit)
 }
 
-// Successor returns a service intent that describes the service which one of an older State did, or nil.
+// Successor returns the intent in s that describes the same service as service did in old, or nil.
 func (s *State) Successor(old *State, service *intent.Object) *intent.Object {
 	for o := range s.objectsAt(s.Lookup(ByService, old.Namespace(service.Path)+"/"+service.ServiceSpec().ServiceName)) {
 		if intent.IsSameService(service, o) {

@@ -6,7 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// StateOf returns the state of an object.
+// StateOf returns the store-assigned state of o, for an export.
 func (s *State) StateOf(o *intent.Object) *intent.ObjectState {
 	state := intent.ObjectState{CreatedAt: o.Metadata.CreatedAt, QuarantinedAt: o.Metadata.QuarantinedAt, RetiredAt: o.Metadata.RetiredAt}
 	if vip := s.VIP(s.HostWithVIP(o)); vip.V4.IsValid() {
@@ -15,8 +15,8 @@ func (s *State) StateOf(o *intent.Object) *intent.ObjectState {
 	return &state
 }
 
-// Exported yields the objects that another store needs to generate the same: clusters, projects and
-// logical clouds, then each group with all that is below it, then the rest. Parents come before their children.
+// Exported yields the objects that another store needs to generate the same configuration: clusters, projects
+// and logical clouds, then each group with its descendants, then the rest. Parents come before their children.
 func (s *State) Exported() iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		for _, k := range []intent.Kind{intent.KindCluster, intent.KindProject, intent.KindLogicalCloud, intent.KindGroup, intent.KindRoleBinding, intent.KindGenerator, intent.KindAgentCA} {

@@ -15,9 +15,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// ExternalHost returns the host by which clients outside the mesh call a
-// service: its external name or else its global name. It returns "" if they
-// can't call it.
+// ExternalHost returns the host that clients outside the mesh use to call a service: its external name, or else
+// its global name. It returns "" if the service is not exposed.
 func (s *State) ExternalHost(service *intent.Object) string {
 	spec := service.ServiceSpec()
 	switch {
@@ -29,15 +28,13 @@ func (s *State) ExternalHost(service *intent.Object) string {
 	return s.Host(service)
 }
 
-// ServicesWithExternalHost yields the services that clients outside the mesh call by a
-// host, in path order.
+// ServicesWithExternalHost yields the services whose external host is host, in path order.
 func (s *State) ServicesWithExternalHost(host string) iter.Seq[*intent.Object] {
 	return s.objectsAt(s.Lookup(ByExternal, host))
 }
 
-// ServicesOfHost returns the services of a project among which gateways divide the requests
-// for a service's external host, and that service itself, in path order. It returns none
-// if the service exposes no HTTP port.
+// ServicesOfHost returns the services in the same project that share the service's external host by path,
+// including the service itself, in path order. It returns nil if the service exposes no HTTP port.
 func (s *State) ServicesOfHost(service *intent.Object) (out []*intent.Object) {
 	canDivide := dividesHostWith(service)
 	for other := range s.ServicesWithExternalHost(s.ExternalHost(service)) {
@@ -48,8 +45,9 @@ func (s *State) ServicesOfHost(service *intent.Object) (out []*intent.Object) {
 	return out
 }
 
-// dividesHostWith returns a function that reports whether a service and another with the same external host
-// may each have some of its paths. Pages of one host share cookies, so another project can't have any.
+// dividesHostWith returns a function that reports whether a and another service with the same external host may
+// split the host's paths between them. Both must be in the same project, because all pages on a host share
+// cookies.
 func dividesHostWith(a *intent.Object) func(b *intent.Object) bool {
 	one, project := a.ServiceSpec().HTTPExposure(), a.Path.Project()
 	return func(b *intent.Object) bool {
@@ -58,14 +56,14 @@ func dividesHostWith(a *intent.Object) func(b *intent.Object) bool {
 	}
 }
 
-// ServicesWithCertificateOf yields the services for which gateways serve HTTPS with the same
-// certificates as for a service, and that service itself, in path order.
+// ServicesWithCertificateOf yields the services that use the same HTTPS certificates at gateways as service,
+// including service itself, in path order.
 func (s *State) ServicesWithCertificateOf(service *intent.Object) iter.Seq[*intent.Object] {
 	return s.objectsAt(s.Lookup(ByCertificate, certificateKey(service.ServiceSpec())))
 }
 
-// certificateKey identifies the certificates with which gateways serve HTTPS for a service. It
-// is "" if they don't.
+// certificateKey identifies the certificates that gateways use to serve HTTPS for a service. It returns "" if
+// gateways don't serve HTTPS for the service.
 func certificateKey(spec *intent.ServiceSpec) string {
 	if e := spec.HTTPExposure(); e == nil || !e.IsTerminated() {
 		return ""
@@ -74,7 +72,7 @@ func certificateKey(spec *intent.ServiceSpec) string {
 	return fmt.Sprintf("%x", sha256.Sum256([]byte(strings.Join(text[:], "\x00"))))
 }
 
-// certificateText returns the certificates of a service without their key, for a comparison.
+// certificateText returns a service's certificates, without the private key, in comparable form.
 func certificateText(spec *intent.ServiceSpec) [3]string {
 	if c := spec.Certificates(); c != nil {
 		return [3]string{c.CredentialName, c.ServiceCertificate, c.CACertificate}
@@ -103,8 +101,8 @@ func (f *conflictFinder) findExposureConflicts() {
 	f.findTenantWildcards()
 }
 
-// findSameDNSName finds the service intents that publish the same external name, and may not share it. Within one
-// project, services can share a name by its paths, or if each has only plain TCP ports.
+// findSameDNSName finds other intents that publish the same external name and are not allowed to share it.
+// Services in one project can share a name if they use different paths, or if both expose only plain TCP ports.
 func (f *conflictFinder) findSameDNSName() {
 	host, spec := f.state.ExternalHost(f.own), f.own.ServiceSpec()
 	canDivide := dividesHostWith(f.own)
@@ -123,8 +121,9 @@ func exposesOnlyPlainTCP(spec *intent.ServiceSpec) bool {
 	return !slices.ContainsFunc(exposures, func(e intent.Exposure) bool { return e.IngressPort != intent.IngressServicePort })
 }
 
-// findTenantWildcards finds a wildcard of a project with tenants that covers a name of another project.
-// The wildcard would get the requests at the ports where the name is not exposed, and lose the others.
+// findTenantWildcards finds wildcards in projects with tenants that match a name in another project. Such a
+// wildcard would receive the name's requests on ports where the name is not exposed, and would not receive them
+// on the other ports.
 func (f *conflictFinder) findTenantWildcards() {
 	host := f.state.ExternalHost(f.own)
 	check := func(wildcard, other *intent.Object) {
@@ -148,7 +147,8 @@ func (f *conflictFinder) findTenantWildcards() {
 	}
 }
 
-// domainsAbove returns the domains whose wildcard covers a full host name. There is no wildcard of a top-level domain.
+// domainsAbove returns the domains whose wildcard matches the full host name host. It excludes top-level
+// domains, which can't have a wildcard.
 func domainsAbove(host string) (domains []string) {
 	for !strings.HasPrefix(host, "*") && strings.Count(host, ".") > 1 {
 		_, host, _ = strings.Cut(host, ".")
@@ -157,8 +157,8 @@ func domainsAbove(host string) (domains []string) {
 	return domains
 }
 
-// findNestedWildcards finds wildcards of which one covers the other. A gateway's server leaves out
-// the hosts that its wildcard covers, and the narrower wildcard would take their connections.
+// findNestedWildcards finds pairs of wildcards in which one contains the other. A gateway's server omits the
+// hosts that its wildcard matches, so the narrower wildcard would take over their connections.
 func (f *conflictFinder) findNestedWildcards() {
 	host := f.state.ExternalHost(f.own)
 	if !strings.HasPrefix(host, "*") {
@@ -170,7 +170,7 @@ func (f *conflictFinder) findNestedWildcards() {
 			continue
 		}
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
-			v.In("externalName").Add("%q overlaps %q of %s on cluster %s: give one of them a full host name", host, theirs, document.Mention(other.Path), cluster)
+			v.In("externalName").Add("%q overlaps %q of %s on cluster %s: use a full host name for one of them", host, theirs, document.Mention(other.Path), cluster)
 		})
 	}
 }
@@ -188,30 +188,30 @@ func (f *conflictFinder) findSameExternalName(e *intent.Exposure) {
 		isDivided := isDivisible && spec.PathPrefix() != theirs.PathPrefix()
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
 			claimed := func(port intent.IngressPort, remedy string) {
-				v.In("externalName").Add("%q at the %s port of the ingress gateways of cluster %s is claimed by %s: %s", host, port, cluster, document.Mention(other.Path), remedy)
+				v.In("externalName").Add("%q is already claimed on the %s port of the ingress gateways in cluster %s by %s: %s", host, port, cluster, document.Mention(other.Path), remedy)
 			}
 			isHTTP := e.Port.Protocol.IsHTTP()
 			switch {
 			case isSameService && f.state.HasSameExposure(f.own, other, e):
 			case isDivided && isHTTP:
 				if certificateText(spec) != certificateText(theirs) || spec.RedirectsToHTTPS() != theirs.RedirectsToHTTPS() {
-					v.In("external").Add("%s has other paths of %q on cluster %s: give the same externalCerts and httpsRedirect", document.Mention(other.Path), host, cluster)
+					v.In("external").Add("%s serves other paths of %q on cluster %s: use the same externalCerts and httpsRedirect", document.Mention(other.Path), host, cluster)
 				}
 			case isHTTP && isDivisible:
 				claimed(e.IngressPort, "choose another externalName or external.pathPrefix")
 			case usesPort(theirs, e.IngressPort):
 				claimed(e.IngressPort, "choose another externalName")
 			case isHTTP && spec.RedirectsToHTTPS() && usesPort(theirs, intent.IngressHTTP):
-				claimed(intent.IngressHTTP, "choose another externalName, or leave external.httpsRedirect out")
+				claimed(intent.IngressHTTP, "choose another externalName, or omit external.httpsRedirect")
 			case f.own.Path.Project() != other.Path.Project() && (usesPort(theirs, intent.IngressHTTP) || usesPort(theirs, intent.IngressHTTPS)):
 				// A browser tries the HTTP port of an HTTPS site first, and sends the site's cookies there.
-				v.In("externalName").Add("%q on cluster %s is claimed by %s, and a name belongs to one project at all ports: choose another externalName", host, cluster, document.Mention(other.Path))
+				v.In("externalName").Add("%q on cluster %s is claimed by %s, and a name can belong to only one project across all ports: choose another externalName", host, cluster, document.Mention(other.Path))
 			}
 		})
 	}
 }
 
-// usesPort reports whether gateways answer for a service's external host at one of their ports.
+// usesPort reports whether gateways serve the service's external host on the given port.
 func usesPort(spec *intent.ServiceSpec, port intent.IngressPort) bool {
 	exposures, _ := spec.Exposures()
 	return port == intent.IngressHTTP && spec.RedirectsToHTTPS() ||
@@ -231,9 +231,9 @@ func (f *conflictFinder) findSameExternalPort(e *intent.Exposure) {
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
 			switch {
 			case !intent.IsSameService(f.own, other):
-				at(v).Add("port %d of the ingress gateways of cluster %s is claimed by %s, and nothing tells plain connections apart: choose another port, or give externalCerts", port, cluster, document.Mention(other.Path))
+				at(v).Add("port %d of the ingress gateways in cluster %s is already claimed by %s, and plain TCP connections can't be distinguished: choose another port, or specify externalCerts", port, cluster, document.Mention(other.Path))
 			case !f.state.HasSameExposure(f.own, other, e):
-				at(v).Add("port %d of the same service is exposed by %s, too: give the same externalName and externalCerts there and here, because nothing tells plain connections apart", port, document.Mention(other.Path))
+				at(v).Add("port %d of the same service is also exposed by %s: use the same externalName and externalCerts in both, because plain TCP connections can't be distinguished", port, document.Mention(other.Path))
 			}
 		})
 	}
@@ -249,11 +249,11 @@ func (f *conflictFinder) findSameExternalPort(e *intent.Exposure) {
 		}
 	}
 	f.compareOn(clusters, clusters, ExposurePart, nil, func(v *field.Violations, cluster string) {
-		at(v).Add("port %d is the %s port of gateway %s of cluster %s: choose another port, or give externalCerts", port, purposeOfPort(first, port), first.Name, cluster)
+		at(v).Add("port %d is the %s port of gateway %s in cluster %s: choose another port, or specify externalCerts", port, purposeOfPort(first, port), first.Name, cluster)
 	})
 }
 
-// purposeOfPort returns the name of the gateway's own port with that number, or "".
+// purposeOfPort returns "http", "https" or "tls" if port is one of the gateway's own ports, and "" otherwise.
 func purposeOfPort(g *intent.Gateway, port int) string {
 	if g.Ports == nil {
 		return ""
@@ -269,11 +269,11 @@ func purposeOfPort(g *intent.Gateway, port int) string {
 	return ""
 }
 
-// findSameZone checks that another service intent does not publish the same external name in the same
-// DNS zone from another cluster. Callers of one service could then reach the other. All zones of a
-// provider that contain the name count as the same.
+// findSameZone checks that other does not publish the same external name in the same DNS zone from a different
+// cluster. Otherwise callers of one service could reach the other. All of a provider's zones that contain the
+// name are treated as the same zone.
 func (f *conflictFinder) findSameZone(host string, other *intent.Object) {
-	publishers := map[string][]intent.Path{} // the clusters of the other service, by DNS provider
+	publishers := map[string][]intent.Path{} // the other service's clusters, keyed by DNS provider
 	for _, theirs := range f.state.ServerClusters(other) {
 		if zone := f.state.publishedZone(theirs, host); zone != nil {
 			publishers[zone.Provider] = append(publishers[zone.Provider], theirs)
@@ -298,7 +298,7 @@ func (f *conflictFinder) findSameZone(host string, other *intent.Object) {
 		}
 	}
 	f.compareOn(clusters, clusters, ExposurePart, other, func(v *field.Violations, cluster string) {
-		v.In("externalName").Add("%q is published by %s, on cluster %s, in the DNS zone of cluster %s: choose another externalName", host, document.Mention(other.Path), first.ClusterName(), cluster)
+		v.In("externalName").Add("%q is already published by %s from cluster %s, in the same DNS zone that cluster %s uses: choose another externalName", host, document.Mention(other.Path), first.ShortClusterName(), cluster)
 	})
 }
 
@@ -315,8 +315,8 @@ func (s *State) publishedZone(cluster intent.Path, host string) *intent.DNSZone 
 	return record.DNS
 }
 
-// HasSameExposure reports whether two service intents of one service expose the same port of it
-// to callers outside the mesh, in the same way.
+// HasSameExposure reports whether a and b, two intents for one service, expose the port of e to callers outside
+// the mesh in the same way.
 func (s *State) HasSameExposure(a, b *intent.Object, e *intent.Exposure) bool {
 	one, other := a.ServiceSpec(), b.ServiceSpec()
 	if e.Port.Protocol.IsHTTP() && (one.PathPrefix() != other.PathPrefix() || one.RedirectsToHTTPS() != other.RedirectsToHTTPS()) {

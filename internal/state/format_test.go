@@ -6,8 +6,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// TestUpgrade checks that a store's format only grows, even across snapshots,
-// and that an upgrade makes no revision.
+// TestUpgrade checks that a store's format version never decreases, even across snapshots, and that an upgrade
+// does not create a revision.
 func TestUpgrade(t *testing.T) {
 	s := Initial()
 	for _, step := range []struct{ to, want intent.Format }{{0, OldestFormat}, {OldestFormat, OldestFormat}, {100, 100}, {99, 100}, {107, 107}} {

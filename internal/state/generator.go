@@ -8,8 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// GeneratorResults yields the results of all generators for a cluster, in the order of
-// their names.
+// GeneratorResults yields all generators' results for a cluster, ordered by generator name.
 func (s *State) GeneratorResults(cluster intent.Path) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		for g := range s.List(intent.KindGenerator, "") {
@@ -20,15 +19,15 @@ func (s *State) GeneratorResults(cluster intent.Path) iter.Seq[*intent.Object] {
 	}
 }
 
-// precedes reports whether objects that two generators give belong to the first one.
+// precedes reports whether generator a takes precedence over generator b when both supply the same object.
 func (s *State) precedes(a, b intent.Path) bool {
 	first, second := s.Get(a).GeneratorSpec().Priority, s.Get(b).GeneratorSpec().Priority
 	return first < second || first == second && a < b
 }
 
-// OwnerOf returns the intent or generator to which an object of a generator's result
-// belongs on the result's cluster, or "" if the generator may have it. The rules are those
-// for Istio resources, except that a generator never stands in the way of an intent.
+// OwnerOf returns the intent or other generator that owns o, an object in a generator's result, on the result's
+// cluster. It returns "" if the result's own generator may supply the object. The rules are the same as for
+// Istio resources, except that a generator never blocks an intent.
 func (s *State) OwnerOf(result *intent.Object, o *intent.KubernetesObject) intent.Path {
 	namespace, cluster := o.Metadata.Namespace, result.Path.ResultCluster()
 	for other := range s.Lookup(ByIstioResource, o.Key(namespace)) {
@@ -69,8 +68,7 @@ func (s *State) OwnerOf(result *intent.Object, o *intent.KubernetesObject) inten
 	return ""
 }
 
-// hasRoutesIn reports whether the routing rules of a service lead calls from a namespace
-// on a cluster.
+// hasRoutesIn reports whether the service's routes apply to calls from namespace on cluster.
 func (s *State) hasRoutesIn(service *intent.Object, namespace string, cluster intent.Path) bool {
 	if !s.isRouted(service) {
 		return false
@@ -79,8 +77,8 @@ func (s *State) hasRoutesIn(service *intent.Object, namespace string, cluster in
 	return namespaces[namespace] && slices.Contains(clusters, cluster)
 }
 
-// addGeneratedKeys adds the keys of everything in a generator's result that may belong to
-// an intent or to another generator.
+// addGeneratedKeys adds index keys for everything in a generator's result that an intent or another generator
+// may own.
 func addGeneratedKeys(r *intent.GeneratorResultSpec, add func(Index, string)) {
 	for i := range r.Objects {
 		o := &r.Objects[i].Resource
@@ -99,8 +97,8 @@ func addGeneratedKeys(r *intent.GeneratorResultSpec, add func(Index, string)) {
 
 func sidecarKey(namespace string) string { return "sidecar/" + namespace }
 
-// ResultsCompetingWith yields the results of generators with something that may belong to an
-// intent or to another generator's result.
+// ResultsCompetingWith yields the generator results that contain something that o, an intent or another
+// generator's result, may own.
 func (s *State) ResultsCompetingWith(o *intent.Object) iter.Seq[intent.Path] {
 	var keys []string
 	switch spec := o.Spec.(type) {

@@ -8,8 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Namespace returns the namespace of the group that p is, or that p is below.
-// It returns "" when there is none.
+// Namespace returns the namespace of the group that is or contains p. It returns "" if there is no such group.
 func (s *State) Namespace(p intent.Path) string {
 	if g := s.Get(p.Group()); g != nil {
 		return g.GroupSpec().Namespace
@@ -17,8 +16,8 @@ func (s *State) Namespace(p intent.Path) string {
 	return ""
 }
 
-// PodLabels returns the labels of the pods of a service or a client, in the form of [intent.FormatLabels]:
-// its appLabel, or else the labels of its app. Only a client can be stored without labels.
+// PodLabels returns the pod labels of a service or client, in the form of [intent.FormatLabels]: its appLabel,
+// or else its app's labels. Only a client can be stored without labels.
 func (s *State) PodLabels(o *intent.Object) string {
 	switch spec := o.Spec.(type) {
 	case *intent.ServiceSpec:
@@ -29,7 +28,7 @@ func (s *State) PodLabels(o *intent.Object) string {
 	return ""
 }
 
-// AppLabels returns the labels that a group states for an app, in the form of [intent.FormatLabels], or "".
+// AppLabels returns the labels that a group specifies for an app, in the form of [intent.FormatLabels], or "".
 func (s *State) AppLabels(group intent.Path, app string) string {
 	if g := s.Get(group); g != nil {
 		return intent.FormatLabels(g.GroupSpec().AppLabels[app])
@@ -37,8 +36,7 @@ func (s *State) AppLabels(group intent.Path, app string) string {
 	return ""
 }
 
-// GroupsInNamespace returns the groups with a namespace whose apps run on a
-// cluster, in path order.
+// GroupsInNamespace returns the groups in namespace whose apps run on cluster, in path order.
 func (s *State) GroupsInNamespace(namespace string, cluster intent.Path) []*intent.Object {
 	c := s.Get(cluster)
 	if c == nil {
@@ -58,8 +56,9 @@ func (s *State) GroupsInNamespace(namespace string, cluster intent.Path) []*inte
 	return out
 }
 
-// NamespaceOwner returns the first of the [State.GroupsInNamespace], to which the Namespace belongs, or "". It
-// does not list the others, because each of them asks.
+// NamespaceOwner returns the group that owns the Namespace object, which is the first of
+// [State.GroupsInNamespace], or "". It avoids listing the other groups, because it is called once for each of
+// them.
 func (s *State) NamespaceOwner(namespace string, cluster intent.Path) (owner intent.Path) {
 	c := s.Get(cluster)
 	if c == nil {
@@ -79,7 +78,7 @@ func (s *State) NamespaceOwner(namespace string, cluster intent.Path) (owner int
 	return owner
 }
 
-// GroupsWithNamespace yields the groups with a namespace that choose any cluster, each once.
+// GroupsWithNamespace yields each group in namespace that selects any cluster, without duplicates.
 func (s *State) GroupsWithNamespace(namespace string) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		seen := map[intent.Path]bool{}
@@ -94,16 +93,16 @@ func (s *State) GroupsWithNamespace(namespace string) iter.Seq[*intent.Object] {
 	}
 }
 
-// SidecarScopeGroups yields the groups with a namespace that have sidecarScope, in path order.
+// SidecarScopeGroups yields the groups in namespace that set sidecarScope, in path order.
 func (s *State) SidecarScopeGroups(namespace string) iter.Seq[*intent.Object] {
 	return s.objectsAt(s.Lookup(BySidecarScope, namespace))
 }
 
-// HasSidecarScope reports whether any group with a namespace has sidecarScope.
+// HasSidecarScope reports whether any group in namespace sets sidecarScope.
 func (s *State) HasSidecarScope(namespace string) bool { return s.has(BySidecarScope, namespace) }
 
-// SidecarScopeGroup returns the group for which the Sidecar of a namespace on a
-// cluster is generated: the first group there whose sidecarScope is not left out, or nil.
+// SidecarScopeGroup returns the group for which the namespace's Sidecar on cluster is generated, or nil. It is
+// the first group that sets sidecarScope and has not lost it to a conflict.
 func (s *State) SidecarScopeGroup(namespace string, cluster intent.Path) *intent.Object {
 	if !s.HasSidecarScope(namespace) {
 		return nil

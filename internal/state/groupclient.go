@@ -12,7 +12,7 @@ import (
 // Services inherit the clients of their group. These clients and their access points are computed when they are
 // read, and are never stored. See docs/design/group-clients.md.
 
-// IsInherited reports whether the object at a path exists only because of the clients of its group.
+// IsInherited reports whether the object at p exists only because it is inherited from its group's clients.
 func (s *State) IsInherited(p intent.Path) bool { return s.getInherited(p) != nil }
 
 func (s *State) getInherited(p intent.Path) *intent.Object {
@@ -45,7 +45,7 @@ func (s *State) listWithInherited(k intent.Kind, prefix, after intent.Path, yiel
 	}
 }
 
-// inheritedWithin returns the inherited objects of a kind at or below a path, in no order.
+// inheritedWithin returns the inherited objects of kind k at or below p, in no particular order.
 func (s *State) inheritedWithin(k intent.Kind, p intent.Path) (out []*intent.Object) {
 	if k != intent.KindClient && k != intent.KindAccessPoint {
 		return nil
@@ -77,13 +77,15 @@ func (s *State) inheritedWithin(k intent.Kind, p intent.Path) (out []*intent.Obj
 	return slices.DeleteFunc(out, func(o *intent.Object) bool { return !o.Path.IsWithin(p) })
 }
 
-// appliesTo reports whether a service inherits a group's client. The app's own pods are peers, and not clients.
+// appliesTo reports whether a service inherits a group's client. A service does not inherit its own app, whose
+// pods are peers rather than clients.
 func appliesTo(entry intent.GroupClient, service *intent.ServiceSpec) bool {
 	canCheckRequests := service.IsHTTP() && service.HasSidecar()
 	return entry.Name != service.App && (len(entry.Allow) == 0 || canCheckRequests)
 }
 
-// inheritedObjects returns the client for an entry of a group, or its access points, depending on the kind.
+// inheritedObjects returns the client for a group's client entry, or that client's access points, depending on
+// k.
 func inheritedObjects(k intent.Kind, client intent.Path, entry intent.GroupClient, group *intent.Object) (out []*intent.Object) {
 	add := func(p intent.Path, spec intent.Spec) {
 		m := &group.Metadata

@@ -12,16 +12,16 @@ import (
 // The history drops its oldest entries when it exceeds maxHistoryBytes.
 const (
 	maxHistoryBytes   = 64 << 20
-	historyEntryBytes = 1 << 10 // of an entry without its object
+	historyEntryBytes = 1 << 10 // estimated size of an entry without its object
 	releasedVIPBytes  = 256
 )
 
 // history holds the most recent changes of all objects.
 type history struct {
-	entries tree[uint64, *HistoryEntry] // by their numbers, which count from 1
+	entries tree[uint64, *HistoryEntry] // keyed by entry number, starting at 1
 	last    uint64                      // the number of the newest entry
 	bytes   int
-	horizon intent.Revision // of the last entry that was dropped
+	horizon intent.Revision // revision of the last dropped entry
 }
 
 func (h *history) isEmpty() bool { return h.last == 0 }
@@ -50,7 +50,7 @@ func (h *history) scanBackward(yield func(*HistoryEntry) bool) {
 // HistoryHorizon returns the revision up to which the history has dropped entries, or 0 if it is complete.
 func (s *State) HistoryHorizon() intent.Revision { return s.history.horizon }
 
-// HistoryEntry is one change of one object.
+// HistoryEntry is one change to one object.
 type HistoryEntry struct {
 	Revision intent.Revision `json:"revision"`
 	Nth      int             `json:"-"` // index among the entries of the revision
@@ -60,18 +60,19 @@ type HistoryEntry struct {
 	Effect   intent.Effect   `json:"effect"`
 	Before   *intent.Object  `json:"-"` // nil for a new object
 
-	sideEffects SideEffects // of the command, on its first entry
-	number      uint64      // in the history of this node
+	sideEffects SideEffects // the command's side effects; set only on its first entry
+	number      uint64      // position in this node's history
 	size        int
 }
 
-// SideEffects holds the changes of a command that are not objects, so that [State.AsOf] can undo it.
+// SideEffects holds a command's changes to anything other than objects, so that [State.AsOf] can undo the
+// command.
 type SideEffects struct {
 	ReleasedVIPs []StoredVIP `json:"releasedVips,omitempty"`
 }
 
-// HistoryGap is the revision of the last change that the history does not have, although
-// the objects of a cluster depend on it. Without a cluster, it is for all of them.
+// HistoryGap is the revision of the last change that affects a cluster's objects but is not recorded in the
+// history. If Cluster is empty, the gap applies to all clusters.
 type HistoryGap struct {
 	Cluster  intent.Path     `json:"cluster,omitempty"`
 	Revision intent.Revision `json:"revision"`
@@ -81,7 +82,7 @@ type HistoryGap struct {
 func (tx *Txn) recordHistory(author string, changes []Change) {
 	sideEffects := SideEffects{ReleasedVIPs: tx.releasedVIPs}
 	for i, c := range changes {
-		if c.Path.Kind() == intent.KindGeneratorResult { // nobody edits them, and they would displace the edits of others
+		if c.Path.Kind() == intent.KindGeneratorResult { // users don't edit these, and they would crowd user edits out of the history
 			if cluster := c.Path.ResultCluster(); tx.next.Get(cluster) != nil {
 				writable(tx, &tx.next.gaps).Set(cluster, tx.next.revision)
 			}
@@ -96,7 +97,8 @@ func (tx *Txn) recordHistory(author string, changes []Change) {
 	}
 }
 
-// History yields the known entries of all objects, newest first. Up to [State.HistoryHorizon] some are missing.
+// History yields the retained entries for all objects, newest first. Entries at or before
+// [State.HistoryHorizon] may be missing.
 func (s *State) History() iter.Seq[*HistoryEntry] { return s.history.scanBackward }
 
 // LastChange returns the newest entry, or nil if there is none.
@@ -107,19 +109,18 @@ func (s *State) LastChange() *HistoryEntry {
 	return nil
 }
 
-// HistoryOf yields the known entries of one object, newest first, each with the
-// object after it, or nil if it was deleted. It includes entries before a
-// deletion.
+// HistoryOf yields the retained entries for the object at p, newest first. Each entry is paired with the object
+// after the change, or nil for a deletion. Entries from before a deletion are included.
 func (s *State) HistoryOf(p intent.Path) iter.Seq2[*HistoryEntry, *intent.Object] {
 	return s.historyOf(func(other intent.Path) bool { return other == p })
 }
 
-// HistoryWithin is like [State.HistoryOf] for an object and those below it.
+// HistoryWithin is like [State.HistoryOf] for an object and its descendants.
 func (s *State) HistoryWithin(p intent.Path) iter.Seq2[*HistoryEntry, *intent.Object] {
 	return s.historyOf(func(other intent.Path) bool { return other.IsDeletedWith(p) })
 }
 
-// historyOf yields the entries of some objects.
+// historyOf yields the entries whose paths match includes.
 func (s *State) historyOf(includes func(intent.Path) bool) iter.Seq2[*HistoryEntry, *intent.Object] {
 	return func(yield func(*HistoryEntry, *intent.Object) bool) {
 		earliest := map[intent.Path]*intent.Object{}
@@ -139,8 +140,9 @@ func (s *State) historyOf(includes func(intent.Path) bool) iter.Seq2[*HistoryEnt
 	}
 }
 
-// LastDeletion returns the entry with which an intent or a project has ended, or nil if the history has
-// none. An intent that only a rollout had ends with that rollout. The path must have no object now.
+// LastDeletion returns the entry that deleted the intent or project at p, or nil if the history has none. An
+// intent that existed only in a rollout counts as deleted when that rollout ended. No object may currently
+// exist at p.
 func (s *State) LastDeletion(p intent.Path) *HistoryEntry {
 	isIntent := func(other intent.Path) bool {
 		return other == p || other.Kind() == intent.KindGroup && other.IsWithin(p)
@@ -159,8 +161,7 @@ func (s *State) LastDeletion(p intent.Path) *HistoryEntry {
 	return nil
 }
 
-// Version returns the version of an object with a resourceVersion, or nil if
-// the history does not have it.
+// Version returns the object at p with the given resourceVersion, or nil if that version is not in the history.
 func (s *State) Version(p intent.Path, version string) *intent.Object {
 	if o := s.Stored(p); o != nil && o.Metadata.ResourceVersion == version {
 		return o
@@ -173,17 +174,17 @@ func (s *State) Version(p intent.Path, version string) *intent.Object {
 	return nil
 }
 
-// breakHistory notes that the history lacks something that the objects of all clusters
-// depend on, such as a setting.
+// breakHistory records that the history lacks a change that affects all clusters' objects, such as a change to
+// the settings.
 func (tx *Txn) breakHistory() {
 	if tx.next.revision > 0 {
 		writable(tx, &tx.next.gaps).Set("", tx.next.revision)
 	}
 }
 
-// ExactSince returns the first revision from which on [State.AsOf] has something exactly as it was: all
-// that the objects of a cluster depend on, or for "" all intents. If the
-// cluster was registered there, isBeginning is true.
+// ExactSince returns the earliest revision for which [State.AsOf] exactly reproduces everything that the
+// cluster's objects depend on or, if cluster is "", all intents. isBeginning is true if the cluster was
+// registered at that revision.
 func (s *State) ExactSince(cluster intent.Path) (since intent.Revision, isBeginning bool) {
 	forAll, _ := open(s.gaps).Get("")
 	own, _ := open(s.gaps).Get(cluster)
@@ -200,9 +201,9 @@ func (s *State) ExactSince(cluster intent.Path) (since intent.Revision, isBeginn
 	return max(oldest, gap), false
 }
 
-// AsOf returns the State with the objects of an earlier revision, and the changes that lead
-// from s to it. The State is for reading. Its other content, such as leases, is that of s.
-// It is accurate only for revisions from [State.ExactSince] on.
+// AsOf returns a read-only State with the objects of the earlier revision r, and the changes that lead from s
+// to it. Other content, such as leases, is the same as in s. The result is accurate only if r is at or after
+// [State.ExactSince].
 func (s *State) AsOf(r intent.Revision) (*State, []Change) {
 	tx := begin(s.Untracked(), s.at)
 	tx.next.revision = r

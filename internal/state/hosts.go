@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// EntryHosts returns the hosts of a ServiceEntry, and nothing for other kinds.
+// EntryHosts returns the hosts of a ServiceEntry, or nil for other kinds.
 func EntryHosts(o *intent.KubernetesObject) []string {
 	if o.Kind != "ServiceEntry" {
 		return nil
@@ -18,10 +18,11 @@ func EntryHosts(o *intent.KubernetesObject) []string {
 	return specHosts(o)
 }
 
-// RuleHosts returns the host of a DestinationRule that would compete with the generated rule if the
-// host were a global name: istiod takes the traffic policy of the older one. It returns nothing for
-// other kinds, for a rule with a workload selector, which always comes first, and for Kubernetes
-// names, whose rules a mesh has before its services get intents.
+// RuleHosts returns the host of a DestinationRule that would compete with the generated rule if the host were a
+// global name. In that case, istiod uses the older rule's traffic policy.
+//
+// It returns nil for other kinds, for a rule with a workload selector, which always takes precedence, and for
+// Kubernetes names, which commonly have rules before their services have intents.
 func RuleHosts(o *intent.KubernetesObject) []string {
 	var spec struct {
 		Host             string
@@ -37,8 +38,8 @@ func RuleHosts(o *intent.KubernetesObject) []string {
 	return []string{host}
 }
 
-// specHosts returns the hosts in the resource's spec, in lower case. A spec that
-// can't be decoded has none; Istio's validation refuses it.
+// specHosts returns the lowercased hosts in the resource's spec. It returns nil if the spec can't be decoded,
+// which Istio's validation rejects anyway.
 func specHosts(o *intent.KubernetesObject) []string {
 	var spec struct {
 		Hosts []string `json:"hosts"`
@@ -52,8 +53,8 @@ func specHosts(o *intent.KubernetesObject) []string {
 	return spec.Hosts
 }
 
-// servicesRoutedBy returns the services whose calls a VirtualService in a namespace may
-// route, and nothing for other kinds.
+// servicesRoutedBy returns the services whose calls a VirtualService in namespace may route, or nil for other
+// kinds.
 func (s *State) servicesRoutedBy(o *intent.KubernetesObject, namespace string) []intent.Path {
 	var out []intent.Path
 	hasServiceName := false
@@ -77,8 +78,8 @@ func (s *State) ServicesRoutedBy(resource *intent.Object) []intent.Path {
 	return s.servicesRoutedBy(&resource.IstioResourceSpec().Resource, s.ResourceNamespace(resource))
 }
 
-// VirtualServicesOf yields the Istio resources that route calls of a service intent's service, each
-// with the host that it names.
+// VirtualServicesOf yields the Istio resources that route calls to the service described by in, each with the
+// host that it names.
 func (s *State) VirtualServicesOf(in *intent.Object) iter.Seq2[*intent.Object, string] {
 	return func(yield func(*intent.Object, string) bool) {
 		service := in.ServiceSpec().ServiceName + "." + s.Namespace(in.Path) + ".svc"
@@ -92,8 +93,8 @@ func (s *State) VirtualServicesOf(in *intent.Object) iter.Seq2[*intent.Object, s
 	}
 }
 
-// HasVirtualService reports whether an Istio resource in one of some namespaces of a cluster
-// routes calls of a service intent's service.
+// HasVirtualService reports whether an Istio resource on cluster, in any of namespaces, routes calls to the
+// service described by in.
 func (s *State) HasVirtualService(in, cluster *intent.Object, namespaces []string) bool {
 	for o := range s.VirtualServicesOf(in) {
 		isDelivered := o.IstioResourceSpec().Clusters.Includes(cluster) && !s.IsLeftOut(o, WholeIntent, cluster.Path)
@@ -104,14 +105,16 @@ func (s *State) HasVirtualService(in, cluster *intent.Object, namespaces []strin
 	return false
 }
 
-// routedHosts returns the hosts whose calls inside the mesh a VirtualService
-// routes. It returns nothing for other kinds, and for a VirtualService that
-// applies only to gateways.
+// routedHosts returns the hosts for which a VirtualService routes calls inside the mesh. It returns nil for
+// other kinds, and for a VirtualService that applies only to gateways.
 func routedHosts(o *intent.KubernetesObject, namespace string) []string {
 	var spec struct {
 		Gateways []string `json:"gateways"`
 	}
-	if o.Kind != "VirtualService" || json.Unmarshal(o.Spec, &spec) != nil || len(spec.Gateways) > 0 && !slices.Contains(spec.Gateways, "mesh") {
+	if o.Kind != "VirtualService" || json.Unmarshal(o.Spec, &spec) != nil {
+		return nil
+	}
+	if len(spec.Gateways) > 0 && !slices.Contains(spec.Gateways, "mesh") {
 		return nil
 	}
 	hosts := specHosts(o)
@@ -135,10 +138,11 @@ func routedHost(host, namespace string) string {
 	return host
 }
 
-// anyHost stands for hosts that can't be listed.
+// anyHost stands for a set of hosts that can't be enumerated.
 const anyHost = "*"
 
-// hostFields are the fields of ServiceEntries, DestinationRules and VirtualServices that lead to hosts.
+// hostFields are the fields of ServiceEntries, DestinationRules and VirtualServices that contain hosts,
+// directly or nested.
 type hostFields struct {
 	Host                           string
 	Hosts                          []string
@@ -157,7 +161,7 @@ func (f *hostFields) all() []string {
 	return out
 }
 
-// namedHosts lists the hosts that an intent is for or routes to, in the form of routedHost.
+// namedHosts returns the hosts that an intent defines or routes to, in the form of routedHost.
 func (s *State) namedHosts(o *intent.Object) []string {
 	var hosts []string
 	namespace := s.Namespace(o.Path)
@@ -189,15 +193,15 @@ func (s *State) namedHosts(o *intent.Object) []string {
 	return slices.Compact(hosts)
 }
 
-// ResourcesNaming lists the Istio resources that may be for a host, or route to it.
+// ResourcesNaming returns the Istio resources that may define host or route to it.
 func (s *State) ResourcesNaming(host string) []*intent.Object {
 	out := slices.Collect(s.objectsAt(s.Lookup(ByNamedHost, routedHost(host, ""))))
 	return slices.AppendSeq(out, s.objectsAt(s.Lookup(ByNamedHost, anyHost)))
 }
 
-// RelatedByHost lists the services, external services and Istio resources that may name a host
-// which an intent names, some more than once. It is false if there are more than most, or
-// if its hosts don't limit its effect.
+// RelatedByHost returns the services, external services and Istio resources that may name one of the same hosts
+// as the intent o. The result may contain duplicates. ok is false if there are more than most results, or if
+// the effect of o is not limited to specific hosts.
 func (s *State) RelatedByHost(o *intent.Object, most int) (related []intent.Path, ok bool) {
 	hosts := s.namedHosts(o)
 	if len(hosts) == 0 || hosts[0] == anyHost {
@@ -207,7 +211,7 @@ func (s *State) RelatedByHost(o *intent.Object, most int) (related []intent.Path
 	for _, host := range hosts {
 		lookups = append(lookups, s.Lookup(ByNamedHost, host))
 		for _, class := range []Index{ByHost, ByExternal, ByExternalServiceHost} {
-			lookups = append(lookups, s.lookupPrefix(class, host)) // routedHost cuts off the domain of a cluster
+			lookups = append(lookups, s.lookupPrefix(class, host)) // routedHost strips the cluster domain
 		}
 		if words := strings.Split(host, "."); len(words) > 1 {
 			lookups = append(lookups, s.Lookup(ByService, words[1]+"/"+words[0]))

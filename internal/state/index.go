@@ -11,14 +11,13 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// An Index maps values to the paths of objects. All indexes share a
-// single tree with keys of the form "index NUL value NUL path". It is computed
-// from the objects by keysOf and not stored.
+// An Index maps values to object paths. All indexes share a single tree with keys of the form "index NUL value
+// NUL path". The tree is computed from the objects by keysOf and is not persisted.
 type Index string
 
 // The indexes.
 const (
-	ByHost                   Index = "host"         // global host → service
+	ByHost                   Index = "host"         // global name → service
 	ByGatewayHost            Index = "gatewayhost"  // see GatewayHost → service
 	ByService                Index = "service"      // namespace/service → service intent
 	ByPodSelector            Index = "pods"         // namespace/all pod labels → service
@@ -26,16 +25,16 @@ const (
 	ByVIP                    Index = "vip"          // address → host, or the rollout that has reserved it
 	ByIstioResource          Index = "resource"     // group/Kind/namespace/name → Istio resource
 	ByExternalService        Index = "outbound"     // namespace/host → external service
-	ByExternalServiceHost    Index = "outhost"      // outside host → external service
-	ByExternalServiceName    Index = "outname"      // namespace/service, if the outside host is a Kubernetes name → external service
-	ByExternalServiceAddress Index = "outaddress"   // namespace/address/port, if calls are recognized by them → external service
-	ByExternalServiceVIP     Index = "outvip"       // outside host that needs virtual addresses → external service
+	ByExternalServiceHost    Index = "outhost"      // external host → external service
+	ByExternalServiceName    Index = "outname"      // namespace/service, if the external host is a Kubernetes name → external service
+	ByExternalServiceAddress Index = "outaddress"   // namespace/address/port, if proxies identify calls by them → external service
+	ByExternalServiceVIP     Index = "outvip"       // external host that needs virtual addresses → external service
 	ByEntryHost              Index = "entryhost"    // host of a ServiceEntry → Istio resource
-	ByAuthority              Index = "authority"    // name at which an istiod connects → cluster
+	ByAuthority              Index = "authority"    // host name that an istiod connects to → cluster
 	ByTrustDomain            Index = "trustdomain"  // trust domain other than Istio's default → cluster
 	ByDomainLabel            Index = "domainlabel"  // first label of such a trust domain → cluster or former trust domain
 	ByStolenDomain           Index = "stolen"       // "" → quarantined cluster with such a trust domain, or stolen former trust domain
-	ByLabel                  Index = "label"        // key=value → cluster, unless it is shut out
+	ByLabel                  Index = "label"        // key=value → cluster, unless it is quarantined or retired
 	ByCluster                Index = "cluster"      // cluster → group or Istio resource that names it
 	BySelecting              Index = "selecting"    // "" → group or Istio resource with a selector
 	ByClientGroup            Index = "clientgroup"  // group → client of another group's service
@@ -43,8 +42,8 @@ const (
 	ByEntryAddress           Index = "entryaddress" // address of a ServiceEntry → Istio resource
 	ByRuleHost               Index = "rulehost"     // see RuleHosts → Istio resource
 
-	ByRoutedCluster   Index = "routedcluster" // cluster → routing rule that names it
-	ByMirror          Index = "mirror"        // service → routing rule that mirrors calls to it
+	ByRoutedCluster   Index = "routedcluster" // cluster → route that names it
+	ByMirror          Index = "mirror"        // service → route that mirrors calls to it
 	ByRouteHost       Index = "routehost"     // host that a VirtualService routes → Istio resource
 	ByNamedHost       Index = "namedhost"     // see namedHosts → Istio resource
 	ByExternal        Index = "external"      // external name → service
@@ -53,15 +52,15 @@ const (
 	ByCertificate     Index = "certificate"   // see certificateKey → service
 	ByNamespace       Index = "namespace"     // namespace and cluster, or "" for a selector → group with that namespace
 	ByLogicalCloud    Index = "cloud"         // logical cloud → group that names it
-	BySidecarScope    Index = "scope"         // namespace → group that asks for its sidecarScope
+	BySidecarScope    Index = "scope"         // namespace → group that sets sidecarScope
 	BySubject         Index = "subject"       // user or group → role binding
-	ByEdge            Index = "edge"          // cluster and subject → binding of the role edge
+	ByClusterRole     Index = "cluster-role"  // cluster and subject → binding of the cluster role
 	ByGenerated       Index = "generated"     // name or host of a generated object → generator result
-	ByClientNamespace Index = "clientns"      // namespace and group → client of an app of the group that names the namespace
+	ByClientNamespace Index = "clientns"      // namespace and group → client that lists the namespace and whose app is in the group
 	BySet             Index = "set"           // value of [intent.SetLabel] → any object
-	ByDataPlane       Index = "dataplane"     // "" → cluster or group that names a data plane
+	ByDataPlane       Index = "dataplane"     // "" → cluster or group that specifies a data plane
 	ByInstanceHost    Index = "instancehost"  // see hostOfInstance → service, external service or ServiceEntry
-	ByScopeLabel      Index = "scopelabel"    // key of a label → service with that scope
+	ByScopeLabel      Index = "scopelabel"    // label key → service with that label scope
 	ByKeySet          Index = "keyset"        // jwksUri → service
 	ByActiveRollout   Index = "rollout"       // "" → rollout that has not ended
 	ByRolloutGroup    Index = "rolloutgroup"  // group or cluster → active rollout that writes there
@@ -76,14 +75,13 @@ func indexKey(c Index, value string, p intent.Path) string {
 	return string(c) + "\x00" + value + "\x00" + string(p)
 }
 
-// Lookup yields the paths that the index has for a class and value, in path
-// order.
+// Lookup yields the paths stored under value in the index c, in path order.
 func (s *State) Lookup(c Index, value string) iter.Seq[intent.Path] {
 	track(s.reads, c, value)
 	return func(yield func(intent.Path) bool) { s.scanIndex(string(c)+"\x00"+value+"\x00", yield) }
 }
 
-// lookupPrefix yields the paths of all values of a class that have a prefix.
+// lookupPrefix yields the paths stored in the index c under all values that start with prefix.
 func (s *State) lookupPrefix(c Index, prefix string) iter.Seq[intent.Path] {
 	if s.reads != nil {
 		s.reads.add(prefixKey(c, prefix))
@@ -98,7 +96,7 @@ func (s *State) scanIndex(prefix string, yield func(intent.Path) bool) {
 	})
 }
 
-// objectsAt yields the objects at some paths.
+// objectsAt yields the object at each of paths.
 func (s *State) objectsAt(paths iter.Seq[intent.Path]) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		for p := range paths {
@@ -109,7 +107,7 @@ func (s *State) objectsAt(paths iter.Seq[intent.Path]) iter.Seq[*intent.Object] 
 	}
 }
 
-// has reports whether the index has anything for a class and value.
+// has reports whether the index c has any entry for value.
 func (s *State) has(c Index, value string) bool {
 	for range s.Lookup(c, value) {
 		return true
@@ -117,8 +115,8 @@ func (s *State) has(c Index, value string) bool {
 	return false
 }
 
-// keysOf returns the index keys of an object. Those of services, clients, external services and
-// Istio resources also depend on their group: see [changesIndexKeys].
+// keysOf returns an object's index keys. The keys of services, clients, external services and Istio resources
+// also depend on their group; see [changesIndexKeys].
 func (s *State) keysOf(o *intent.Object) []string {
 	var keys []string
 	add := func(c Index, value string) { keys = append(keys, indexKey(c, value, o.Path)) }
@@ -173,8 +171,8 @@ func (s *State) keysOf(o *intent.Object) []string {
 	case *intent.RoleBindingSpec:
 		for _, subject := range spec.Subjects {
 			add(BySubject, subjectKey(subject))
-			if spec.Role == intent.Edge {
-				add(ByEdge, spec.Cluster+"/"+subjectKey(subject))
+			if spec.Role == intent.ClusterRole {
+				add(ByClusterRole, spec.Cluster+"/"+subjectKey(subject))
 			}
 		}
 	case *intent.RoutingRuleSpec:
@@ -260,7 +258,7 @@ func (s *State) addResourceKeys(o *intent.Object, spec *intent.IstioResourceSpec
 	}
 }
 
-// addClusterKeys adds the keys of the clusters that an object chooses.
+// addClusterKeys adds the index keys for the clusters that o selects.
 func addClusterKeys(o *intent.Object, add func(Index, string)) {
 	group, isGroup := o.Spec.(*intent.GroupSpec)
 	for _, c := range clusterSelectors(o) {

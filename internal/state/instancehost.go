@@ -7,10 +7,10 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// A service with perClusterNames claims every host that has two labels before its global name, because
-// a cluster of that name may join at any time.
+// A service with perClusterNames claims every host of the form X.Y.GLOBAL-NAME, because a cluster with that
+// name may join at any time.
 
-// hostOfInstance returns the global name of which a host would be a per-cluster name, or "".
+// hostOfInstance returns the global name that host would belong to if it were a per-cluster name, or "".
 func hostOfInstance(host string) string {
 	if labels := strings.SplitN(host, ".", 3); len(labels) == 3 {
 		return labels[2]
@@ -18,7 +18,7 @@ func hostOfInstance(host string) string {
 	return ""
 }
 
-// ServicesOwningHost yields the services that have a host as their global name, or among their per-cluster names.
+// ServicesOwningHost yields the services whose global name or per-cluster names include host.
 func (s *State) ServicesOwningHost(host string) iter.Seq[intent.Path] {
 	return func(yield func(intent.Path) bool) {
 		for p := range s.Lookup(ByHost, host) {

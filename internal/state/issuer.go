@@ -8,10 +8,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// findOtherIssuerKeys finds services with the same pods that disagree
-// on the keys and audiences of an issuer. Istio accepts the tokens that any of
-// them accepts, so one service could add keys of its own for an issuer that
-// another one trusts.
+// findOtherIssuerKeys finds services that select the same pods but disagree on an issuer's keys or audiences.
+// Istio accepts a token if any of the services accepts it, so one service could otherwise add its own keys for
+// an issuer that another service trusts.
 func (f *conflictFinder) findOtherIssuerKeys() {
 	spec := f.own.ServiceSpec()
 	if len(spec.JWT) == 0 {
@@ -22,7 +21,7 @@ func (f *conflictFinder) findOtherIssuerKeys() {
 			for i, j := range spec.JWT {
 				differs := func(t intent.JWTRule) bool { return t.Issuer == j.Issuer && !acceptsSameTokens(&t, &j) }
 				if slices.ContainsFunc(other.ServiceSpec().JWT, differs) {
-					v.In("jwt").At(i).Add("%s has the same pods on cluster %s and takes other tokens of issuer %q: give the same keys and audiences", document.Mention(other.Path), cluster, field.Clip(j.Issuer))
+					v.In("jwt").At(i).Add("%s selects the same pods on cluster %s but accepts different tokens from issuer %q: use the same keys and audiences", document.Mention(other.Path), cluster, field.Clip(j.Issuer))
 				}
 			}
 		})

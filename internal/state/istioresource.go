@@ -35,7 +35,7 @@ func (f *conflictFinder) findResourceConflicts() {
 	}
 	for other := range f.state.objectsAt(f.state.Lookup(ByIstioResource, f.state.istioResourceKey(f.own))) {
 		f.compare(part, other, func(v *field.Violations, cluster string) {
-			v.In("resource").In("metadata").In("name").Add("%s %s/%s on cluster %s is given by %s",
+			v.In("resource").In("metadata").In("name").Add("%s %s/%s on cluster %s is already defined by %s",
 				resource.Kind, f.state.ResourceNamespace(f.own), resource.Metadata.Name, cluster, document.Mention(other.Path))
 		})
 	}
@@ -48,15 +48,14 @@ func (f *conflictFinder) findResourceConflicts() {
 	}
 }
 
-// ResourcesWithAddress yields the Istio resources whose ServiceEntry has an address or a range of
-// addresses, however it is written.
+// ResourcesWithAddress yields the Istio resources whose ServiceEntry lists address, an IP address or CIDR, in
+// any notation.
 func (s *State) ResourcesWithAddress(address string) iter.Seq[*intent.Object] {
-	prefix, _ := PrefixOf(address) // the index has no invalid prefix
+	prefix, _ := PrefixOf(address) // an invalid prefix matches nothing in the index
 	return s.objectsAt(s.Lookup(ByEntryAddress, prefix.String()))
 }
 
-// EntryAddresses returns the addresses of a ServiceEntry, and nothing for other
-// kinds.
+// EntryAddresses returns the addresses of a ServiceEntry, or nil for other kinds.
 func EntryAddresses(o *intent.KubernetesObject) []string {
 	var spec struct {
 		Addresses []string `json:"addresses"`
@@ -67,8 +66,7 @@ func EntryAddresses(o *intent.KubernetesObject) []string {
 	return spec.Addresses
 }
 
-// PrefixOf parses an address or a range of addresses. An IPv4 address in IPv6
-// notation becomes IPv4.
+// PrefixOf parses an IP address or a CIDR. IPv4-mapped IPv6 addresses are converted to IPv4.
 func PrefixOf(text string) (netip.Prefix, bool) {
 	if addr, err := netip.ParseAddr(text); err == nil {
 		addr = addr.Unmap()

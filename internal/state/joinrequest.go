@@ -34,8 +34,8 @@ func (s *State) JoinRequests(collection intent.Path, now time.Time) iter.Seq2[*i
 	}
 }
 
-// HasLapsed reports whether a join request has expired, or its shared token was revoked. Later
-// requests delete it.
+// HasLapsed reports whether a join request has expired or its shared token was revoked. Lapsed requests are
+// deleted when later requests arrive.
 func (s *State) HasLapsed(request *intent.Object, now time.Time) bool {
 	spec := request.JoinRequestSpec()
 	return !now.Before(spec.ExpiresAt) || spec.SharedToken != "" && s.SharedToken(spec.SharedToken) == nil

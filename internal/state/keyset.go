@@ -8,7 +8,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// KeySet returns the stored keys of a jwksUri. It is zero before the outcome of the first fetch is known.
+// KeySet returns the stored keys for a jwksUri. It returns the zero value until the first fetch has succeeded
+// or failed.
 func (s *State) KeySet(uri string) intent.KeySetSpec {
 	if o := s.Get(intent.KeySetPath(uri)); o != nil {
 		return *o.KeySetSpec()
@@ -16,11 +17,11 @@ func (s *State) KeySet(uri string) intent.KeySetSpec {
 	return intent.KeySetSpec{}
 }
 
-// ServicesWithKeySet yields the services that take keys from a jwksUri.
+// ServicesWithKeySet yields the services that use the jwksUri uri.
 func (s *State) ServicesWithKeySet(uri string) iter.Seq[intent.Path] { return s.Lookup(ByKeySet, uri) }
 
-// KeySetURIs returns the URIs whose keys some cluster needs, in order. They include those of active
-// rollouts. The cost does not depend on how many services have each URI.
+// KeySetURIs returns the sorted URIs whose keys any cluster needs, including URIs in active rollouts. Its cost
+// does not depend on how many services use each URI.
 func (s *State) KeySetURIs() []string {
 	states := []*State{s}
 	for _, rollout := range s.ActiveRollouts() {
@@ -36,7 +37,7 @@ func (s *State) KeySetURIs() []string {
 	return slices.Compact(uris)
 }
 
-// nextKeySetURI returns the URI that follows another one in the index, or "".
+// nextKeySetURI returns the first URI in the index that sorts after after, or "".
 //
 //go:noinline
 func (s *State) nextKeySetURI(after string) (uri string) {
@@ -50,7 +51,8 @@ func (s *State) nextKeySetURI(after string) (uri string) {
 	return uri
 }
 
-// ProjectOfKeySet returns the project with grants that alone takes keys from a jwksUri, or "".
+// ProjectOfKeySet returns the project that uses the jwksUri uri, if it is the only such project and has grants.
+// Otherwise it returns "".
 func (s *State) ProjectOfKeySet(uri string) (project intent.Path) {
 	services := slices.Collect(s.ServicesWithKeySet(uri))
 	for _, rollout := range s.ActiveRollouts() {

@@ -21,7 +21,7 @@ func (s *State) Lease(name string) (intent.Lease, bool) {
 //go:noinline
 func (s *State) LeaseCount() int { return open(s.leases).Len() }
 
-// Leases yields all leases, in the order of their names.
+// Leases yields all leases, ordered by name.
 //
 //go:noinline
 func (s *State) Leases() iter.Seq[intent.Lease] {
@@ -30,18 +30,17 @@ func (s *State) Leases() iter.Seq[intent.Lease] {
 	}
 }
 
-// CheckLease rejects a write that depends on a lease which somebody else has
-// acquired since. It ignores expiry: a token is valid until the lease is
-// acquired anew or released.
+// CheckLease rejects a write that depends on a lease that has since been released or acquired by someone else.
+// It ignores expiry: a token is valid until the lease is acquired again or released.
 func (s *State) CheckLease(l *intent.Lease) error {
 	if l == nil {
 		return nil
 	}
 	switch now, ok := s.Lease(l.Name); {
 	case !ok:
-		return intent.Errorf(intent.Precondition, "nobody holds the lease %s: acquire it before anything else", field.Clip(l.Name))
+		return intent.Errorf(intent.Precondition, "lease %s is not held: acquire it first", field.Clip(l.Name))
 	case now.Token != l.Token:
-		return intent.Errorf(intent.Precondition, "the lease %s was granted to %s at revision %s: token %s is no longer valid", l.Name, field.Clip(now.Holder), now.Token, l.Token)
+		return intent.Errorf(intent.Precondition, "lease %s was granted to %s at revision %s: token %s is no longer valid", l.Name, field.Clip(now.Holder), now.Token, l.Token)
 	}
 	return nil
 }
@@ -51,10 +50,11 @@ func (s *State) CheckLease(l *intent.Lease) error {
 type LeaseChange struct {
 	intent.Lease          // with a token, the change applies only to the lease that has this token
 	IsRelease    bool     `json:"release,omitempty"`
-	Expired      []string `json:"expired,omitempty"` // other leases, which are deleted unless they were renewed
+	Expired      []string `json:"expired,omitempty"` // other leases to delete, unless they have been renewed
 }
 
-// ChangeLease adds a change of a lease to the outcome. Only a new grant creates a revision, which becomes the token.
+// ChangeLease adds a lease change to the outcome. Only a new grant creates a revision, which becomes the
+// lease's token.
 func (tx *Txn) ChangeLease(c LeaseChange) {
 	tx.outcome.Lease = &c
 	isGrant := !c.IsRelease && c.Token == 0
@@ -98,10 +98,10 @@ func (tx *Txn) acquire(asked *intent.Lease) (*intent.Lease, error) {
 			return nil, err
 		}
 		if asked.Holder != l.Holder {
-			return nil, intent.Errorf(intent.Conflict, "the lease %s is held by %s: only the holder can renew it", l.Name, field.Clip(l.Holder))
+			return nil, intent.Errorf(intent.Conflict, "lease %s is held by %s: only the holder can renew it", l.Name, field.Clip(l.Holder))
 		}
 	case ok && tx.next.at.Before(l.ExpiresAt):
-		return nil, intent.Errorf(intent.Conflict, "the lease %s is held by %s until %s", l.Name, field.Clip(l.Holder), l.ExpiresAt.Format(time.RFC3339Nano))
+		return nil, intent.Errorf(intent.Conflict, "lease %s is held by %s until %s", l.Name, field.Clip(l.Holder), l.ExpiresAt.Format(time.RFC3339Nano))
 	default:
 		l = intent.Lease{Name: asked.Name, Holder: asked.Holder, Token: tx.next.revision, GrantedAt: tx.next.at}
 	}
@@ -110,10 +110,10 @@ func (tx *Txn) acquire(asked *intent.Lease) (*intent.Lease, error) {
 	return &l, nil
 }
 
-// release ends a lease. Without a token it ends the lease whoever holds it.
+// release ends a lease. If asked has no token, it ends the lease regardless of who holds it.
 func (tx *Txn) release(asked *intent.Lease) error {
 	if _, ok := open(tx.next.leases).Get(asked.Name); !ok {
-		return intent.Errorf(intent.NotFound, "nobody holds the lease %s", asked.Name)
+		return intent.Errorf(intent.NotFound, "lease %s is not held", asked.Name)
 	}
 	if asked.Token != 0 {
 		if err := tx.next.CheckLease(asked); err != nil {

@@ -5,8 +5,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// LogicalCloudOf returns the path of the logical cloud that a group names, or "". The name
-// may be any text, and the cloud need not exist.
+// LogicalCloudOf returns the path of the logical cloud that the group o refers to, or "" if the name is empty
+// or invalid. The logical cloud need not exist.
 func LogicalCloudOf(o *intent.Object) intent.Path {
 	name := o.GroupSpec().LogicalCloud
 	if field.CheckName(name) != "" {

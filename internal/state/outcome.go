@@ -13,7 +13,7 @@ var (
 	ErrStale = errors.New("another write has changed the state on which this write depends")
 
 	// ErrUnknownFormat means that a newer release wrote a log entry.
-	ErrUnknownFormat = errors.New("log entry of an unknown format: this node runs an older release than the one that wrote it")
+	ErrUnknownFormat = errors.New("log entry has an unknown format: this node runs an older release than the node that wrote it")
 )
 
 // Outcome is one entry of the replicated log: the effect of a write that has been decided. The zero value
@@ -21,7 +21,8 @@ var (
 type Outcome struct {
 	Precondition
 
-	// Writes contains the keys that the outcome changes. The preconditions of later outcomes are compared with them.
+	// Writes contains the keys that the outcome changes. Later outcomes' preconditions are checked against
+	// these keys.
 	Writes Keys `json:"writes,omitempty"`
 
 	// Revision and At are provisional: [State.Apply] replaces them in the objects if other outcomes commit first.
@@ -33,7 +34,7 @@ type Outcome struct {
 	Objects []StoredObject `json:"objects,omitempty"` // an object without a body is deleted
 	VIPs    []StoredVIP    `json:"vips,omitempty"`    // a zero VIP releases the host's addresses
 
-	ResetClusters []intent.Path              `json:"resetClusters,omitempty"` // their status is deleted
+	ResetClusters []intent.Path              `json:"resetClusters,omitempty"` // clusters whose status is deleted
 	Tombstones    []Tombstone                `json:"tombstones,omitempty"`
 	Registration  *intent.RegistrationStatus `json:"registration,omitempty"`
 	Statuses      []intent.ClusterStatus     `json:"statuses,omitempty"`
@@ -65,7 +66,8 @@ func (o *Outcome) Encode(f intent.Format) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode outcome: %w", err)
 	}
-	// An upgrade has the new format itself, so that a member which can't read that format stops here.
+	// An upgrade is itself encoded in the new format, so that a member that can't read that format stops at
+	// this entry.
 	return append([]byte{byte(max(f, o.Format))}, data...), nil
 }
 
@@ -84,9 +86,9 @@ func DecodeOutcome(entry []byte, newest intent.Format) (*Outcome, error) {
 
 // Result describes an applied outcome.
 type Result struct {
-	Revision intent.Revision // of the State after the outcome
+	Revision intent.Revision // the State's revision after the outcome
 	Changes  []Change        // in the order of the outcome's objects
-	Lease    *intent.Lease   // that was granted or renewed
+	Lease    *intent.Lease   // the lease that was granted or renewed
 }
 
 // Apply returns the State after an outcome. appendedAt is the time at which the leader appended the outcome to the
@@ -106,7 +108,7 @@ func (s *State) Apply(o *Outcome, appendedAt time.Time) (*State, Result, error) 
 	}
 
 	at := o.At
-	if at.After(appendedAt) || o.Lease != nil { // one clock decides when leases expire
+	if at.After(appendedAt) || o.Lease != nil { // lease expiry always uses the leader's clock
 		at = appendedAt
 	}
 	tx := begin(s, at)
@@ -179,7 +181,7 @@ func (tx *Txn) apply(o *Outcome) ([]Change, error) {
 	return changes, nil
 }
 
-// stamp returns a copy of an outcome's object with the revision and the time of the commit, or nil for nil.
+// stamp returns a copy of decided with the commit's revision and time. It returns nil if decided is nil.
 func (tx *Txn) stamp(decided *intent.Object, o *Outcome) *intent.Object {
 	if decided == nil {
 		return nil

@@ -41,7 +41,7 @@ func TestDecodeOutcomeRefuses(t *testing.T) {
 	}
 }
 
-// examples returns outcomes with every field, by the names of their golden files.
+// examples returns outcomes that together use every field, keyed by the names of their golden files.
 func examples() map[string]*Outcome {
 	a, rollout := clusterPath("a"), intent.RolloutPath(7)
 	put := putClusters(New(), "a")
@@ -67,7 +67,7 @@ func examples() map[string]*Outcome {
 			},
 			Agent: &intent.AgentStatus{Acknowledgment: acknowledged, Report: &intent.AgentReport{
 				Version: "1.4.0", Istiods: []intent.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}}, Objects: 40, Used: 39,
-				Unused: []intent.UnusedObject{{FailedObject: intent.FailedObject{Kind: "Gateway", Namespace: "shop", Name: "web", Message: "istiod has another one"}, State: intent.Shadowed}}, HeldBack: "too many deletions",
+				Unused: []intent.UnusedObject{{FailedObject: intent.FailedObject{Kind: "Gateway", Namespace: "shop", Name: "web", Message: "istiod has another one"}, State: intent.Shadowed}}, PauseReason: "too many deletions",
 			}},
 		}}},
 		"lease":    {Lease: &LeaseChange{Lease: intent.Lease{Name: "deploy", Holder: "pod-1", Duration: "15s", Token: 7}, IsRelease: true, Expired: []string{"old"}}},
@@ -87,8 +87,8 @@ func mustEncode(t testing.TB, o *Outcome) []byte {
 	return entry
 }
 
-// TestOutcomeGolden compares the encoding of outcomes with golden files, because one release must be able to
-// read the log of another one.
+// TestOutcomeGolden compares encoded outcomes with golden files, because each release must be able to read a
+// log that another release wrote.
 func TestOutcomeGolden(t *testing.T) {
 	for name, want := range examples() {
 		entry := mustEncode(t, want)
@@ -127,7 +127,7 @@ func FuzzDecodeOutcome(f *testing.F) {
 		if err != nil {
 			return
 		}
-		next, _, err := base.Apply(o, epoch) // whatever the log holds, no node may panic
+		next, _, err := base.Apply(o, epoch) // must not panic, whatever the log contains
 		if err != nil && digestOf(t, next) != digestOf(t, base) {
 			t.Fatalf("a rejected outcome has changed the Set: %v", err)
 		}

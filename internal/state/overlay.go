@@ -9,8 +9,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// ForCluster returns the State from which the objects of a cluster are generated: s with the changes
-// of the rollouts that have reached the cluster. Clusters with the same rollouts get the same State.
+// ForCluster returns the State from which a cluster's objects are generated: s plus the changes of the rollouts
+// that have reached the cluster. Clusters reached by the same rollouts share the same State.
 func (s *State) ForCluster(cluster intent.Path) *State {
 	if s.overlays != nil {
 		return s
@@ -24,7 +24,8 @@ func (s *State) ForCluster(cluster intent.Path) *State {
 	return out
 }
 
-// WithRollout returns s with the resolved change of an active rollout, at the same revision and for reading.
+// WithRollout returns a read-only copy of s, at the same revision, with the resolved change of the active
+// rollout o applied.
 func (s *State) WithRollout(o *intent.Object) *State {
 	s.staged.mu.Lock()
 	defer s.staged.mu.Unlock()
@@ -68,14 +69,15 @@ func (s *State) RolloutPathsApart(other *State) (paths []intent.Path) {
 	return paths
 }
 
-// stagedStates caches the results of [State.WithRollout]. Each State inherits them from the one before, so that the
-// cost of a write doesn't depend on the size of unrelated rollouts.
+// stagedStates caches the results of [State.WithRollout]. Each State inherits the cache from its predecessor,
+// so that the cost of a write doesn't depend on the size of unrelated rollouts.
 type stagedStates struct {
 	mu        sync.Mutex // guards byRollout
 	byRollout map[intent.Path]stagedState
 }
 
-// A stagedState is a result of [State.WithRollout], with the outcomes that were applied since.
+// A stagedState is a cached result of [State.WithRollout], and the outcomes that have been applied since it was
+// computed.
 type stagedState struct {
 	state  *State
 	missed []*Outcome
@@ -91,7 +93,7 @@ func (c *stagedStates) put(rollout intent.Path, staged stagedState) {
 	c.byRollout[rollout] = staged
 }
 
-// after returns the cache for the State after some outcomes.
+// after returns the cache for the State that results from applying outcomes.
 func (c *stagedStates) after(outcomes ...*Outcome) *stagedStates {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -106,7 +108,8 @@ func (c *stagedStates) after(outcomes ...*Outcome) *stagedStates {
 	return next
 }
 
-// missesWriteTo reports whether a missed outcome has changed one of a rollout's objects, or everything.
+// missesWriteTo reports whether a missed outcome changed one of the rollout's objects, the settings or the
+// timeline.
 func (st stagedState) missesWriteTo(change *intent.ResolvedChange) bool {
 	isInRollout := func(o StoredObject) bool { return Keys{hashKey(objectSpace, o.Path)}.intersects(change.Keys) }
 	return slices.ContainsFunc(st.missed, func(o *Outcome) bool {

@@ -20,8 +20,8 @@ func (s *State) IsAppOnCluster(group intent.Path, app string, cluster *intent.Ob
 	return s.Includes(s.Placement(group, app), cluster)
 }
 
-// Placement returns the clusters that a group chooses for an app. It is empty
-// if the app has no placement.
+// Placement returns the selector for the clusters on which a group places an app. The selector is empty if the
+// app has no placement.
 func (s *State) Placement(group intent.Path, app string) intent.ClusterSelector {
 	if g := s.Get(group); g != nil {
 		for _, p := range g.GroupSpec().Placements {
@@ -49,14 +49,13 @@ func (s *State) clustersByLabel(sel *intent.Selector) []intent.Path {
 	return out
 }
 
-// LabeledClusters returns the clusters of a provider that have a label without a value,
-// in path order.
+// LabeledClusters returns the provider's clusters that have label with an empty value, in path order.
 func (s *State) LabeledClusters(provider, label string) []intent.Path {
 	return slices.DeleteFunc(slices.Collect(s.Lookup(ByLabel, label+"=")), func(p intent.Path) bool { return p.Segment(2) != provider })
 }
 
-// SelectingByLabel yields the groups and Istio resources that may choose a cluster with
-// any of the given sets of labels because of them.
+// SelectingByLabel yields the groups and Istio resources whose label selectors may match a cluster with any of
+// the given label sets.
 func (s *State) SelectingByLabel(labels ...map[string]string) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		for p := range s.Lookup(BySelecting, "") {
@@ -68,11 +67,11 @@ func (s *State) SelectingByLabel(labels ...map[string]string) iter.Seq[*intent.O
 	}
 }
 
-// IsChosenByName reports whether a group or an Istio resource names a cluster. Otherwise its provider and
-// its labels alone decide which of them choose it.
+// IsChosenByName reports whether a group or an Istio resource names cluster explicitly. If not, the cluster's
+// provider and labels alone determine which of them select it.
 func (s *State) IsChosenByName(cluster intent.Path) bool { return s.has(ByCluster, string(cluster)) }
 
-// MissingClusters returns the clusters that a group, an Istio resource or a routing rule names, but that don't exist.
+// MissingClusters returns the clusters that a group, an Istio resource or a route names, but that don't exist.
 func (s *State) MissingClusters(o *intent.Object) (missing []intent.Path) {
 	for _, selector := range clusterSelectors(o) {
 		for _, ref := range selector.Clusters {
@@ -91,8 +90,7 @@ func (s *State) MissingClusters(o *intent.Object) (missing []intent.Path) {
 	return missing
 }
 
-// SelectingCluster yields the groups and Istio resources that choose a cluster,
-// by name or by label.
+// SelectingCluster yields the groups and Istio resources that select cluster, by name or by label.
 func (s *State) SelectingCluster(cluster intent.Path) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		c := s.Get(cluster)
@@ -115,13 +113,12 @@ func (s *State) SelectingCluster(cluster intent.Path) iter.Seq[*intent.Object] {
 	}
 }
 
-// selectsLabels reports whether the object chooses a cluster with these labels because of them,
-// if the cluster has the right provider.
+// selectsLabels reports whether any of o's label selectors matches labels, ignoring the provider.
 func selectsLabels(o *intent.Object, labels map[string]string) bool {
 	return slices.ContainsFunc(clusterSelectors(o), func(c intent.ClusterSelector) bool { return c.MatchesLabels(labels, "") })
 }
 
-// choosesByLabel reports whether the object chooses a cluster because of its labels.
+// choosesByLabel reports whether o selects cluster by its labels.
 func choosesByLabel(o *intent.Object, cluster *intent.Object) bool {
 	provider := cluster.Path.Segment(2)
 	return slices.ContainsFunc(clusterSelectors(o), func(c intent.ClusterSelector) bool {
@@ -129,7 +126,7 @@ func choosesByLabel(o *intent.Object, cluster *intent.Object) bool {
 	})
 }
 
-// clusterSelectors returns all selectors of clusters in the object.
+// clusterSelectors returns all cluster selectors in o.
 func clusterSelectors(o *intent.Object) []intent.ClusterSelector {
 	switch spec := o.Spec.(type) {
 	case *intent.GroupSpec:

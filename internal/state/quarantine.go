@@ -2,14 +2,15 @@ package state
 
 import "github.com/meshwright/meshwright/api/intent"
 
-// A cluster is shut out if it is quarantined or retired. It keeps its record, and the store treats it as absent
-// otherwise: no selector includes it, so it has no objects and is in no other cluster's, and its roles don't count.
-// The marks are metadata that only the command Quarantine writes. No file, rollback or rollout can remove them.
+// A quarantined or retired cluster ("shut out" in identifiers) keeps its cluster record, but the store
+// otherwise treats it as absent. No selector matches it, so it receives no objects and does not appear in other
+// clusters' objects, and its role bindings have no effect. Both states are metadata that only the Quarantine
+// command writes, so no applied file, rollback or rollout can clear them.
 
 // IsShutOut reports whether a cluster exists, and is quarantined or retired.
 func (s *State) IsShutOut(cluster intent.Path) bool { return s.Get(cluster).IsShutOut() }
 
-// ChangesShutOut reports whether the change shuts out or releases a cluster that stays registered.
+// ChangesShutOut reports whether the change quarantines, retires or releases a cluster that stays registered.
 func (c Change) ChangesShutOut() bool {
 	return c.Old != nil && c.New != nil && c.Old.IsShutOut() != c.New.IsShutOut()
 }
@@ -19,5 +20,5 @@ func (s *State) CheckNotShutOut(cluster intent.Path) error {
 	if !s.IsShutOut(cluster) {
 		return nil
 	}
-	return intent.Errorf(intent.Conflict, "the cluster %s is %s: an admin can end that with `meshwright cluster release %[1]s`", cluster.ClusterName(), s.Get(cluster).ShutOutReason())
+	return intent.Errorf(intent.Conflict, "cluster %s is %s: an admin can release it with `meshwright cluster release %[1]s`", cluster.ShortClusterName(), s.Get(cluster).ShutOutReason())
 }

@@ -20,7 +20,7 @@ const (
 	// wildcardKey matches every key.
 	wildcardKey = 0
 
-	// maxKeys is the length beyond which the wildcard replaces a list of keys.
+	// maxKeys is the length beyond which a list of keys is replaced by the wildcard.
 	maxKeys = 100_000
 )
 
@@ -47,7 +47,8 @@ func hashKey[Space, Name ~string](space Space, name Name) uint64 {
 	return 31*xxhash.Sum64String(string(space)) + xxhash.Sum64String(string(name))
 }
 
-// The key spaces. In addition, each kind of object has one for its lists, and each index has one.
+// The key spaces. In addition, each object kind has a key space for its lists, and each index has its own key
+// space.
 const (
 	objectSpace       = "/object"
 	addressSpace      = "/address"
@@ -55,7 +56,7 @@ const (
 	registrationSpace = "/registration"
 	leaseSpace        = "/lease"
 	receiptSpace      = "/receipt"
-	settingsSpace     = "/settings" // only the wildcard writes it
+	settingsSpace     = "/settings" // written only through the wildcard key
 	usageSpace        = "/usage"
 )
 
@@ -63,7 +64,8 @@ const (
 // group, a service and a client.
 var listDepths = []int{0, 3, 8, 12, 14}
 
-// listKeys yields the keys of the lists that contain the objects of a kind with a path prefix, the narrowest last.
+// listKeys yields the keys of the lists that contain the objects of the given kind under prefix, from widest to
+// narrowest.
 func listKeys(kind intent.Kind, prefix string) iter.Seq[uint64] {
 	return func(yield func(uint64) bool) {
 		depth := 0
@@ -160,8 +162,8 @@ func (s *State) Untracked() *State {
 	return &out
 }
 
-// MayDependOn reports whether the queries so far might have had other results with the change of an active
-// rollout. It is always true for a State without a read set.
+// MayDependOn reports whether the queries made so far might have returned different results with an active
+// rollout's change applied. It is always true for a State without a read set.
 func (s *State) MayDependOn(rollout *intent.Object) bool {
 	keys := rollout.RolloutSpec().Resolved.Keys
 	if s.reads == nil || s.reads.contains(wildcardKey) {
@@ -176,7 +178,7 @@ const maxRecentKeys = 500_000
 
 // recentWrites contains the write sets of the latest outcomes.
 type recentWrites struct {
-	sequence   uint64 // of the newest write set
+	sequence   uint64 // sequence number of the newest write set
 	bySequence tree[uint64, Keys]
 	keys       int
 }
@@ -192,7 +194,7 @@ func (w *recentWrites) append(keys Keys) {
 	}
 }
 
-// Precondition requires that nothing which a decision has read was written since.
+// Precondition requires that nothing that a decision read has been written since.
 type Precondition struct {
 	Sequence uint64 `json:"sequence,omitempty"` // the number of write sets that the decision has seen
 	Reads    Keys   `json:"reads,omitempty"`

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestPrecondition has three write sets, of which the State has dropped the first.
+// TestPrecondition uses a State that has applied three write sets and no longer retains the first.
 func TestPrecondition(t *testing.T) {
 	s := New()
 	for _, keys := range []Keys{slices.Repeat(Keys{1}, maxRecentKeys), {2}, {3}} {

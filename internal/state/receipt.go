@@ -7,28 +7,28 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// MaxIdempotencyKeys is how many commands with an idempotency key the store
-// remembers of one tenant. If a command is sent again after that many others, it is applied
-// again.
+// MaxIdempotencyKeys is the number of idempotency keys that the store retains per tenant. A command that is
+// resent after that many other commands is applied again.
 const MaxIdempotencyKeys = 10_000
 
-// maxKeysOfCluster is the same for a tenant that is a cluster, of which there are many.
+// maxKeysOfCluster is the corresponding limit for a tenant that is a cluster. It is lower because there are
+// many clusters.
 const maxKeysOfCluster = 100
 
-// A Receipt records a write with an idempotency key. It contains enough to recognize the same request, and to
-// give the same answer.
+// A Receipt records a write that had an idempotency key. It contains enough to recognize a repeated request and
+// return the same response.
 type Receipt struct {
 	ID       string          `json:"id"`
 	Tenant   intent.Path     `json:"tenant,omitempty"`
-	Digest   string          `json:"digest"`            // of the request
+	Digest   string          `json:"digest"`            // hash of the request
 	Revision intent.Revision `json:"revision"`          // set by [State.Apply]
-	Effects  string          `json:"effects,omitempty"` // the first letter of the effect of each operation
-	Rollout  intent.Path     `json:"rollout,omitempty"` // that the write started
+	Effects  string          `json:"effects,omitempty"` // the first letter of each operation's effect
+	Rollout  intent.Path     `json:"rollout,omitempty"` // the rollout that the write started
 }
 
 type numberedReceipt struct {
 	Receipt
-	seq uint64 // counts the receipts of the tenant without gaps; not stored, because the records have this order
+	seq uint64 // consecutive per tenant; not persisted, because records are stored in this order
 }
 
 func idKey(tenant intent.Path, id string) string { return string(tenant) + "\x00" + id }
@@ -55,8 +55,8 @@ func (tx *Txn) applyReceipt(r Receipt) {
 	tx.next.addReceipt(r)
 }
 
-// addReceipt adds a receipt, and drops the tenant's oldest one if it has too many. The
-// trees must be writable.
+// addReceipt adds a receipt, and drops the tenant's oldest receipt if the tenant is over its limit. The trees
+// must be writable.
 func (s *State) addReceipt(c Receipt) {
 	byID, bySeq, seq := open(s.byID), open(s.bySeq), uint64(0)
 	bySeq.Descend(idKey(c.Tenant, "~"), func(key, id string) bool {
@@ -78,7 +78,7 @@ func (s *State) addReceipt(c Receipt) {
 	}
 }
 
-// scanReceipts yields the receipts of each tenant, the oldest first.
+// scanReceipts yields each tenant's receipts, oldest first.
 //
 //go:noinline
 func (s *State) scanReceipts(yield func(Receipt) bool) {

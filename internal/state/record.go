@@ -34,17 +34,17 @@ type Record struct {
 	HistoryEntry *StoredHistoryEntry        `json:"edit,omitempty"`
 	HistoryGap   *HistoryGap                `json:"historyGap,omitempty"`
 	Chunk        *Chunk                     `json:"chunk,omitempty"`
-	Writes       Keys                       `json:"writes,omitempty"` // of a recent outcome
+	Writes       Keys                       `json:"writes,omitempty"` // write set of a recent outcome
 	Lease        *intent.Lease              `json:"lease,omitempty"`
 }
 
-// Header has the fields of a State that belong to no object.
+// Header holds the fields of a State that belong to no object.
 type Header struct {
 	Format   intent.Format   `json:"format"`
 	Revision intent.Revision `json:"revision"`
 	At       time.Time       `json:"at"`
 	Settings intent.Settings `json:"settings"`
-	Sequence uint64          `json:"sequence,omitempty"` // of the write set before the first one in the records
+	Sequence uint64          `json:"sequence,omitempty"` // sequence number of the write set that precedes the first one in the records
 	StoreID  string          `json:"storeId,omitempty"`
 
 	HistoryHorizon intent.Revision `json:"historyHorizon,omitempty"`
@@ -59,7 +59,7 @@ type StoredObject struct {
 	Body *intent.Object `json:"body,omitempty"`
 }
 
-// UnmarshalCBOR decodes the body according to the path.
+// UnmarshalCBOR decodes the object, using its path to determine the type of its spec.
 func (o *StoredObject) UnmarshalCBOR(data []byte) error {
 	type plain StoredObject
 	aux := struct {
@@ -79,7 +79,7 @@ type StoredVIP struct {
 	intent.VIP
 }
 
-// StoredHistoryEntry is an entry with the fields that the REST API does not show.
+// StoredHistoryEntry is a history entry, including the fields that the REST API does not show.
 type StoredHistoryEntry struct {
 	HistoryEntry
 	Nth         int           `json:"nth,omitempty"`
@@ -194,7 +194,7 @@ func FromRecords(records iter.Seq2[Record, error]) (*State, error) {
 		}
 	}
 	if !headed {
-		return nil, fmt.Errorf("read stored state: it is empty")
+		return nil, fmt.Errorf("read stored state: no records found")
 	}
 	return s, nil
 }
@@ -236,7 +236,7 @@ func (s *State) add(r Record) error {
 	case r.HistoryGap != nil:
 		open(s.gaps).Set(r.HistoryGap.Cluster, r.HistoryGap.Revision)
 	default:
-		return errors.New("a record of unknown content: a newer release wrote it")
+		return errors.New("unknown record type: the data was written by a newer release")
 	}
 	return nil
 }

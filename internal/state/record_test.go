@@ -15,9 +15,9 @@ func TestFromRecordsRefuses(t *testing.T) {
 		records []Record
 		want    string
 	}{
-		"nothing":   {nil, "read stored state: it is empty"},
+		"nothing":   {nil, "read stored state: no records found"},
 		"no header": {[]Record{{VIP: &StoredVIP{}}}, "read stored state: its header is missing"},
-		"newer":     {[]Record{header, {}}, "read stored state: a record of unknown content: a newer release wrote it"},
+		"newer":     {[]Record{header, {}}, "read stored state: unknown record type: the data was written by a newer release"},
 	} {
 		s, err := FromRecords(withoutErrors(test.records))
 		if s != nil || err == nil || err.Error() != test.want {
@@ -28,7 +28,7 @@ func TestFromRecordsRefuses(t *testing.T) {
 
 func TestDecodeRecordsRefuses(t *testing.T) {
 	for text, want := range map[string]string{
-		`{"object":{"path":"/x","body":{}}}`:                                 `decode record: "/x" is not the path of an object`,
+		`{"object":{"path":"/x","body":{}}}`:                                 `decode record: "/x" is not an object path`,
 		`{"object":{"path":"/v2/cluster-providers/a/clusters/b","body":[]}}`: "decode record: decode Cluster /v2/cluster-providers/a/clusters/b: ",
 		`{"header":{"color":"red"}}`:                                         "decode record: ",
 	} {
@@ -52,7 +52,7 @@ func inCBOR(t testing.TB, text string) []byte {
 	return data
 }
 
-// withoutErrors yields records as [FromRecords] reads them.
+// withoutErrors yields records in the form that [FromRecords] expects, each with a nil error.
 func withoutErrors(records []Record) iter.Seq2[Record, error] {
 	return func(yield func(Record, error) bool) {
 		for _, r := range records {

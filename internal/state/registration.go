@@ -2,7 +2,7 @@ package state
 
 import "github.com/meshwright/meshwright/api/intent"
 
-// RecordOrDefault returns the record of a cluster, or the one with which it would be registered.
+// RecordOrDefault returns a cluster's record, or a default record if the cluster is not registered.
 func (s *State) RecordOrDefault(cluster intent.Path) *intent.Object {
 	o := s.Get(cluster)
 	if o == nil {
@@ -29,7 +29,7 @@ func (s *State) IgnoredFields(cluster intent.Path) []string {
 	return names
 }
 
-// Registration returns the result of the last write of a cluster's installer, or nil.
+// Registration returns the result of the last write by a cluster's installer, or nil.
 //
 //go:noinline
 func (s *State) Registration(cluster intent.Path) *intent.RegistrationStatus {

@@ -7,21 +7,23 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// RevokedBefore returns the time of a cluster's last revocation: certificates that name the cluster and were
-// issued earlier don't count, whichever CA has issued them. It outlasts the cluster's deletion, so that neither
-// a restore nor a new cluster of the same name makes them valid again.
+// RevokedBefore returns the time of a cluster's last revocation. Certificates for the cluster that were issued
+// before this time are invalid, regardless of which CA issued them. The time survives the cluster's deletion,
+// so that neither a restore nor a new cluster with the same name makes those certificates valid again.
 func (s *State) RevokedBefore(cluster intent.Path) time.Time {
 	tombstone, _ := s.Tombstone(cluster)
 	return later(s.Agent(cluster).CertificatesValidFrom, tombstone.RevokedBefore)
 }
 
-// NextRevocation returns the CertificatesValidFrom that revokes all certificates which a cluster has got until now.
+// NextRevocation returns the CertificatesValidFrom value that revokes all certificates issued for the cluster
+// so far.
 func (s *State) NextRevocation(cluster intent.Path, now time.Time) time.Time {
-	// Certificates have no fractions of seconds, and may be from this second.
+	// Certificate times have a resolution of one second, and a certificate may have been issued in the current
+	// second.
 	return later(now.Truncate(time.Second), s.AgentCertificatesValidFrom(cluster).Add(time.Second))
 }
 
-// A Tombstone records that a cluster was deleted. It stays when the name is registered again.
+// A Tombstone records that a cluster was deleted. It is kept even if the name is registered again.
 type Tombstone struct {
 	Cluster       intent.Path `json:"cluster"`
 	RevokedBefore time.Time   `json:"revokedBefore,omitzero"` // see [State.RevokedBefore]
@@ -42,7 +44,7 @@ func (s *State) IsDeletedCluster(cluster intent.Path) bool {
 	return hasTombstone && s.Get(cluster) == nil
 }
 
-// PutTombstone stores a tombstone. Its time never goes back.
+// PutTombstone stores a tombstone. It never moves an existing tombstone's time backward.
 func (tx *Txn) PutTombstone(t Tombstone) {
 	known, _ := tx.next.Tombstone(t.Cluster)
 	writable(tx, &tx.next.tombstones).Set(t.Cluster, later(t.RevokedBefore, known.RevokedBefore))

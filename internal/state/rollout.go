@@ -17,7 +17,8 @@ func (s *State) RolloutsInShare(share intent.Path) []*intent.Object {
 	return s.rolloutsBy(ByRolloutShare, string(share))
 }
 
-// rolloutsBy returns the rollouts with an index value, oldest first. Their progress does not become part of the read set.
+// rolloutsBy returns the rollouts stored under value in index, oldest first. Their progress is not added to the
+// read set.
 func (s *State) rolloutsBy(index Index, value string) []*intent.Object {
 	paths := slices.Collect(s.Lookup(index, value))
 	if len(paths) == 0 {
@@ -30,7 +31,7 @@ func (s *State) rolloutsBy(index Index, value string) []*intent.Object {
 // ActiveRollouts returns the rollouts that have not ended, oldest first.
 func (s *State) ActiveRollouts() []*intent.Object { return s.rolloutsBy(ByActiveRollout, "") }
 
-// RolloutsAt returns the active rollouts that write in the group or the cluster of any of some paths, oldest first.
+// RolloutsAt returns the active rollouts that write to the same group or cluster as any of paths, oldest first.
 func (s *State) RolloutsAt(paths ...intent.Path) (out []*intent.Object) {
 	for _, p := range paths {
 		for _, o := range s.rolloutsBy(ByRolloutGroup, string(cmp.Or(p.Group(), p))) {
@@ -43,7 +44,7 @@ func (s *State) RolloutsAt(paths ...intent.Path) (out []*intent.Object) {
 	return out
 }
 
-// compareRollouts compares the names as numbers.
+// compareRollouts orders rollouts by their numeric names.
 func compareRollouts(a, b *intent.Object) int {
 	return cmp.Or(cmp.Compare(len(a.Path), len(b.Path)), cmp.Compare(a.Path, b.Path))
 }
@@ -64,8 +65,9 @@ func addRolloutKeys(r *intent.RolloutSpec, add func(Index, string)) {
 	}
 }
 
-// RolloutShares returns the index values of the shares that a rollout counts against: the projects of a
-// tenant's rollout, and otherwise one share for all authors who may edit all projects.
+// RolloutShares returns the index values of the shares (quota buckets) that a rollout counts against. A
+// tenant's rollout counts against each of its projects. All other rollouts count against a single share for
+// authors who may edit all projects.
 func RolloutShares(r *intent.RolloutSpec) []intent.Path {
 	if r.Confined {
 		return r.Projects

@@ -9,18 +9,17 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// RoutingRules yields the routing rules of a service, in path order.
+// RoutingRules yields the routes of one service intent, in path order.
 func (s *State) RoutingRules(service intent.Path) iter.Seq[*intent.Object] {
 	return s.List(intent.KindRoutingRule, service+"/routing-rules")
 }
 
-// MirroredBy yields the routing rules that mirror calls to a service, in path
-// order.
+// MirroredBy yields the routes that mirror calls to a service, in path order.
 func (s *State) MirroredBy(service intent.Path) iter.Seq[intent.Path] {
 	return s.Lookup(ByMirror, string(service))
 }
 
-// isRouted reports whether the service of a service intent has routing rules.
+// isRouted reports whether the service described by in has any routes.
 func (s *State) isRouted(in *intent.Object) bool {
 	for range s.RulesOfService(in) {
 		return true
@@ -28,8 +27,8 @@ func (s *State) isRouted(in *intent.Object) bool {
 	return false
 }
 
-// findCompetingVirtualServices finds the Istio resources that route calls of a service in a
-// namespace where its routing rules do, too. Proxies would follow only the older VirtualService.
+// findCompetingVirtualServices finds the Istio resources that route calls to a service in a namespace where the
+// service's own routes also apply. Proxies would use only the older VirtualService.
 func (f *conflictFinder) findCompetingVirtualServices() {
 	for resource, host := range f.state.VirtualServicesOf(f.own) {
 		f.compareRoutes(f.own, resource, host)
@@ -63,12 +62,12 @@ func (f *conflictFinder) compareRoutes(in, resource *intent.Object, host string)
 		part, other = WholeIntent, in
 	}
 	f.compareOn(clusters, f.state.placedClusters(resource), part, other, func(v *field.Violations, cluster string) {
-		v.Add("the VirtualService in %s and the service's routes both route calls of %s in the same namespace on cluster %s: remove one of them", document.Mention(resource.Path), host, cluster)
+		v.Add("the VirtualService in %s and the service's routes both route calls to %s in the same namespace on cluster %s: remove one of them", document.Mention(resource.Path), host, cluster)
 	})
 }
 
-// callers returns the namespaces and clusters from which the service of a service intent is
-// called, its own included.
+// callers returns the namespaces and clusters from which the service described by in is called, including the
+// service's own namespace and clusters.
 func (s *State) callers(in *intent.Object) (namespaces map[string]bool, clusters []intent.Path) {
 	namespaces = map[string]bool{s.Namespace(in.Path): true}
 	lists := [][]intent.Path{s.ServerClusters(in)}
@@ -83,7 +82,7 @@ func (s *State) callers(in *intent.Object) (namespaces map[string]bool, clusters
 	return namespaces, UniteClusters(lists...)
 }
 
-// RulesOfService yields the routing rules of all service intents of a service.
+// RulesOfService yields the routes of all intents that describe the same service as service.
 func (s *State) RulesOfService(service *intent.Object) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		for _, in := range s.IntentsOfService(service) {

@@ -8,19 +8,20 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// A selection holds the clusters of one selector, and the summaries that callers have made of them.
+// A selection holds the clusters that one selector matches, and the summaries that callers have computed from
+// them.
 type selection struct {
 	members
 	summaries sync.Map // by the key of [SummarizeClusters]
 }
 
-// members are some clusters in path order.
+// members is a list of clusters in path order.
 type members struct {
 	paths   []intent.Path
 	records []*intent.Object
 }
 
-// with returns a copy in which a cluster has a record, or is missing if that is nil.
+// with returns a copy of m in which cluster has the given record. If record is nil, the cluster is removed.
 func (m members) with(cluster intent.Path, record *intent.Object) members {
 	i, isMember := slices.BinarySearch(m.paths, cluster)
 	rest := i
@@ -39,13 +40,13 @@ func (m members) with(cluster intent.Path, record *intent.Object) members {
 	}
 }
 
-// selections is a cache of selections. States share it for as long as their clusters are the same, so
-// each write to a cluster's record must replace it.
+// selections is a cache of selections. States share it as long as their clusters are the same, so every write
+// to a cluster record must replace it.
 type selections struct {
 	mu    sync.Mutex
 	byKey map[selectionKey]*selection
 
-	// After the change of a single cluster, the earlier members save a pass over the fleet.
+	// If only one cluster has changed, the earlier results avoid a scan of the whole fleet.
 	earlier map[selectionKey]members
 	changed intent.Path
 }
@@ -61,10 +62,11 @@ func (c *selections) after(cluster intent.Path) *selections {
 	return next
 }
 
-// maxSelections limits the cache, which would else keep the selectors of all replaced groups.
+// maxSelections limits the size of the cache, which would otherwise keep the selectors of all replaced groups.
 const maxSelections = 4096
 
-// A selectionKey identifies a selector. A list of clusters may be long, so its address stands for it.
+// A selectionKey identifies a selector. A list of clusters may be long, so the key uses the list's address
+// instead of its contents.
 type selectionKey struct {
 	labels string
 	first  *intent.ClusterRef
@@ -88,17 +90,18 @@ func newSelectionKey(selector intent.ClusterSelector) selectionKey {
 	return key
 }
 
-// SelectClusters returns the existing clusters that a selector names or selects, except quarantined ones, in path order.
-// All callers get the same slice, so they must not modify it, or the selector. They may append to it.
+// SelectClusters returns the existing clusters that selector matches, in path order, excluding quarantined and
+// retired clusters. The result is shared, so callers must not modify it or the selector. Appending to the
+// result is safe.
 func (s *State) SelectClusters(selector intent.ClusterSelector) []intent.Path {
 	return s.selectionOf(selector).paths
 }
 
-// SummarizeClusters returns the result of summarize for the clusters of a selector, and remembers it under a
-// key until a cluster changes. The result must depend on the key and the clusters' records alone, and
-// all callers share it. Like the key of a context's value, the key should have a type of its own.
+// SummarizeClusters returns the result of summarize for the clusters that selector matches, and caches it under
+// key until a cluster changes. The result is shared by all callers, and must depend only on key and the cluster
+// records. Like a context key, key should have its own type.
 func SummarizeClusters[T any](s *State, selector intent.ClusterSelector, key any, summarize func(clusters []*intent.Object) T) T {
-	s.reads.add(kindKey(intent.KindCluster)) // a summary may be of more clusters than the selector has
+	s.reads.add(kindKey(intent.KindCluster)) // a summary may cover more clusters than the selector matches
 	selected := s.selectionOf(selector)
 	summary, ok := selected.summaries.Load(key)
 	if !ok {
@@ -107,8 +110,8 @@ func SummarizeClusters[T any](s *State, selector intent.ClusterSelector, key any
 	return summary.(T)
 }
 
-// RecordsOf returns the result of [State.Get] for each of some clusters, which are in path order. Callers
-// must not modify the result, which may be cached.
+// RecordsOf returns the result of [State.Get] for each of clusters, which must be in path order. Callers must
+// not modify the result, which may be cached.
 func (s *State) RecordsOf(clusters []intent.Path) []*intent.Object {
 	if records := s.selections.recordsOf(clusters); records != nil {
 		return records
@@ -116,11 +119,12 @@ func (s *State) RecordsOf(clusters []intent.Path) []*intent.Object {
 	return s.findRecords(clusters)
 }
 
-// recordsOf returns the records of a long list that is the very slice of a selection, or nil.
+// recordsOf returns the cached records if clusters is a long slice that belongs to a cached selection.
+// Otherwise it returns nil.
 func (c *selections) recordsOf(clusters []intent.Path) []*intent.Object {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(clusters) > len(c.byKey) { // else the search costs more than it saves
+	if len(clusters) > len(c.byKey) { // otherwise the search costs more than it saves
 		for _, selected := range c.byKey {
 			if len(selected.paths) == len(clusters) && &selected.paths[0] == &clusters[0] {
 				return selected.records
@@ -151,7 +155,8 @@ func (s *State) findRecords(clusters []intent.Path) []*intent.Object {
 	return records
 }
 
-// Includes is like [intent.ClusterSelector.Includes] for a cluster of the State. It does not scan a long list.
+// Includes is like [intent.ClusterSelector.Includes] for a cluster in s, but avoids scanning a long list of
+// clusters.
 func (s *State) Includes(selector intent.ClusterSelector, cluster *intent.Object) bool {
 	if len(selector.Clusters) < longList {
 		return selector.Includes(cluster)
@@ -175,7 +180,7 @@ func (s *State) selectionOf(selector intent.ClusterSelector) *selection {
 	return selected
 }
 
-// longList is the length from which a list of clusters is treated like a label selector.
+// longList is the minimum length at which a list of clusters is treated like a label selector.
 const longList = 16
 
 // trackSelection adds the clusters of a selector to the read set. The cache would hide these reads.
@@ -191,7 +196,8 @@ func (s *State) trackSelection(selector intent.ClusterSelector) {
 	}
 }
 
-// findMembers returns the members of a selector that is not in the cache. The caller holds its lock.
+// findMembers returns the clusters matched by a selector that is not in the cache. The caller must hold the
+// cache's lock.
 func (s *State) findMembers(selector intent.ClusterSelector, key selectionKey) members {
 	earlier, ok := s.selections.earlier[key]
 	if !ok {
@@ -222,8 +228,8 @@ func (s *State) findClusters(selector intent.ClusterSelector) []intent.Path {
 	return slices.Clip(slices.Compact(out))
 }
 
-// UniteClusters returns the union of lists of clusters that are in path order. It may return one of the
-// lists, so callers must not modify the result. Equal selections cost nothing.
+// UniteClusters returns the union of lists, each of which must be in path order. It may return one of the
+// lists, so callers must not modify the result. Repeated occurrences of the same slice add no cost.
 func UniteClusters(lists ...[]intent.Path) []intent.Path {
 	var union []intent.Path
 	for i, list := range lists {

@@ -10,9 +10,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Host returns the global name of a service intent: the one that its spec gives, or
-// the default, which consists of its service, its group's namespace and the
-// store's suffix.
+// Host returns a service's global name: spec.globalName if it is set, and otherwise SERVICE.NAMESPACE.SUFFIX,
+// where SUFFIX is the store's host suffix.
 func (s *State) Host(service *intent.Object) string {
 	spec := service.ServiceSpec()
 	if spec.GlobalName != "" {
@@ -94,8 +93,8 @@ func (s *State) otherServices(service *intent.Object, class Index, value string)
 	}
 }
 
-// IntentsOfService returns the service intents that describe the same service as the given
-// one, and that one itself, in path order.
+// IntentsOfService returns all intents that describe the same service as service, including service itself, in
+// path order.
 func (s *State) IntentsOfService(service *intent.Object) []*intent.Object {
 	out := []*intent.Object{service}
 	for other := range s.ServicesWithSameName(service) {
@@ -114,7 +113,7 @@ func (f *conflictFinder) findSameServiceName() {
 			continue
 		}
 		check := func(v *field.Violations, cluster string) {
-			v.In("serviceName").Add("service %s/%s on cluster %s is claimed by %s: intents that describe one service are in one group and have the same app",
+			v.In("serviceName").Add("service %s/%s on cluster %s is claimed by %s: intents that describe the same service must be in the same group and have the same app",
 				f.state.Namespace(other.Path), other.ServiceSpec().ServiceName, cluster, document.Mention(other.Path))
 		}
 		if f.state.AreVersions(f.own, other) { // they may share the global name, which the clients' clusters receive too
@@ -125,8 +124,9 @@ func (f *conflictFinder) findSameServiceName() {
 	}
 }
 
-// GatewayHost returns the host by which callers ask an east-west gateway for a service. It is the Kubernetes name in the
-// default cluster domain, because a caller sends the same server name (SNI) to the gateways of all clusters.
+// GatewayHost returns the host that callers use to request a service from an east-west gateway. It is the
+// Kubernetes name in the default cluster domain, because a caller sends the same server name (SNI) to the
+// gateways of all clusters.
 func (s *State) GatewayHost(service *intent.Object) string {
 	return service.ServiceSpec().ServiceName + "." + s.Namespace(service.Path) + ".svc.cluster.local"
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// An App identifies an app of a group.
+// An App identifies an app in a group.
 type App struct {
 	Group intent.Path
 	Name  string
@@ -21,7 +21,8 @@ type AppAccount struct {
 	Name      string // empty if the account is unknown
 }
 
-// indexPrefix contains the project, so that one tenant can't change the policies of another.
+// indexPrefix returns the account's prefix in the index. It includes the project, so that one tenant can't
+// change another tenant's policies.
 func (a AppAccount) indexPrefix() string {
 	return a.App.Group.Project().Name() + ":" + a.Namespace + ":" + a.Name + "/"
 }
@@ -48,7 +49,8 @@ func (s *State) ClientAccounts(client *intent.Object) (accounts []AppAccount) {
 	return accounts
 }
 
-// DeclaredAccounts returns the service accounts that a group or a client declares for apps of its own project, in no order.
+// DeclaredAccounts returns the service accounts that a group or client declares for apps in its own project, in
+// no particular order.
 func (s *State) DeclaredAccounts(o *intent.Object) (accounts []AppAccount) {
 	switch spec := o.Spec.(type) {
 	case *intent.GroupSpec:
@@ -63,7 +65,7 @@ func (s *State) DeclaredAccounts(o *intent.Object) (accounts []AppAccount) {
 	return accounts
 }
 
-// AppsSharing returns the other apps of the project that run under an app's service account, ordered by name. An app
+// AppsSharing returns the project's other apps that run under the same service account, ordered by name. An app
 // with the same name in another group, such as another version, counts as the same app.
 //
 //go:noinline

@@ -9,8 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// selectsWorkloads reports whether the resource is only for some workloads of
-// its namespace.
+// selectsWorkloads reports whether the resource has a workload selector.
 func selectsWorkloads(o *intent.KubernetesObject) bool {
 	var spec struct {
 		WorkloadSelector *struct {
@@ -22,8 +21,8 @@ func selectsWorkloads(o *intent.KubernetesObject) bool {
 
 const networkingAPI = "networking.istio.io"
 
-// findCompetingSidecarScopes finds the groups that generate a Sidecar for the whole namespace, if
-// the Istio resource is such a Sidecar too. Istio does not define the behavior of two.
+// findCompetingSidecarScopes finds the groups that generate a namespace-wide Sidecar, if the Istio resource is
+// also a namespace-wide Sidecar. Istio's behavior is undefined if there are two.
 func (f *conflictFinder) findCompetingSidecarScopes() {
 	if !isNamespaceSidecar(&f.own.IstioResourceSpec().Resource) {
 		return
@@ -32,7 +31,7 @@ func (f *conflictFinder) findCompetingSidecarScopes() {
 	for group := range f.state.SidecarScopeGroups(namespace) {
 		f.compare(WholeIntent, group, func(v *field.Violations, cluster string) {
 			v.In("resource").In("spec").Add(
-				"a Sidecar without workloadSelector for namespace %s on cluster %s is made by %s, which asks for sidecarScope: give this one a workloadSelector, or take sidecarScope out there",
+				"a Sidecar without a workloadSelector is already generated for namespace %s on cluster %s by %s, which sets sidecarScope: add a workloadSelector to this Sidecar, or remove sidecarScope from the group",
 				namespace, cluster, document.Mention(group.Path))
 		})
 	}

@@ -6,8 +6,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// sizeOfObject estimates the bytes of the content of an object, which may be nil. Commands depend on
-// the result, so it is the same on each processor, after decoding, and in a release with more fields.
+// sizeOfObject estimates the size of o in bytes. o may be nil. Commands depend on the result, so it must be the
+// same on every architecture, after decoding, and in releases that add fields.
 func sizeOfObject(o *intent.Object) int {
 	if o == nil {
 		return 0
@@ -15,7 +15,7 @@ func sizeOfObject(o *intent.Object) int {
 	return sizeOf(reflect.ValueOf(&o.Metadata)) + sizeOf(reflect.ValueOf(o.Spec))
 }
 
-// sizeOf counts the texts in a value, and a fixed size for each element of a list or map.
+// sizeOf returns the total length of the strings in v, plus a fixed size for each list or map element.
 func sizeOf(v reflect.Value) int {
 	const elementSize = 32
 	n := 0
@@ -26,7 +26,7 @@ func sizeOf(v reflect.Value) int {
 		n = sizeOf(v.Elem())
 	case reflect.Struct:
 		for i := range v.NumField() {
-			if f := v.Field(i); f.CanInterface() { // the private fields of a time differ between nodes
+			if f := v.Field(i); f.CanInterface() { // the unexported fields of a time.Time differ between nodes
 				n += sizeOf(f)
 			}
 		}

@@ -12,22 +12,21 @@ import (
 	"github.com/meshwright/meshwright/internal/timeline"
 )
 
-// State is the whole content of a store at one revision. It is immutable:
-// [State.Apply] returns the next one, which shares with it all that did not
-// change.
+// State is the entire content of a store at one revision. It is immutable: [State.Apply] returns the next
+// State, which shares all unchanged data with this one.
 type State struct {
 	storeID  string
 	format   intent.Format
 	revision intent.Revision
-	at       time.Time // time of the last write; it never goes back
+	at       time.Time // time of the last write; never decreases
 	settings intent.Settings
 
 	timeline   timeline.Timeline // zero before the first restore or recovery
-	retiredCAs []string          // hashes of the certificates that were removed from the agent authority
+	retiredCAs []string          // hashes of the certificates that were removed from the agent CA
 
-	// copying guards the copying of trees, which writes to the original. States share
-	// their trees with earlier and later ones, and the log and previews may build
-	// on any of them at the same time, so all of them share one lock.
+	// copying guards tree copies, because copying a tree also writes to the original. States share their trees
+	// with earlier and later States, and the log and previews may build on any of them concurrently, so all
+	// States share one lock.
 	copying *sync.Mutex
 
 	objects       [23]tree[intent.Path, *intent.Object]         // in the order of AllKinds
@@ -42,7 +41,7 @@ type State struct {
 	tombstones    tree[intent.Path, time.Time]                  // see [Tombstone]
 	registrations tree[intent.Path, *intent.RegistrationStatus] // by cluster
 
-	selections *selections // of the clusters in objects
+	selections *selections // cache of the clusters that each selector matches
 	conflicts  *sync.Map   // the cache of [State.Conflicts]
 
 	history history // the newest changes
@@ -51,12 +50,12 @@ type State struct {
 	overlays map[intent.Path]*intent.ResolvedChange // by rollout; nil unless the State is from [State.WithRollout]
 
 	recent recentWrites
-	chunks []Chunk // of incomplete outcomes
+	chunks []Chunk // chunks of incomplete outcomes
 	reads  *keySet // nil unless the State is from [State.WithReadSet]
 }
 
-// Initial returns the State before the first log entry. It is at the oldest
-// format, so that the nodes of different releases start alike.
+// Initial returns the State before the first log entry. It uses the oldest format, so that nodes that run
+// different releases start from the same State.
 func Initial() *State {
 	s := New()
 	s.format = OldestFormat
@@ -95,8 +94,8 @@ func New() *State {
 // Revision returns the revision of the last write that changed something.
 func (s *State) Revision() intent.Revision { return s.revision }
 
-// Len returns the number of objects of one kind. The result becomes part of the read set only if it is 0,
-// which suits shortcuts for unused features. To enforce a limit, use [State.List].
+// Len returns the number of objects of kind k. The result is added to the read set only if it is 0, which is
+// enough for skipping work for unused features. To enforce a limit, use [State.List].
 //
 //go:noinline
 func (s *State) Len(k intent.Kind) int {
@@ -110,14 +109,14 @@ func (s *State) Len(k intent.Kind) int {
 // Time returns the time of the last write.
 func (s *State) Time() time.Time { return s.at }
 
-// withoutCaches returns a copy of s that shares no results which depend on intents.
+// withoutCaches returns a copy of s without the caches that depend on intents.
 func (s *State) withoutCaches() *State {
 	out := *s
 	out.staged, out.conflicts = &stagedStates{}, &sync.Map{}
 	return &out
 }
 
-// tree returns the objects of a kind, which must exist.
+// tree returns the tree of objects of kind k, which must be a valid kind.
 func (s *State) tree(k intent.Kind) tree[intent.Path, *intent.Object] {
 	return s.objects[slices.Index(intent.AllKinds, k)]
 }
@@ -141,15 +140,16 @@ func (s *State) Stored(p intent.Path) *intent.Object {
 	if s.reads == nil {
 		return o
 	}
-	// The list covers all existing clusters, so the read set need not grow with the fleet.
+	// A tracked cluster list already covers all existing clusters, so the read set need not grow with the
+	// fleet.
 	if isListed := o != nil && k == intent.KindCluster && s.reads.contains(kindKey(k)); !isListed {
 		track(s.reads, objectSpace, p)
 	}
 	return o
 }
 
-// List yields the objects of a kind below a path, in path order. The path is
-// that of an object or a collection; "" means all objects of the kind. It includes inherited objects.
+// List yields the objects of kind k below prefix, in path order, including inherited objects. prefix is an
+// object or collection path, or "" for all objects of the kind.
 func (s *State) List(k intent.Kind, prefix intent.Path) iter.Seq[*intent.Object] {
 	return s.ListAfter(k, prefix, "")
 }
@@ -179,15 +179,18 @@ func (s *State) listAfter(k intent.Kind, prefix, after intent.Path, yield func(*
 	})
 }
 
-// Children yields all objects below an object, parents before their children. It omits inherited objects, unless
-// the object itself is inherited.
+// Children yields all descendants of the object at p, parents before their children. It omits inherited
+// objects, unless the object itself is inherited.
 func (s *State) Children(p intent.Path) iter.Seq[*intent.Object] {
 	if s.IsInherited(p) {
 		return s.List(intent.KindAccessPoint, p)
 	}
 	return func(yield func(*intent.Object) bool) {
+		if p.Kind() == intent.KindCluster || p.Kind() == intent.KindProject {
+			return
+		}
 		for _, k := range intent.AllKinds {
-			if depthOf(k) <= depthOf(p.Kind()) || p.Kind() == intent.KindCluster || p.Kind() == intent.KindProject || k == intent.KindCluster {
+			if depthOf(k) <= depthOf(p.Kind()) || k == intent.KindCluster {
 				continue
 			}
 			for o := range s.ListStored(k, p) {
@@ -199,7 +202,7 @@ func (s *State) Children(p intent.Path) iter.Seq[*intent.Object] {
 	}
 }
 
-// depthOf returns how many kinds k has above it.
+// depthOf returns the number of ancestor kinds of k.
 func depthOf(k intent.Kind) int {
 	n := 0
 	for k = k.Parent(); k != ""; k = k.Parent() {
@@ -208,12 +211,12 @@ func depthOf(k intent.Kind) int {
 	return n
 }
 
-// StoreID returns the random id that tells this store from all others. It is
-// the same on all nodes and in all snapshots and backups, and it never
-// changes. It is empty until the first leader of a new store has chosen it.
+// StoreID returns the random ID that uniquely identifies this store. It is the same on all nodes and in all
+// snapshots and backups, and it never changes. It is empty until a new store's first leader has chosen it.
 func (s *State) StoreID() string { return s.storeID }
 
-// withIdentity returns s with a store ID unless it has one, and with a format if that is newer.
+// withIdentity returns s with storeID, if s has no ID yet, and with format, if that is newer than the current
+// format.
 func (s *State) withIdentity(storeID string, format intent.Format) *State {
 	storeID, format = cmp.Or(s.storeID, storeID), max(s.format, format)
 	if storeID == s.storeID && format == s.format {

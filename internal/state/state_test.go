@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// TestStoreIDIsSetOnce checks that a store keeps its first id, even across
-// snapshots, and that setting it makes no revision.
+// TestStoreIDIsSetOnce checks that a store keeps its first ID, even across snapshots, and that setting the ID
+// does not create a revision.
 func TestStoreIDIsSetOnce(t *testing.T) {
 	s := mustApply(t, New(), putClusters(New(), "a"))
 	for _, id := range []string{"one", "two"} {
@@ -24,8 +24,7 @@ func TestStoreIDIsSetOnce(t *testing.T) {
 	}
 }
 
-// TestMalformedPaths calls the methods of paths that did not come from
-// ParsePath. None may panic.
+// TestMalformedPaths calls methods on paths that did not come from ParsePath. No method may panic.
 func TestMalformedPaths(t *testing.T) {
 	s := New()
 	for _, p := range []intent.Path{"", "/", "x", "//", "/v2/projects/", intent.Path(strings.Repeat("/", 12)), intent.Path(strings.Repeat("/", 40))} {
@@ -40,7 +39,7 @@ var epoch = time.Date(2026, 1, 2, 3, 4, 5, 678_000_000, time.UTC)
 
 func clusterPath(name string) intent.Path { return intent.ClusterPath("acme", name) }
 
-// putClusters returns the outcome that writes some clusters, without a precondition.
+// putClusters returns an outcome that writes the named clusters and has no precondition.
 func putClusters(s *State, names ...string) *Outcome {
 	tx := s.Begin(epoch)
 	for _, name := range names {

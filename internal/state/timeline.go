@@ -11,14 +11,15 @@ import (
 	"github.com/meshwright/meshwright/internal/timeline"
 )
 
-// Timeline returns the timeline that the store is on. The first one has the id of the store.
+// Timeline returns the store's current timeline. The first timeline's ID is the store's ID.
 func (s *State) Timeline() timeline.Timeline {
 	t := s.timeline
 	t.ID = cmp.Or(t.ID, s.storeID)
 	return t
 }
 
-// Continues reports whether a backup is an earlier state of this store, so that the store knows all of its writes.
+// Continues reports whether backup is an earlier state of this store, which means that the store's history
+// includes all of the backup's writes.
 func (s *State) Continues(backup *State) bool {
 	point := timeline.Point{Timeline: backup.Timeline().ID, Revision: backup.revision}
 	return s.Timeline().Includes(point) && backup.revision <= s.revision
@@ -55,8 +56,8 @@ func (tx *Txn) Fork(backup *State) {
 	tx.writes.add(wildcardKey)
 }
 
-// applyFork adds the content of a backup that is not an object. The store's own status and receipts take
-// precedence, and the backup's history is used only by a store that had none.
+// applyFork adds a backup's content other than its objects. The store's own status and receipts take
+// precedence, and the backup's history is used only if the store has no history.
 func (tx *Txn) applyFork(f *Fork) error {
 	backup := New()
 	for _, r := range f.Records {
@@ -98,14 +99,15 @@ func (tx *Txn) applyFork(f *Fork) error {
 	return nil
 }
 
-// Accept returns the operation by which an admin accepts the store's timeline for a cluster.
+// Accept returns the operation that records an admin's acceptance of the store's timeline for a cluster.
 func (s *State) Accept(cluster intent.Path, now time.Time) intent.Op {
 	agent := s.Agent(cluster)
 	agent.Accepted = intent.Acceptance{Timeline: s.Timeline().ID, At: now.UTC()}
 	return intent.PutOp(intent.AgentPath(cluster), &agent)
 }
 
-// AcceptedAt returns when an admin accepted the store's timeline for a cluster. It is zero if none has.
+// AcceptedAt returns when an admin accepted the store's timeline for a cluster, or the zero time if no admin
+// has.
 func (s *State) AcceptedAt(cluster intent.Path) time.Time {
 	if a := s.Agent(cluster).Accepted; a.Timeline == s.Timeline().ID {
 		return a.At
@@ -113,14 +115,14 @@ func (s *State) AcceptedAt(cluster intent.Path) time.Time {
 	return time.Time{}
 }
 
-// forgetVersions marks the acknowledgments as being of unknown versions. The clusters may have
-// acknowledged later ones, which were lost with the writes.
+// forgetVersions clears the versions and revisions in all acknowledgments. The clusters may have acknowledged
+// later versions, and those acknowledgments were lost along with the writes.
 func (tx *Txn) forgetVersions() {
 	old := tx.next.statuses
 	tx.next.statuses = newTree[intent.Path, intent.ClusterStatus](0)
 	for cluster, s := range open(old).Scan {
 		s = s.MapAcknowledgments(func(a intent.Acknowledgment) intent.Acknowledgment { return intent.Acknowledgment{At: a.At} })
-		if s.Agent != nil && s.Agent.Report != nil { // without its digest, the agent has to send the whole report again
+		if s.Agent != nil && s.Agent.Report != nil { // clearing the digest makes the agent resend the whole report
 			report := *s.Agent.Report
 			report.Digest, s.Agent.Report = "", &report
 		}
@@ -128,15 +130,14 @@ func (tx *Txn) forgetVersions() {
 	}
 }
 
-// RevisionGap is added to the revision when clients may know revisions that
-// this store does not: those of another store, or of a majority that was lost.
-// None of them may get another meaning.
+// RevisionGap is added to the revision when clients may have seen revisions that this store does not have,
+// either from another store or from a lost majority. The gap ensures that those revision numbers are never
+// reused.
 const RevisionGap intent.Revision = 1_000_000_000
 
-// WithNewStoreID returns s as the beginning of another store, for a recovery
-// without the majority. Members of the old store may have applied more
-// commands, and clients may have seen the result, so the revision makes a leap
-// and all leases end. The new timeline has the id of the store.
+// WithNewStoreID returns s as the initial State of a new store, for recovery without a majority. Members of the
+// old store may have applied more commands, and clients may have seen the results, so the revision jumps by
+// [RevisionGap] and all leases end. The new timeline's ID is the new store ID.
 func (s *State) WithNewStoreID(id string) *State {
 	tx := begin(s.ForBackup(), s.at)
 	next := tx.next

@@ -32,13 +32,12 @@ func open[K cmp.Ordered, V any](t tree[K, V]) *btree.Map[K, V] { return t.btree.
 //go:noinline
 func get[K cmp.Ordered, V any](t tree[K, V], key K) (V, bool) { return open(t).Get(key) }
 
-// treeDegree is half the capacity of a node of the large trees. A write copies a node of
-// each level, so small nodes make writes cheap, and large ones save memory.
+// treeDegree is half the node capacity of the large trees. A write copies one node per level, so small nodes
+// make writes cheap, while large nodes save memory.
 const treeDegree = 8
 
-// writable returns a copy of a tree that belongs to the Txn, and makes it the
-// next State's. Copying also writes a mark to the original, which other States may
-// share, so it takes a lock.
+// writable returns the Txn's own copy of *t, and stores that copy in *t. Copying also marks the original, which
+// other States may share, so it takes a lock.
 func writable[K cmp.Ordered, V any](tx *Txn, t *tree[K, V]) *btree.Map[K, V] {
 	if !slices.Contains(tx.copied, t.btree) {
 		tx.base.copying.Lock()

@@ -16,16 +16,16 @@ const minPatternDomains = 8
 // CallerDomains are the trust domains from which a client may call one instance of a service.
 // Callers must not modify the lists.
 type CallerDomains struct {
-	// HasOwn adds the trust domain of the instance's cluster. The other fields may have it, too. They
-	// are the same for all instances that have the same callers on other clusters.
+	// HasOwn adds the trust domain of the instance's own cluster, which the other fields may also include. The
+	// other fields are the same for all instances that have the same remote callers.
 	HasOwn   bool
-	Listed   []string // in order
+	Listed   []string // sorted
 	Patterns []intent.DomainPattern
 }
 
-// CallerDomains returns the trust domains of [Visibility.CallersOf]. With allowsPatterns, patterns replace
-// those of a client that is placed by labels: its author has asked for clusters that don't exist yet.
-// All States with the same clusters share the work.
+// CallerDomains returns the trust domains of [Visibility.CallersOf]. If allowsPatterns is true and the client
+// is placed by labels, patterns may replace its trust domains, because a label selector already includes
+// clusters that don't exist yet. The result is cached across States that have the same clusters.
 func (r Visibility) CallerDomains(client *intent.Object, server intent.Path, allowsPatterns bool) CallerDomains {
 	shared, hasOwn := r.splitCallers(client, server)
 	if len(shared) == 1 && shared[0] == server {
@@ -41,7 +41,7 @@ func (r Visibility) CallerDomains(client *intent.Object, server intent.Path, all
 
 // A DomainSummary describes the [CallerDomains] of a client at all instances of a service.
 type DomainSummary struct {
-	Patterns    []intent.DomainPattern // in the order of their prefixes
+	Patterns    []intent.DomainPattern // sorted by prefix
 	LongestList int
 }
 
@@ -59,7 +59,7 @@ func (r Visibility) SummarizeDomains(client *intent.Object, allowsPatterns bool)
 	}
 	return SummarizeClusters(r.state, callers, key{r.scope, newSelectionKey(r.servers), allowsPatterns}, func([]*intent.Object) (out DomainSummary) {
 		servers := r.state.SelectClusters(r.servers)
-		samples := slices.Clip(servers[:min(1, len(servers))]) // one for each list of callers
+		samples := slices.Clip(servers[:min(1, len(servers))]) // one sample server for each distinct list of callers
 		for _, sameValue := range r.clustersByValue(r.servers) {
 			samples = append(samples, sameValue[0])
 		}
@@ -73,9 +73,10 @@ func (r Visibility) SummarizeDomains(client *intent.Object, allowsPatterns bool)
 	})
 }
 
-// domainsOf returns the trust domains of a shared list of some of the clusters of a selector.
+// domainsOf returns the trust domains of clusters, which is a shared slice that holds a subset of the clusters
+// matched by selector.
 func (s *State) domainsOf(selector intent.ClusterSelector, clusters []intent.Path, allowsPatterns bool) CallerDomains {
-	if len(clusters) < minPatternDomains { // Such lists are many, and not worth a place in the cache.
+	if len(clusters) < minPatternDomains { // There are many such short lists, and they are not worth caching.
 		return s.describeDomains(s.RecordsOf(clusters), false)
 	}
 	type key struct {
@@ -91,8 +92,9 @@ func (s *State) domainsOf(selector intent.ClusterSelector, clusters []intent.Pat
 	})
 }
 
-// GatewayDomains returns the trust domains that may call open services through east-west gateways: those of all
-// clusters that are not shut out. isLimited is false if no trust domain is known to be stolen, and all may call.
+// GatewayDomains returns the trust domains that may call open services through east-west gateways, which are
+// the domains of all clusters that are not quarantined or retired. isLimited is false if no trust domain is
+// known to be stolen, in which case any trust domain may call.
 func (s *State) GatewayDomains() (domains CallerDomains, isLimited bool) {
 	if !s.has(ByStolenDomain, "") {
 		return domains, false
@@ -108,7 +110,8 @@ func summarizeFleet[T any](s *State, key any, summarize func() T) T {
 	return SummarizeClusters(s, intent.ClusterSelector{}, key, func([]*intent.Object) T { return summarize() })
 }
 
-// describeDomains returns the trust domains of some clusters. Only those with a CA from the hub can form a pattern.
+// describeDomains returns the trust domains of clusters. Only clusters with a CA from the hub can be combined
+// into a pattern.
 func (s *State) describeDomains(clusters []*intent.Object, allowsPatterns bool) (out CallerDomains) {
 	byPrefix := map[string][]string{}
 	for _, cluster := range clusters {
@@ -140,15 +143,16 @@ func (s *State) describeDomains(clusters []*intent.Object, allowsPatterns bool) 
 	return out
 }
 
-// findExclusions returns the exclusions of a pattern that replaces a number of trust domains. With one exclusion for
-// every two of these, a pattern would save little, and would change about as often as the list.
+// findExclusions returns the exclusions for a pattern that would replace the given number of trust domains. The
+// pattern is not worthwhile if it needs at least half as many exclusions, because it would save little and
+// would change about as often as the list.
 func (s *State) findExclusions(prefix string, replaced int, admitted func() map[string]bool) (excluded map[string]bool, isWorthwhile bool) {
 	if replaced < minPatternDomains {
 		return nil, false
 	}
 	type key string
 	known := summarizeFleet(s, key(prefix), func() []intent.Path { return slices.Collect(s.Untracked().lookupPrefix(ByDomainLabel, prefix)) })
-	if len(known) == replaced { // usually all may call
+	if len(known) == replaced { // the common case: every matching trust domain may call
 		return nil, true
 	}
 
@@ -166,7 +170,8 @@ func (s *State) findExclusions(prefix string, replaced int, admitted func() map[
 	return excluded, true
 }
 
-// numberCharacters may appear in the number of a trust domain. Unlike letters, they have no upper case.
+// numberCharacters are the characters allowed in a trust domain's number. Unlike letters, they have no
+// uppercase form.
 const numberCharacters = "0123456789-"
 
 // patternPrefix returns the part before the number of a trust domain, such as "shop-" for shop-7.example or
@@ -208,15 +213,16 @@ func (s *State) HasTrustDomainLabel(domain string) bool {
 	return s.has(ByDomainLabel, firstLabel(domain))
 }
 
-// distinct returns a sorted copy of some trust domains without repetitions.
+// distinct returns a sorted copy of domains without duplicates.
 func distinct(domains []string) []string {
 	return slices.Clone(slices.Compact(slices.Sorted(slices.Values(domains))))
 }
 
-// HasTrustDomain reports whether a cluster has a trust domain. It is false for [intent.IstioTrustDomain].
+// HasTrustDomain reports whether any cluster uses domain. It always returns false for
+// [intent.IstioTrustDomain].
 func (s *State) HasTrustDomain(domain string) bool { return s.has(ByTrustDomain, domain) }
 
-// FormerDomain returns the record of a trust domain that no cluster has any more, or nil.
+// FormerDomain returns the record of a trust domain that no longer belongs to any cluster, or nil.
 func (s *State) FormerDomain(domain string) *intent.FormerDomainSpec {
 	if o := s.Get(intent.FormerDomainPath(domain)); o != nil {
 		return o.FormerDomainSpec()
@@ -245,7 +251,7 @@ func (s *State) clientPlacement(client *intent.Object) intent.ClusterSelector {
 	return s.Placement(intent.ClientGroup(client), client.ClientSpec().App)
 }
 
-// trustDomainOf returns the trust domain of a cluster, or a former trust domain.
+// trustDomainOf returns the trust domain of o, which is a cluster or a former trust domain.
 func trustDomainOf(o *intent.Object) string {
 	if former, ok := o.Spec.(*intent.FormerDomainSpec); ok {
 		return former.TrustDomain
@@ -257,5 +263,8 @@ func trustDomainOf(o *intent.Object) string {
 func (c Change) MayChangePatterns() bool {
 	hasOwnDomain := func(o *intent.Object) bool { return o != nil && trustDomainOf(o) != intent.IstioTrustDomain }
 	kind := c.Path.Kind()
-	return (kind == intent.KindCluster || kind == intent.KindFormerDomain) && (hasOwnDomain(c.Old) || hasOwnDomain(c.New))
+	if kind != intent.KindCluster && kind != intent.KindFormerDomain {
+		return false
+	}
+	return hasOwnDomain(c.Old) || hasOwnDomain(c.New)
 }

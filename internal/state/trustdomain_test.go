@@ -9,16 +9,16 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// TestCallerDomains has a service on one cluster, and a client on the clusters with the label tier=shop.
+// TestCallerDomains uses a service on one cluster, and a client on the clusters with the label tier=shop.
 func TestCallerDomains(t *testing.T) {
 	const seven = "s-1.x s-2.x s-3.x s-4.x s-5.x s-6.x s-7.x"
 	const eight = seven + " s-8.x"
 	named := func(prefix string) string { return strings.ReplaceAll(eight, "s-", prefix) }
 	for _, c := range []struct {
 		name            string
-		callers, others string // their trust domains; those that end with .south are in that region, and those with .own have their own CA
+		callers, others string // the clusters' trust domains; the suffix .south means the south region, and .own means that the cluster has its own CA
 		scope           intent.Scope
-		isNamed         bool // the placement names the callers
+		isNamed         bool // the placement lists the calling clusters by name
 		want            string
 	}{
 		{name: "eight", callers: eight, want: "[] [{s- []}]"},

@@ -22,7 +22,7 @@ type Txn struct {
 	writes  *keySet // nil unless the Txn is from [State.Begin]
 }
 
-// Begin starts a write at the next revision. The time of a State never goes back, even if at is earlier.
+// Begin starts a write at the next revision. The State's time never decreases, even if at is earlier.
 func (s *State) Begin(at time.Time) *Txn {
 	tx := begin(s, at)
 	tx.next.revision++
@@ -61,7 +61,7 @@ func (tx *Txn) Snapshot() *State {
 // Put stores an object. The caller must not modify it afterwards.
 func (tx *Txn) Put(o *intent.Object) { tx.replace(o.Path, o) }
 
-// Delete removes one object, without its children. A cluster also loses its status.
+// Delete removes one object, without its children. Deleting a cluster also deletes its status.
 func (tx *Txn) Delete(p intent.Path) {
 	tx.replace(p, nil)
 	if p.Kind() == intent.KindCluster {
@@ -92,7 +92,7 @@ func (tx *Txn) replace(p intent.Path, o *intent.Object) {
 			tx.next.selections = &selections{}
 		}
 	}
-	if kind == intent.KindFormerDomain { // the summaries of trust domains depend on it
+	if kind == intent.KindFormerDomain { // the cached trust domain summaries depend on former domains
 		tx.next.selections = &selections{}
 	}
 	tx.reindex(was, tx.next.keysOfAll(append(moved, o)))
@@ -152,8 +152,8 @@ func keepsResolvedChange(c Change) bool {
 	return c.Old.RolloutSpec().Resolved == c.New.RolloutSpec().Resolved
 }
 
-// withoutKnownChange returns the new object of a change for the log. Each step of a rollout would otherwise
-// repeat all objects that the rollout delivers.
+// withoutKnownChange returns the change's new object as it is written to the log. It omits a rollout's
+// unchanged operations, because each step would otherwise repeat all objects that the rollout delivers.
 func withoutKnownChange(c Change) *intent.Object {
 	if !keepsResolvedChange(c) {
 		return c.New

@@ -2,8 +2,8 @@ package state
 
 import "github.com/meshwright/meshwright/api/intent"
 
-// Usage is the part of the store that the intents of a project take, including those in its active rollouts.
-// It is derived from the objects.
+// Usage is the amount of the store's resources that a project's intents use, including the intents in its
+// active rollouts. It is derived from the objects.
 type Usage struct{ Intents, Bytes, Addresses, KeySets int }
 
 // Usage returns the usage of a project.
@@ -19,7 +19,7 @@ func (u Usage) plus(other Usage, sign int) Usage {
 	return Usage{u.Intents + sign*other.Intents, u.Bytes + sign*other.Bytes, u.Addresses + sign*other.Addresses, u.KeySets + sign*other.KeySets}
 }
 
-// visitUsage reports the usage of an object, which may be nil, for each project that it counts for.
+// visitUsage calls visit with the usage of o for each project that o counts against. o may be nil.
 func visitUsage(p intent.Path, o *intent.Object, visit func(project intent.Path, u Usage)) {
 	if o == nil {
 		return

@@ -16,8 +16,8 @@ func (s *State) VIP(host string) intent.VIP {
 	return vip
 }
 
-// HostWithVIP returns the host for which an object needs virtual addresses, or "". It is the global
-// name of a service, or the host of an external service. No host is both.
+// HostWithVIP returns the host for which o needs virtual addresses, or "". This is a service's global name or
+// an external service's host. No host can be both.
 func (s *State) HostWithVIP(o *intent.Object) string {
 	switch spec := o.Spec.(type) {
 	case *intent.ServiceSpec:
@@ -40,15 +40,16 @@ func VIPRangeSize(settings intent.Settings) uint32 {
 	return 1 << min(settings.VIPv4.Addr().BitLen()-settings.VIPv4.Bits(), 24)
 }
 
-// The ranges of [State.InstanceVIP]. 240.0.0.0/4 is reserved (RFC 1112), and 100::/64 is for discarding (RFC 6666).
+// The ranges of [State.InstanceVIP]. 240.0.0.0/4 is reserved (RFC 1112), and 100::/64 is the discard prefix
+// (RFC 6666).
 var instanceRangeV4, instanceRangeV6 = netip.MustParsePrefix("240.0.0.0/8"), netip.MustParsePrefix("100::/64")
 
-// InstanceVIP returns the address that all per-cluster names of a global host resolve to. Sidecars
-// tell the names apart by the Host header.
+// InstanceVIP returns the address that all per-cluster names of a global host resolve to. Sidecars distinguish
+// the names by the Host header.
 //
-// It differs from the host's own address, so that a request to that address does not go to just one
-// instance. It also differs between hosts: ztunnel routes by address and ignores exportTo, so with a
-// common address it could send one project's request to the service of another.
+// The address differs from the host's own address, so that a request to the host's address is not pinned to one
+// instance. It also differs between hosts: ztunnel routes by address and ignores exportTo, so with a shared
+// address it could send one project's request to another project's service.
 func (s *State) InstanceVIP(host string) intent.VIP {
 	own, size := s.VIP(host).V4.As16(), VIPRangeSize(s.settings)
 	offset := binary.BigEndian.Uint32(own[12:]) % size
@@ -75,8 +76,9 @@ func vipKeys(v intent.VIP, host string) []string {
 	return []string{indexKey(ByVIP, v.V4.String(), intent.Path(host)), indexKey(ByVIP, v.V6.String(), intent.Path(host))}
 }
 
-// TakenVIPs counts the addresses that no new host can get, with the network and the broadcast address.
-// The result is not part of the read set, or all writes of new services would conflict.
+// TakenVIPs returns the number of addresses that are unavailable to new hosts, including the network and
+// broadcast addresses. The result is not added to the read set, because otherwise all writes of new services
+// would conflict with each other.
 func (s *State) TakenVIPs() int {
 	n := 2 + open(s.vips).Len()
 	for _, o := range s.ActiveRollouts() {

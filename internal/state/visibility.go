@@ -8,11 +8,12 @@ import (
 	"github.com/meshwright/meshwright/api/intent/routing"
 )
 
-// A Visibility says which instances of a service the callers on each cluster may reach. It is the only
-// place that interprets [intent.Scope]. It does not say whether a gateway leads there.
+// A Visibility determines which instances of a service the callers in each cluster may reach. It is the only
+// place that interprets [intent.Scope]. It does not consider whether a gateway leads to an instance.
 //
-// Its lists are in path order, and callers must not modify them. Each costs no more than its length,
-// after one pass over the placement that all States with the same clusters share.
+// The lists that it returns are in path order, and callers must not modify them. Each list takes time
+// proportional to its length, after one pass over the placement that is shared by all States with the same
+// clusters.
 type Visibility struct {
 	state   *State
 	service *intent.Object
@@ -20,13 +21,13 @@ type Visibility struct {
 	servers intent.ClusterSelector
 }
 
-// Visibility returns the reach of a service intent's service.
+// Visibility returns the visibility of the service that the given intent describes.
 func (s *State) Visibility(service *intent.Object) Visibility {
 	return Visibility{s, service, s.scopeOf(service), s.Placement(service.Path.Group(), service.ServiceSpec().App)}
 }
 
-// scopeOf returns the scope that the service intents of a service state. Without one, a locality policy or a
-// split by cluster asks for the fleet.
+// scopeOf returns the scope that a service's intents specify. If they specify none, a locality policy or a
+// split by cluster implies the fleet scope.
 func (s *State) scopeOf(service *intent.Object) intent.Scope {
 	spec := intent.MergeServiceSpecs(s.IntentsOfService(service))
 	if spec.Scope == intent.ScopeDefault && (spec.HasLocality() || s.RuleSplittingByCluster(service) != "") {
@@ -35,7 +36,7 @@ func (s *State) scopeOf(service *intent.Object) intent.Scope {
 	return spec.Scope
 }
 
-// RuleSplittingByCluster returns a routing rule of a service intent's service that names a cluster, or "".
+// RuleSplittingByCluster returns the path of one of the service's routes that splits calls by cluster, or "".
 func (s *State) RuleSplittingByCluster(service *intent.Object) intent.Path {
 	for rule := range s.RulesOfService(service) {
 		if slices.ContainsFunc(rule.RoutingRuleSpec().Split, func(s routing.Split) bool { return s.Cluster != "" }) {
@@ -45,7 +46,7 @@ func (s *State) RuleSplittingByCluster(service *intent.Object) intent.Path {
 	return ""
 }
 
-// ServicesScopedByLabel yields the services that state the scope label:KEY.
+// ServicesScopedByLabel yields the services whose scope is label:KEY for the given key.
 func (s *State) ServicesScopedByLabel(key string) iter.Seq[intent.Path] {
 	return s.Lookup(ByScopeLabel, key)
 }
@@ -71,13 +72,14 @@ func (r Visibility) ServersFor(caller intent.Path) []intent.Path {
 	return nil
 }
 
-// CanReach reports whether a caller on a cluster may reach an instance on another, or on the same.
+// CanReach reports whether a caller in the cluster caller may reach the instance in the cluster server. The two
+// may be the same cluster.
 func (r Visibility) CanReach(caller, server intent.Path) bool {
 	return contains(r.ServersFor(caller), server)
 }
 
-// CallersOf returns the clusters from which a client may reach the instance on a cluster. It is the
-// reverse of [Visibility.ServersFor], plus the calls that a draining route keeps possible.
+// CallersOf returns the clusters from which client may reach the instance in the cluster server. It is the
+// inverse of [Visibility.ServersFor], plus the calls that a draining route keeps possible.
 func (r Visibility) CallersOf(client *intent.Object, server intent.Path) []intent.Path {
 	shared, hasOwn := r.splitCallers(client, server)
 	if shared = UniteClusters(shared, r.retainedCallers(client, server)); hasOwn {
@@ -86,15 +88,15 @@ func (r Visibility) CallersOf(client *intent.Object, server intent.Path) []inten
 	return shared
 }
 
-// RemoteCallersOf is like [Visibility.CallersOf], but the list may lack the server itself. Servers
-// therefore share it.
+// RemoteCallersOf is like [Visibility.CallersOf], but the list may omit server itself, which allows servers to
+// share one list.
 func (r Visibility) RemoteCallersOf(client *intent.Object, server intent.Path) []intent.Path {
 	shared, _ := r.splitCallers(client, server)
 	return UniteClusters(shared, r.retainedCallers(client, server))
 }
 
-// splitCallers returns [Visibility.CallersOf] without the [Visibility.retainedCallers]: a list that servers share, and
-// whether the server itself is added to it.
+// splitCallers returns [Visibility.CallersOf] without the [Visibility.retainedCallers], in two parts: a list
+// that servers share, and whether server itself must be added to that list.
 func (r Visibility) splitCallers(client *intent.Object, server intent.Path) (shared []intent.Path, hasOwn bool) {
 	if !contains(r.state.SelectClusters(r.servers), server) && (!r.isRetainedOn(server) || len(r.ServersFor(server)) == 0) {
 		return nil, false
@@ -116,7 +118,7 @@ func (r Visibility) callersInScope(callers intent.ClusterSelector, server intent
 	return shared, contains(r.state.SelectClusters(callers), server)
 }
 
-// clustersByValue divides the clusters of a selector by their value for a shared scope.
+// clustersByValue groups the clusters that selector matches by their value for a shared scope.
 func (r Visibility) clustersByValue(selector intent.ClusterSelector) map[string][]intent.Path {
 	type key intent.Scope
 	return SummarizeClusters(r.state, selector, key(r.scope), func(clusters []*intent.Object) map[string][]intent.Path {
@@ -154,7 +156,7 @@ func (r Visibility) clustersWithoutInstance(selector intent.ClusterSelector) []i
 	})
 }
 
-// contains reports whether a list in path order has a path.
+// contains reports whether paths, which must be sorted, contains p.
 func contains(paths []intent.Path, p intent.Path) bool {
 	_, ok := slices.BinarySearch(paths, p)
 	return ok

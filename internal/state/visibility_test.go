@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// TestReach has a client on all seven clusters, and a service on the first five.
+// TestReach uses seven clusters. The client runs on all of them, and the service on the first five.
 func TestReach(t *testing.T) {
 	clusters := []struct{ region, zone, ring string }{
 		{"eu", "a", "1"}, {"eu", "a", "2"}, {"eu", "b", "1"}, {"us", "a", ""}, {"", "", ""}, {"eu", "b", "2"}, {"", "", ""},
@@ -22,7 +22,7 @@ func TestReach(t *testing.T) {
 		scope    intent.Scope
 		locality *routing.Locality
 		rule     *intent.RoutingRuleSpec
-		want     string // for each caller, the numbers of its servers
+		want     string // for each calling cluster, the indexes of the clusters that serve it
 	}{
 		{name: "default", want: "0 1 2 3 4 01234 01234"},
 		{name: "locality", locality: &routing.Locality{}, want: fleet},

@@ -19,7 +19,7 @@ type Log interface {
 	// Barrier waits until State contains everything that was committed before the call.
 	Barrier(context.Context) error
 
-	// Propose commits an outcome, and returns once this node has applied it. The error is that of
+	// Propose commits an outcome, and returns once this node has applied it. It returns an error from
 	// [State.Apply], [intent.ErrUnavailable] or [intent.ErrUnknownOutcome].
 	Propose(context.Context, *Outcome) (Result, error)
 }
@@ -57,17 +57,18 @@ type Writer struct {
 	log Log
 
 	mu    sync.Mutex     // guards queue and the reads of its writes
-	queue []*queuedWrite // the writes that have met a conflict, oldest first
+	queue []*queuedWrite // the writes that have hit a conflict, oldest first
 }
 
 // NewWriter returns a Writer for a log. A node needs exactly one.
 func NewWriter(log Log) *Writer { return &Writer{log: log} }
 
-// Update calls decide with the current State, and commits the outcome. If another write changes
-// something that decide has read, Update starts again. This also applies to rejected writes.
-// docs/design/write-path.md lists the changes that invalidate no decision.
+// Update calls decide with the current State, and commits the outcome. If another write changes something that
+// decide has read, Update retries, even if decide rejected the write. docs/design/write-path.md lists the
+// changes that never invalidate a decision.
 //
-// The error is that of decide or of [Log.Propose]. Unless it is [intent.ErrUnknownOutcome], nothing has changed.
+// Update returns the error from decide or from [Log.Propose]. Unless that error is [intent.ErrUnknownOutcome],
+// nothing has changed.
 func (w *Writer) Update(ctx context.Context, priority Priority, decide DecideFunc) (Result, error) {
 	write := &queuedWrite{priority: priority}
 	defer w.dequeue(write)
@@ -147,7 +148,8 @@ func (w *Writer) awaitTurn(ctx context.Context, write *queuedWrite, outcome *Out
 	}
 }
 
-// findBlocker returns the last write ahead of another that reads one of the keys, or nil.
+// findBlocker returns the last write queued ahead of write that has at least its priority and reads one of
+// keys, or nil.
 func (w *Writer) findBlocker(write *queuedWrite, keys Keys) *queuedWrite {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -16,15 +16,15 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A timedWrite replaces a cluster. Its times are seconds on the clock of testing/synctest.
+// A timedWrite replaces a cluster record. Its times are in seconds on synctest's fake clock.
 type timedWrite struct {
 	cluster         int
-	start, duration time.Duration // of one decision
+	start, duration time.Duration // duration is the time that one evaluation takes
 	timeout         time.Duration
 	priority        state.Priority
 }
 
-// run returns how the write ended.
+// run performs the write and returns a description of its result.
 func (w timedWrite) run(ctx context.Context, store state.Updater) string {
 	began, decisions := time.Now(), 0
 	time.Sleep(w.start * time.Second)
@@ -45,7 +45,7 @@ func (w timedWrite) run(ctx context.Context, store state.Updater) string {
 	return fmt.Sprintf("%d until %s", decisions, time.Since(began))
 }
 
-// TestWriter checks how often concurrent writes are decided, and when they end.
+// TestWriter checks how many times concurrent writes are evaluated, and when they complete.
 func TestWriter(t *testing.T) {
 	large, small := timedWrite{duration: 10, priority: state.NormalPriority}, timedWrite{start: 5}
 	for name, c := range map[string]struct {

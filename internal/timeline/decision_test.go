@@ -25,31 +25,31 @@ func TestDecide(t *testing.T) {
 		p.Accepted = time.Unix(second, 0)
 		return offered(p, second)
 	}
-	edge := offered(Position{Timeline: first, Revision: 20, Changed: 10}, 1)
+	cluster := offered(Position{Timeline: first, Revision: 20, Changed: 10}, 1)
 	restored := fork(first, 9, "restored")
-	returned := edge.MoveTo(accepted(at(other, 5), 4)).MoveTo(accepted(edge, 2)) // the second hub's clock is behind
-	reconnected := edge.MoveTo(offered(Position{Timeline: first, Revision: 25, Changed: 10}, 5))
-	written := edge.MoveTo(offered(at(first, 21), 5))
-	recovered := edge.MoveTo(offered(Position{Timeline: fork(first, 20, "recovered"), Revision: 100, Changed: 10}, 5))
+	returned := cluster.MoveTo(accepted(at(other, 5), 4)).MoveTo(accepted(cluster, 2)) // the second hub's clock is behind
+	reconnected := cluster.MoveTo(offered(Position{Timeline: first, Revision: 25, Changed: 10}, 5))
+	written := cluster.MoveTo(offered(at(first, 21), 5))
+	recovered := cluster.MoveTo(offered(Position{Timeline: fork(first, 20, "recovered"), Revision: 100, Changed: 10}, 5))
 	for name, test := range map[string]struct {
 		have, next Position
 		effect     Effect
 		want       error
 	}{
 		"first configuration":             {Position{}, at(other, 1), Changes, nil},
-		"a write empties the cluster":     {edge, at(first, 21), Empties, nil},
-		"an upgrade renames objects":      {edge, at(first, 20), Changes, nil},
-		"emptied without a write":         {edge, at(first, 20), Empties, ErrNoWrite},
-		"lagging hub":                     {edge, accepted(at(first, 19), 5), ChangesNothing, ErrBehind},
-		"another store":                   {edge, at(other, 1000), Changes, ErrUnrelated},
-		"another store, equal":            {edge, at(other, 1), ChangesNothing, nil},
-		"another store, accepted":         {edge, accepted(at(other, 3), 3), Empties, nil},
-		"backup with the last change":     {edge, at(fork(first, 10, "restored"), 100), Empties, nil},
-		"backup without it":               {edge, at(restored, 100), Changes, ErrLostWrites},
-		"recovered after that restore":    {edge, at(fork(restored, 150, "recovered"), 200), Changes, ErrLostWrites},
-		"recovered twice":                 {edge, at(fork(fork(first, 20, "a"), 150, "b"), 200), Changes, nil},
+		"a write empties the cluster":     {cluster, at(first, 21), Empties, nil},
+		"an upgrade renames objects":      {cluster, at(first, 20), Changes, nil},
+		"emptied without a write":         {cluster, at(first, 20), Empties, ErrNoWrite},
+		"lagging hub":                     {cluster, accepted(at(first, 19), 5), ChangesNothing, ErrBehind},
+		"another store":                   {cluster, at(other, 1000), Changes, ErrUnrelated},
+		"another store, equal":            {cluster, at(other, 1), ChangesNothing, nil},
+		"another store, accepted":         {cluster, accepted(at(other, 3), 3), Empties, nil},
+		"backup with the last change":     {cluster, at(fork(first, 10, "restored"), 100), Empties, nil},
+		"backup without it":               {cluster, at(restored, 100), Changes, ErrLostWrites},
+		"recovered after that restore":    {cluster, at(fork(restored, 150, "recovered"), 200), Changes, ErrLostWrites},
+		"recovered twice":                 {cluster, at(fork(fork(first, 20, "a"), 150, "b"), 200), Changes, nil},
 		"sibling":                         {at(restored, 120), at(fork(first, 9, "sibling"), 500), Changes, ErrLostWrites},
-		"backup of another store":         {edge, at(other.Fork(500, "restored", 600, first), 600), Changes, ErrLostWrites},
+		"backup of another store":         {cluster, at(other.Fork(500, "restored", 600, first), 600), Changes, ErrLostWrites},
 		"predecessor":                     {at(restored, 100), accepted(at(first, 500), 400), ChangesNothing, ErrReplaced},
 		"acceptance that was used before": {returned, accepted(at(other, 9), 4), Changes, ErrUnrelated},
 		"accepted once more":              {returned, accepted(at(other, 9), 9), Changes, nil},
@@ -75,7 +75,8 @@ func TestManyForks(t *testing.T) {
 	}
 }
 
-// FuzzParsePosition checks that a text is refused, or read as a position that is written again.
+// FuzzParsePosition checks that the input is either rejected or parsed as a position that can be formatted
+// again.
 func FuzzParsePosition(f *testing.F) {
 	f.Add(`{"timeline":{"id":"b","start":9,"ancestors":[{"timeline":"a","revision":7}]},"revision":10,"changed":9,"at":"2026-01-01T10:00:00Z"}`)
 	f.Add("7 0f1e")

@@ -1,7 +1,7 @@
-// Package timeline tells which writes a store has, and decides by that whether an edge applies an
-// update. Agents and installers use the same function, [Decide].
+// Package timeline tracks which writes a store contains, and uses that to decide whether a cluster applies an
+// update. Agents and installers both use [Decide].
 //
-// The word is PostgreSQL's. A timeline is one sequence of writes. A new store starts one, and so do
-// a restore of another store's backup and a recovery, because the writes after the backup, or those of the lost members, are
-// not part of the store any more. A revision means something only together with its timeline.
+// The term comes from PostgreSQL. A timeline is one sequence of writes. A new store starts a timeline. So do a
+// recovery and a restore of another store's backup, because the writes made after the backup, or held only by
+// the lost members, are no longer part of the store. A revision is meaningful only together with its timeline.
 package timeline

@@ -9,10 +9,10 @@ import (
 // Timeline is a sequence of writes, with the timelines that it replaces. It is immutable.
 type Timeline struct {
 	ID    string          `json:"id"`
-	Start intent.Revision `json:"start,omitempty"` // its first revision; 0 in a new store
+	Start intent.Revision `json:"start,omitempty"` // the timeline's first revision; 0 in a new store
 
-	// Ancestors are the replaced timelines, the newest first, each with the last revision whose
-	// writes this one has. That is 0 if it has none of them.
+	// Ancestors are the timelines that this one replaces, newest first. Each has the last revision whose writes
+	// this timeline includes, or 0 if it includes none of them.
 	Ancestors []Point `json:"ancestors,omitempty"`
 }
 
@@ -22,12 +22,13 @@ type Point struct {
 	Revision intent.Revision `json:"revision"`
 }
 
-// maxPoints bounds the ancestors, which each checkpoint carries. An edge that has missed more
-// restores takes the store for an unrelated one, and holds its updates.
+// maxPoints limits the number of ancestors, which every checkpoint carries. A cluster that has missed more
+// restores than this treats the store as unrelated, and pauses updates.
 const maxPoints = 8
 
-// Fork returns a timeline that has the writes of t up to a revision. It also replaces another
-// one, which is the store's own when t is that of a backup, and else t again.
+// Fork returns a new timeline with the given id and start, which includes the writes of t up to the revision
+// at. The new timeline also replaces the timeline replaced. If t comes from a backup, replaced is the store's
+// own timeline. Otherwise it is t.
 func (t Timeline) Fork(at intent.Revision, id string, start intent.Revision, replaced Timeline) Timeline {
 	next := Timeline{ID: id, Start: start}
 	add := func(id string) {
@@ -48,25 +49,26 @@ func (t Timeline) Fork(at intent.Revision, id string, start intent.Revision, rep
 	return next
 }
 
-// Replaces reports whether the timeline with an ID is an ancestor of t.
+// Replaces reports whether the timeline with the given ID is an ancestor of t.
 func (t Timeline) Replaces(id string) bool {
 	_, isAncestor := find(t.Ancestors, id)
 	return isAncestor
 }
 
-// Includes reports whether a revision is on t, or has no write that t lacks.
+// Includes reports whether p is on t, or is on an ancestor at or before the point where t forked from it.
 func (t Timeline) Includes(p Point) bool {
 	fork, isAncestor := find(t.Ancestors, p.Timeline)
 	return p.Timeline == t.ID || isAncestor && p.Revision <= fork
 }
 
-// IsRelated reports whether two timelines or their ancestors have one in common.
+// IsRelated reports whether t and other are the same, one is an ancestor of the other, or they share an
+// ancestor.
 func (t Timeline) IsRelated(other Timeline) bool {
 	isShared := func(p Point) bool { return p.Timeline == other.ID || other.Replaces(p.Timeline) }
 	return isShared(Point{Timeline: t.ID}) || slices.ContainsFunc(t.Ancestors, isShared)
 }
 
-// find returns the revision that a list has for a timeline.
+// find returns the revision of the point in points whose timeline is id.
 func find(points []Point, id string) (intent.Revision, bool) {
 	if i := slices.IndexFunc(points, func(p Point) bool { return p.Timeline == id }); i >= 0 {
 		return points[i].Revision, true

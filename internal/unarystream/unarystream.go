@@ -7,8 +7,8 @@ package unarystream
 
 import "google.golang.org/grpc"
 
-// Registrar registers unary methods as streams, so that they pass the stream interceptors of
-// Server instead of its unary interceptors.
+// Registrar registers unary methods as streams, so that they go through Server's stream interceptors instead of
+// its unary interceptors.
 type Registrar struct{ Server *grpc.Server }
 
 // RegisterService implements [grpc.ServiceRegistrar].

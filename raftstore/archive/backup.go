@@ -13,9 +13,9 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// WriteBackup writes a State as a backup, which is encrypted if there is a key. The last 32
-// bytes of each backup are the SHA-256 of the others, so that a client can verify it without
-// the key. A plain stream ends like that by itself.
+// WriteBackup writes st to w as a backup, which is encrypted if there is a key. The last 32 bytes of every
+// backup are the SHA-256 of the preceding bytes, so that a client can verify the backup without the key. An
+// unencrypted stream already ends with this checksum.
 func (k Keyring) WriteBackup(ctx context.Context, w io.Writer, st *state.State) error {
 	sum := sha256.New()
 	content, err := k.NewWriter(io.MultiWriter(w, sum))
@@ -42,8 +42,8 @@ func (k Keyring) OpenBackup(r io.Reader) (io.Reader, error) {
 	return content, err
 }
 
-// checksumReader reads all but the last 32 bytes. It fails at the end unless these are the
-// SHA-256 of the others.
+// checksumReader reads all but the last 32 bytes of a stream. At the end, it returns an error unless those
+// bytes are the SHA-256 of the preceding bytes.
 type checksumReader struct {
 	r   *bufio.Reader
 	sum hash.Hash
@@ -59,7 +59,7 @@ func (c *checksumReader) Read(p []byte) (int, error) {
 		c.sum.Write(p[:n])
 		return c.r.Discard(n)
 	case !bytes.Equal(next, c.sum.Sum(nil)):
-		return 0, fmt.Errorf("%w: its checksum is not that of its content", errCorrupt)
+		return 0, fmt.Errorf("%w: its checksum does not match its content", errCorrupt)
 	}
 	return 0, io.EOF
 }

@@ -1,3 +1,3 @@
-// Package archive writes and reads the files that a store keeps beside its log: Raft snapshots and
-// backups, both as one verified stream of a whole State, encrypted if there is a key.
+// Package archive writes and reads the files that a store keeps in addition to its log: Raft snapshots and
+// backups. Both contain a whole State as one checksummed stream, which is encrypted if there is a key.
 package archive

@@ -17,11 +17,11 @@ import (
 	"golang.org/x/crypto/chacha20poly1305"
 )
 
-// Keyring holds the operator's keys for all that a node writes to its disk. The first
-// key encrypts, and all of them decrypt. An empty Keyring encrypts nothing.
+// Keyring holds the operator's encryption keys for everything that a node writes to disk. The first key is used
+// to encrypt, and any key can be used to decrypt. An empty Keyring encrypts nothing.
 //
-// A log entry is encrypted with XChaCha20-Poly1305. Snapshots and backups are age files
-// (age-encryption.org), whose file key is encrypted like a log entry.
+// Log entries are encrypted with XChaCha20-Poly1305. Snapshots and backups are age files (age-encryption.org),
+// whose file key is encrypted in the same way as a log entry.
 type Keyring []operatorKey
 
 type operatorKey struct {
@@ -31,8 +31,8 @@ type operatorKey struct {
 
 const keyIDSize = 8
 
-// ReadKeyring reads a file with one key a line: 32 bytes in base64. An empty path
-// returns an empty Keyring. Errors name the line, but never show its content.
+// ReadKeyring reads a file that contains one base64-encoded 32-byte key per line. If path is empty, it returns
+// an empty Keyring. Errors include the line number, but never the line's content.
 func ReadKeyring(path string) (Keyring, error) {
 	if path == "" {
 		return nil, nil
@@ -48,13 +48,13 @@ func ReadKeyring(path string) (Keyring, error) {
 		}
 		secret, err := base64.StdEncoding.DecodeString(line)
 		if err != nil || len(secret) != chacha20poly1305.KeySize {
-			return nil, fmt.Errorf("read encryption keys: line %d of %s is not 32 bytes in base64: make a key with `openssl rand -base64 32`", i+1, path)
+			return nil, fmt.Errorf("read encryption keys: line %d of %s is not a base64-encoded 32-byte key: generate a key with `openssl rand -base64 32`", i+1, path)
 		}
 		sum := sha256.Sum256(append([]byte("meshwright encryption key "), secret...))
 		keys = append(keys, operatorKey{hex.EncodeToString(sum[:])[:keyIDSize], secret})
 	}
 	if len(keys) == 0 {
-		return nil, fmt.Errorf("read encryption keys: %s holds none: make one with `openssl rand -base64 32`", path)
+		return nil, fmt.Errorf("read encryption keys: %s contains no keys: generate a key with `openssl rand -base64 32`", path)
 	}
 	return keys, nil
 }
@@ -67,7 +67,7 @@ func (k Keyring) CurrentKeyID() string {
 	return k[0].id
 }
 
-// RequireKey returns an error unless the Keyring has a key.
+// RequireKey returns an error unless the Keyring contains the key with the given id.
 func (k Keyring) RequireKey(id string) error {
 	_, err := k.cipherFor(id)
 	return err
@@ -80,12 +80,12 @@ func (k Keyring) cipherFor(id string) (cipher.AEAD, error) {
 		}
 	}
 	if len(k) == 0 {
-		return nil, fmt.Errorf("it is encrypted with key %s: name the file that holds the key by --encryption-key-file", id)
+		return nil, fmt.Errorf("the data is encrypted with key %s: specify the file that contains the key with --encryption-key-file", id)
 	}
-	return nil, fmt.Errorf("it is encrypted with key %s, which the file of --encryption-key-file does not hold: add it there, after the others", id)
+	return nil, fmt.Errorf("the data is encrypted with key %s, which is not in the --encryption-key-file file: add the key to the end of that file", id)
 }
 
-// An encrypted log entry begins with a byte that is no format's number, the id of its key
+// An encrypted log entry begins with a marker byte that is not a valid format number, followed by the key's ID
 // and a random nonce.
 const (
 	encryptedEntry  = 0
@@ -114,14 +114,14 @@ func (k Keyring) Decrypt(data, context []byte) ([]byte, error) {
 		return data, nil
 	}
 	if len(data) < entryHeaderSize {
-		return nil, errors.New("it is cut short")
+		return nil, errors.New("the data is truncated")
 	}
 	aead, err := k.cipherFor(string(data[1:][:keyIDSize]))
 	if err != nil {
 		return nil, err
 	}
 	if data, err = aead.Open(nil, data[1+keyIDSize:entryHeaderSize], data[entryHeaderSize:], context); err != nil {
-		return nil, errors.New("it was changed after it was encrypted")
+		return nil, errors.New("the data was modified after it was encrypted")
 	}
 	return data, nil
 }
@@ -129,8 +129,8 @@ func (k Keyring) Decrypt(data, context []byte) ([]byte, error) {
 const (
 	ageMagic     = "age-encryption.org/"
 	ageChunkSize = 64 << 10
-	ageTagSize   = 16  // by which encryption makes a chunk longer
-	ageOverhead  = 205 // of a file that has one chunk
+	ageTagSize   = 16  // the bytes that encryption adds to each chunk
+	ageOverhead  = 205 // the total overhead of a file with one chunk
 	stanzaType   = "meshwright"
 )
 
@@ -143,13 +143,13 @@ func (k Keyring) Wrap(fileKey []byte) ([]*age.Stanza, error) {
 // Unwrap decrypts the key of an age file.
 func (k Keyring) Unwrap(stanzas []*age.Stanza) ([]byte, error) {
 	if len(stanzas) != 1 || stanzas[0].Type != stanzaType {
-		return nil, errors.New("it was encrypted by another program")
+		return nil, errors.New("the file was encrypted by another program")
 	}
 	return k.Decrypt(stanzas[0].Body, nil)
 }
 
-// NewWriter returns a writer that encrypts its input and writes it to w. Close it to complete
-// the stream; w stays open. Without a key it writes everything as it is.
+// NewWriter returns a writer that encrypts its input and writes it to w. Close the writer to complete the
+// stream; w stays open. If there is no key, the input is written unencrypted.
 func (k Keyring) NewWriter(w io.Writer) (io.WriteCloser, error) {
 	if len(k) == 0 {
 		return nopCloser{w}, nil
@@ -161,8 +161,7 @@ type nopCloser struct{ io.Writer }
 
 func (nopCloser) Close() error { return nil }
 
-// NewReader returns the decrypted content of a stream, which may also be one that is
-// not encrypted.
+// NewReader returns a reader for the decrypted content of r. An unencrypted stream is passed through.
 func (k Keyring) NewReader(r io.Reader) (content io.Reader, encrypted bool, err error) {
 	b := bufio.NewReader(r)
 	if !isEncrypted(b) {
@@ -172,8 +171,8 @@ func (k Keyring) NewReader(r io.Reader) (content io.Reader, encrypted bool, err 
 	return content, true, err
 }
 
-// isEncrypted reports whether a stream is an age file. It is not after an error, which the
-// next Read meets again.
+// isEncrypted reports whether r is an age file. It returns false on a read error, which the next Read will
+// encounter again.
 func isEncrypted(r *bufio.Reader) bool {
 	magic, _ := r.Peek(len(ageMagic))
 	return string(magic) == ageMagic

@@ -29,7 +29,7 @@ func TestReadKeyring(t *testing.T) {
 	}{
 		"one":         {[]string{good}, ""},
 		"empty lines": {[]string{"", good, "", " " + accesstest.NewEncryptionKey() + "\r", ""}, ""},
-		"none":        {[]string{"", ""}, "holds none"},
+		"none":        {[]string{"", ""}, "contains no keys"},
 		"too short":   {[]string{good, short}, "line 2"},
 		"no base64":   {[]string{"-----BEGIN"}, "line 1"},
 		"two in one":  {[]string{good + good}, "line 1"},

@@ -22,14 +22,14 @@ import (
 const keptSnapshots = 2
 
 const (
-	unfinishedSuffix = ".tmp" // of the name of a snapshot that is being written
-	checksumFile     = "sum"  // in a snapshot: the checksum of raft's metadata
+	unfinishedSuffix = ".tmp" // the name suffix of a snapshot that is being written
+	checksumFile     = "sum"  // the file in a snapshot that holds the checksum of Raft's metadata
 )
 
-// SnapshotStore keeps raft's snapshots, and adds three things to raft's own file store.
-// It encrypts them on the disk. It adds a checksum to the metadata: the last entry and
-// the members. And it falls back on an older snapshot only when the log continues from
-// there; raft would lose the entries in between.
+// SnapshotStore stores Raft snapshots. It adds three features to the raft library's file store. It encrypts
+// snapshots on disk. It checksums their metadata, which is the last entry and the members. And it falls back to
+// an older snapshot only if the log continues from that snapshot, whereas the library would lose the entries in
+// between.
 type SnapshotStore struct {
 	*raft.FileSnapshotStore
 	dir  string
@@ -69,8 +69,8 @@ func removeEntries(dir string, match func(name string) bool) error {
 
 func isUnfinished(name string) bool { return strings.HasSuffix(name, unfinishedSuffix) }
 
-// List returns the usable snapshots, the newest first. The log continues from each. It
-// returns an error when there is none, and the log does not have everything either.
+// List returns the usable snapshots, newest first. The log continues from each of them. It returns an error if
+// there is no usable snapshot and the log is incomplete without one.
 func (s *SnapshotStore) List() ([]*raft.SnapshotMeta, error) {
 	all, err := s.FileSnapshotStore.List()
 	if err != nil {
@@ -100,8 +100,8 @@ func (s *SnapshotStore) List() ([]*raft.SnapshotMeta, error) {
 	return usable, nil
 }
 
-// checkLogContinues returns an error unless the log, which has no gaps, continues after
-// an entry, and reaches at least as far as the newest snapshot.
+// checkLogContinues returns an error unless the log continues after the entry at index, and extends at least as
+// far as the newest snapshot. The log itself has no gaps.
 func (s *SnapshotStore) checkLogContinues(index uint64) error {
 	entries, err1 := os.ReadDir(s.dir)
 	first, err2 := s.logs.FirstIndex()
@@ -109,10 +109,10 @@ func (s *SnapshotStore) checkLogContinues(index uint64) error {
 	if err := errors.Join(err1, err2, err3); err != nil {
 		return err
 	}
-	for _, e := range entries { // also those with damaged metadata, which raft does not list
+	for _, e := range entries { // includes snapshots with damaged metadata, which Raft does not list
 		var term, end uint64
 		if n, _ := fmt.Sscanf(e.Name(), "%d-%d-", &term, &end); n == 2 && end > max(index, last) && !isUnfinished(e.Name()) {
-			return logstore.DamagedError(filepath.Join(s.dir, e.Name()), fmt.Errorf("it reached entry %d, and everything else ends at entry %d", end, max(index, last)))
+			return logstore.DamagedError(filepath.Join(s.dir, e.Name()), fmt.Errorf("the snapshot includes entry %d, but the log and the other snapshots end at entry %d", end, max(index, last)))
 		}
 	}
 	if last > index && first > index+1 {
@@ -121,9 +121,9 @@ func (s *SnapshotStore) checkLogContinues(index uint64) error {
 	return nil
 }
 
-// Open opens a snapshot after it has verified its checksum, which reads all of it. The
-// size in its metadata is that of the decrypted content, because raft announces it to the
-// follower that it sends the snapshot to.
+// Open verifies a snapshot's checksum, which reads the whole snapshot, and then opens it. The size in the
+// returned metadata is the decrypted size, because Raft announces that size to the follower that receives the
+// snapshot.
 func (s *SnapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	meta, r, err := s.FileSnapshotStore.Open(id)
 	if err != nil {
@@ -142,7 +142,7 @@ func (s *SnapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 	}{content, r}, nil
 }
 
-// markDamaged remembers that a snapshot is of no use. raft only logs the error.
+// markDamaged records that a snapshot is unusable, because Raft would only log the error.
 func (s *SnapshotStore) markDamaged(id string, err error) error {
 	err = logstore.DamagedError(filepath.Join(s.dir, id), err)
 	s.damaged.Store(id, err)
@@ -222,7 +222,7 @@ func (s *SnapshotStore) copy(id string) (string, error) {
 	return to.ID(), to.Close()
 }
 
-// snapshotSink removes a snapshot that failed. raft would leave its files, and a full
+// snapshotSink removes a snapshot's files if writing it fails. Raft would leave the files behind, and a full
 // disk would stay full.
 type snapshotSink struct {
 	raft.SnapshotSink

@@ -22,15 +22,14 @@ import (
 // Raft snapshots and backups hold a whole State as a stream:
 //
 //	magic    7 bytes
-//	format   the State's, 1 byte
-//	blocks   length (4 bytes), CRC-32C (4 bytes), then length bytes of s2:
-//	         encoded records
+//	format   the State's format, 1 byte
+//	blocks   length (4 bytes), CRC-32C (4 bytes), then length bytes of
+//	         encoded records, compressed with s2
 //	end      length 0 (4 bytes)
 //	trailer  SHA-256 of everything before it
 //
-// Numbers are big-endian. The CRC is that of the compressed bytes. Nothing may follow
-// the trailer, and no record is split between blocks. The records are defined in
-// internal/state/record.go.
+// Numbers are big-endian. The CRC covers the compressed bytes. Nothing may follow the trailer, and no record is
+// split between blocks. The records are defined in internal/state/record.go.
 const (
 	stateMagic   = "MWSET\r\n"
 	blockSize    = 256 << 10 // uncompressed bytes that make a block full
@@ -73,10 +72,10 @@ func WriteState(ctx context.Context, w io.Writer, st *state.State) (int64, error
 type stateWriter struct {
 	ctx    context.Context
 	w      io.Writer
-	sum    hash.Hash // of all that was written
+	sum    hash.Hash // the hash of everything written
 	n      int64
 	packed []byte // buffer for one block
-	err    error  // the first one; after it, nothing is written
+	err    error  // the first error, after which nothing is written
 }
 
 func (w *stateWriter) write(p []byte) {
@@ -94,7 +93,7 @@ func (w *stateWriter) write(p []byte) {
 
 func (w *stateWriter) writeBlock(block []byte) {
 	if len(block) > maxBlockSize {
-		w.err = fmt.Errorf("a block of %d bytes exceeds %d: no reader would take it", len(block), maxBlockSize)
+		w.err = fmt.Errorf("a block of %d bytes exceeds the limit of %d bytes, and could not be read back", len(block), maxBlockSize)
 	}
 	w.packed = s2.Encode(w.packed[:cap(w.packed)], block)
 	head := binary.BigEndian.AppendUint32(nil, uint32(len(w.packed)))
@@ -108,7 +107,7 @@ func ReadState(r io.Reader, newest intent.Format) (*state.State, error) {
 	sr := newStateReader(r, newest)
 	st, err := state.FromRecords(sr.records)
 	if err == nil && st.Format() != sr.format {
-		err = fmt.Errorf("%w: it has format %d, and its header says %d", errCorrupt, sr.format, st.Format())
+		err = fmt.Errorf("%w: its header specifies format %d, but its content has format %d", errCorrupt, sr.format, st.Format())
 	}
 	return st, err
 }
@@ -125,7 +124,7 @@ func VerifyState(r io.Reader, newest intent.Format) error {
 
 type stateReader struct {
 	newest intent.Format
-	format intent.Format // the stream's
+	format intent.Format // the stream's format
 	r      io.Reader     // adds the bytes that it reads to sum
 	sum    hash.Hash
 }
@@ -140,9 +139,9 @@ type decodedBlock struct {
 	err     error
 }
 
-// records yields the stream's records. An error is the last thing that it yields.
-// Decoding takes most of the time, so the next blocks are decoded while the caller works
-// on the records of one.
+// records yields the stream's records. If there is an error, it is the last value yielded. Decoding dominates
+// the run time, so later blocks are decoded concurrently while the caller processes the current block's
+// records.
 func (r *stateReader) records(yield func(state.Record, error) bool) {
 	err := r.readMagic()
 	var decoding []chan decodedBlock // in the stream's order
@@ -176,7 +175,7 @@ func (r *stateReader) records(yield func(state.Record, error) bool) {
 // decodeBlock decodes a block whose checksum is correct.
 func decodeBlock(packed []byte) (b decodedBlock) {
 	if n, err := s2.DecodedLen(packed); err != nil || n == 0 || n > maxBlockSize {
-		b.err = errors.New("the uncompressed size of a block is not legal")
+		b.err = errors.New("a block has an invalid uncompressed size")
 		return b
 	}
 	block, err := s2.Decode(nil, packed)
@@ -196,13 +195,13 @@ func (r *stateReader) readMagic() error {
 	}
 	r.format = intent.Format(head[len(stateMagic)])
 	if string(head[:len(stateMagic)]) != stateMagic || r.format == 0 {
-		return fmt.Errorf("%w: it does not start like a snapshot", errCorrupt)
+		return fmt.Errorf("%w: it does not start with a snapshot header", errCorrupt)
 	}
 	if r.format < state.OldestFormat {
 		return fmt.Errorf("the file has format %d: %w", r.format, state.ErrEarlierFormat)
 	}
 	if r.format > r.newest {
-		return fmt.Errorf("a newer release wrote the file: it has format %d, and this release reads formats up to %d", r.format, r.newest)
+		return fmt.Errorf("the file was written by a newer release: it has format %d, but this release only supports formats up to %d", r.format, r.newest)
 	}
 	return nil
 }
@@ -217,7 +216,7 @@ func (r *stateReader) readBlock() ([]byte, error) {
 		return nil, r.readTrailer()
 	}
 	if int64(size) > int64(s2.MaxEncodedLen(maxBlockSize)) {
-		return nil, fmt.Errorf("%w: a block of %d bytes is longer than any", errCorrupt, size)
+		return nil, fmt.Errorf("%w: a block of %d bytes exceeds the maximum size", errCorrupt, size)
 	}
 	sum, err := r.readUint32()
 	if err != nil {
@@ -240,9 +239,9 @@ func (r *stateReader) readTrailer() error {
 		return fmt.Errorf("%w: the SHA-256 at its end does not match", errCorrupt)
 	}
 	if _, err := io.ReadFull(r.r, make([]byte, 1)); err != nil {
-		return err // io.EOF is as it should be
+		return err // io.EOF is expected
 	}
-	return fmt.Errorf("%w: there is more after its end", errCorrupt)
+	return fmt.Errorf("%w: it has trailing data", errCorrupt)
 }
 
 func (r *stateReader) readUint32() (uint32, error) {
@@ -255,7 +254,7 @@ func (r *stateReader) read(n int) ([]byte, error) {
 	b := make([]byte, n)
 	_, err := io.ReadFull(r.r, b)
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		err = fmt.Errorf("%w: it is cut short", errCorrupt)
+		err = fmt.Errorf("%w: it is truncated", errCorrupt)
 	}
 	return b, err
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// testMagic is the start of a stream of the newest format.
+// testMagic is the prefix of a stream in the newest format.
 var testMagic = stateMagic + string([]byte{byte(state.NewestFormat)})
 
 // newState returns a State with n clusters.
@@ -113,7 +113,7 @@ func TestReadDamagedState(t *testing.T) {
 	})
 	t.Run("longer", func(t *testing.T) {
 		_, err := decode(append(bytes.Clone(stream), 0))
-		if !errors.Is(err, errCorrupt) || !strings.Contains(err.Error(), "after its end") {
+		if !errors.Is(err, errCorrupt) || !strings.Contains(err.Error(), "trailing data") {
 			t.Errorf("error %v", err)
 		}
 	})
@@ -187,7 +187,7 @@ func TestCancelWriteState(t *testing.T) {
 	}
 }
 
-// failingWriter fails once, at the write with the number left.
+// failingWriter fails exactly one write. The initial value of left selects which, counting from 1.
 type failingWriter struct{ left int }
 
 func (w *failingWriter) Write(p []byte) (int, error) {
@@ -197,8 +197,8 @@ func (w *failingWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// TestFailedWriteState lets each write fail, one at a time. A stream with a gap must never
-// count as written.
+// TestFailedWriteState makes each write fail in turn. WriteState must never report success for a stream with a
+// gap.
 func TestFailedWriteState(t *testing.T) {
 	st := newState(t, 5000)
 	for n := 1; ; n++ {
@@ -232,7 +232,7 @@ func FuzzReadState(f *testing.F) {
 	})
 }
 
-// FuzzReadRecords is FuzzReadState with correct checksums, which a fuzzer can't guess.
+// FuzzReadRecords is like FuzzReadState, but computes correct checksums, which a fuzzer can't guess.
 func FuzzReadRecords(f *testing.F) {
 	stream := encode(f, newState(f, 3))
 	size := binary.BigEndian.Uint32(stream[len(testMagic):])

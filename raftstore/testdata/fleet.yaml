@@ -41,8 +41,9 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest}
 ---
+# The test deletes this cluster, which leaves a former trust domain.
 anchor: /v2/cluster-providers/edge/clusters/gone
-spec: {}
+spec: {trustDomain: gone.example}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
 spec:
@@ -189,3 +190,27 @@ anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/
 spec:
   split:
     - {weight: 100, version: {labels: {version: v3}}}
+---
+# The store does not validate the chain, so this reuses the certificate and key of the agent CA.
+anchor: /v2/mesh-ca
+spec:
+  changedAt: "2026-01-02T00:00:00Z"
+  current:
+    chain: |
+      -----BEGIN CERTIFICATE-----
+      MIIBhzCCAS6gAwIBAgIUMAARGwS4SebkvKAqTNSao5RJEBwwCgYIKoZIzj0EAwIw
+      EjEQMA4GA1UEAwwHZml4dHVyZTAgFw0yNjEyMjYxNDM0MjFaGA8yMTI2MTIwMjE0
+      MzQyMVowEjEQMA4GA1UEAwwHZml4dHVyZTBZMBMGByqGSM49AgEGCCqGSM49AwEH
+      A0IABAXK+tm5rp/i5v/G6XWe65qEF20iiZdJ0DdVjQub3gL989jmSETlH2+nsBCH
+      TqfKQmC1ennrIm45uSMdllkwK96jYDBeMB0GA1UdDgQWBBQ2WjzGEhGq8xWDAqCB
+      VFU/hsObxDAfBgNVHSMEGDAWgBQ2WjzGEhGq8xWDAqCBVFU/hsObxDAPBgNVHRMB
+      Af8EBTADAQH/MAsGA1UdDwQEAwICBDAKBggqhkjOPQQDAgNHADBEAiB/d4Q4mev9
+      oZFuLs+TJBZwfe4VMU0r8JmV6PixpbKQugIgFbrbARCM/TqEU7OpRLBA3a+x3+7Z
+      VpmS4EN08ZA175I=
+      -----END CERTIFICATE-----
+    privateKey: |
+      -----BEGIN PRIVATE KEY-----
+      MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQgv/ThPe3c34PB2Wr0
+      6miVuclvMgOW9oWgHOxDztLCo5ShRANCAAQFyvrZua6f4ub/xul1nuuahBdtIomX
+      SdA3VY0Lm94C/fPY5khE5R9vp7AQh06nykJgtXp56yJuObkjHZZZMCve
+      -----END PRIVATE KEY-----

@@ -10,15 +10,15 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// checkAcknowledgments returns an error unless an istiod is connected to the agent, and every
-// connected one has acknowledged a snapshot. The hub sees only the agent's own acknowledgment.
+// checkAcknowledgments returns an error unless at least one istiod is connected to the agent, and every
+// connected istiod has acknowledged snap. The hub itself sees only the agent's acknowledgment.
 //
-// An istiod does not subscribe to a kind that its release lacks. An agent that reads back reports
-// the objects of that kind one by one, so the missing subscription is no error there.
+// An istiod does not subscribe to a kind that its release does not support. If readsBack is true, the agent
+// reports the objects of that kind individually, so the missing subscription is not an error.
 func checkAcknowledgments(status response.XDSStatus, snap *snapshot.Snapshot, readsBack bool) error {
 	istiods := status.Connections
 	if len(istiods) == 0 {
-		return errors.New("no istiod is connected to the agent: check that istiod runs, and that the agent is in its meshConfig.configSources")
+		return errors.New("no istiod is connected to the agent: check that istiod is running, and that the agent is listed in its meshConfig.configSources")
 	}
 	for _, c := range istiods {
 		for _, t := range resource.XDSTypes {

@@ -42,7 +42,7 @@ type Agent struct {
 	link atomic.Pointer[link] // nil before the agent has joined
 }
 
-// Run starts an agent, and returns when ctx has ended or the agent has failed.
+// Run starts an agent, and returns when ctx is done or the agent fails.
 func Run(ctx context.Context, c Config) error {
 	a, err := Start(ctx, c)
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
@@ -54,9 +54,9 @@ func Run(ctx context.Context, c Config) error {
 	return a.Wait()
 }
 
-// Start starts an agent. It returns when the agent has a certificate and serves istiods,
-// whether a hub answers or not. Only an agent without a certificate for its cluster waits for a
-// hub. The agent runs until ctx ends or [Agent.Stop] is called.
+// Start starts an agent. It returns once the agent has a certificate and is serving istiods, whether or not a
+// hub is reachable. It waits for a hub only if the agent has no certificate for its cluster. The agent runs
+// until ctx is done or [Agent.Stop] is called.
 func Start(ctx context.Context, c Config) (*Agent, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ func Start(ctx context.Context, c Config) (*Agent, error) {
 	return a, nil
 }
 
-// startComponents starts the components in the order in which they need each other.
+// startComponents starts the components in dependency order.
 func (a *Agent) startComponents(ctx context.Context) error {
 	if err := a.serveHTTP(ctx); err != nil {
 		return err
@@ -91,7 +91,7 @@ func (a *Agent) startComponents(ctx context.Context) error {
 	if err := a.openStorage(ctx); err != nil {
 		return err
 	}
-	isReady := a.mirror.Advanced() // is closed with the first configuration
+	isReady := a.mirror.Advanced() // closed when the first configuration is published
 	a.running.Go(func() error {
 		return lifecycle.NotifySystemd(ctx, isReady, "http://"+a.HTTPAddr().String()+"/healthz", a.log)
 	})
@@ -119,7 +119,8 @@ func (a *Agent) startComponents(ctx context.Context) error {
 	return nil
 }
 
-// Wait returns when the agent has stopped: nil if it was asked to, else the reason.
+// Wait blocks until the agent has stopped. It returns nil if the agent was asked to stop, and otherwise the
+// error that stopped it.
 func (a *Agent) Wait() error {
 	err := a.running.Wait()
 	a.cancel()
@@ -133,13 +134,13 @@ func (a *Agent) Stop() error {
 	return a.Wait()
 }
 
-// XDSAddr is the first address for istiods without TLS, or nil.
+// XDSAddr returns the first plaintext address for istiods, or nil.
 func (a *Agent) XDSAddr() net.Addr { return a.downstream.server.Addr() }
 
-// XDSTLSAddr is the address for istiods over TLS, or nil.
+// XDSTLSAddr returns the TLS address for istiods, or nil.
 func (a *Agent) XDSTLSAddr() net.Addr { return a.downstream.server.TLSAddr() }
 
-// HTTPAddr is the address for health, metrics and status.
+// HTTPAddr returns the address for health checks, metrics and status.
 func (a *Agent) HTTPAddr() net.Addr { return a.http.Addr() }
 
 // serveHTTP serves health, metrics and status until ctx ends.
@@ -147,9 +148,9 @@ func (a *Agent) serveHTTP(ctx context.Context) (err error) {
 	if a.http, err = a.config.Network.OrTCP().Listen(a.config.HTTPAddr); err != nil {
 		return fmt.Errorf("listen for HTTP: %w", err)
 	}
-	a.log.Info("HTTP is served", "addr", a.http.Addr().String())
+	a.log.Info("serving HTTP", "addr", a.http.Addr().String())
 	srv := &http.Server{Handler: a.newHandler(a.registry), ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, WriteTimeout: time.Minute, MaxHeaderBytes: 16 << 10}
-	context.AfterFunc(ctx, func() { _ = srv.Close() }) // nobody waits for these answers
+	context.AfterFunc(ctx, func() { _ = srv.Close() }) // these requests need no graceful shutdown
 	a.running.Go(func() error {
 		if err := srv.Serve(a.http); !errors.Is(err, http.ErrServerClosed) {
 			return fmt.Errorf("serve HTTP: %w", err)

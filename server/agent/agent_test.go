@@ -17,8 +17,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// route returns the operation that stores a VirtualService for cluster 1, which leads to a
-// host.
+// route returns the operation that stores a VirtualService for cluster 1 with host as its destination.
 func route(t testing.TB, i int, host string) intent.Op {
 	t.Helper()
 	r := fleettest.IstioResourceSpec(fmt.Sprint("route", i), 1)
@@ -26,7 +25,7 @@ func route(t testing.TB, i int, host string) intent.Op {
 	return fleettest.PutOp(t, fleettest.IstioResourcePath(0, i), r)
 }
 
-// putRoutes stores the VirtualServices with the numbers from first to last.
+// putRoutes stores the VirtualServices numbered first through last.
 func putRoutes(t *testing.T, f *fleet, host string, first, last int) {
 	t.Helper()
 	for i := first; i <= last; i++ {
@@ -34,8 +33,8 @@ func putRoutes(t *testing.T, f *fleet, host string, first, last int) {
 	}
 }
 
-// TestOffline checks that an agent serves its stored configuration when it starts without a hub, and that
-// it then gets only the changes.
+// TestOffline checks that an agent serves its stored configuration when it starts while the hub is down, and
+// that it receives only the changes once the hub is back.
 func TestOffline(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	putRoutes(t, f, "first", 1, 200)
@@ -80,7 +79,8 @@ func statusOf(t *testing.T, r *Agent) string {
 	return page
 }
 
-// waitForStatus waits until the status page has the text that shows a condition.
+// waitForStatus waits until the agent's status page contains text. condition describes what the test is waiting
+// for.
 func waitForStatus(t *testing.T, r *Agent, condition, text string) {
 	t.Helper()
 	wait.True(t, condition, func() bool { return strings.Contains(statusOf(t, r), text) })

@@ -23,9 +23,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot"
 )
 
-// BenchmarkAgents changes one of 100 resources that 1,000 agents have. The agents run in a
-// process of their own, so that the CPU time of this one is the hub's. An operation ends
-// when the last agent has applied and stored the change.
+// BenchmarkAgents changes one of 100 resources that are delivered to 1,000 agents. The agents run in a separate
+// process, so that this process's CPU time is the hub's alone. An operation ends when the last agent has
+// applied and stored the change.
 func BenchmarkAgents(b *testing.B) {
 	const agents, resources = 1000, 100
 	store := fleettest.NewMemoryStore()
@@ -44,7 +44,7 @@ func BenchmarkAgents(b *testing.B) {
 	f := newFleet(b, store)
 	h := f.startHub("")
 
-	dir, err := os.MkdirTemp("/dev/shm", "agents-") // each agent of a real fleet has a disk of its own
+	dir, err := os.MkdirTemp("/dev/shm", "agents-") // use memory, because agents in a real fleet don't share a disk
 	if err != nil {
 		dir = b.TempDir()
 	}
@@ -91,12 +91,12 @@ func BenchmarkAgents(b *testing.B) {
 	b.ReportMetric(connected.Seconds(), "first-sync-s")
 }
 
-// fleetVariable makes the test's program run many agents instead of the tests: its value is
-// the directory with their data, and the hub.
+// fleetVariable is the environment variable that makes the test binary run many agents instead of the tests.
+// Its value contains the agents' data directory and the hub's address.
 const fleetVariable = "AGENT_TEST_FLEET"
 
-// simulateAgents runs an agent without servers for each directory. It writes a line whenever
-// all of them have applied one update more.
+// simulateAgents runs one agent, without its servers, for each data directory. It prints a line each time all
+// agents have applied another update.
 func simulateAgents(settings string) {
 	fields := strings.Fields(settings)
 	dirs, err := filepath.Glob(filepath.Join(fields[0], "*"))

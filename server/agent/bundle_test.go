@@ -20,15 +20,14 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// withKubernetes returns the configuration of an agent that has Kubernetes rights, and whose API
-// server is down.
+// withKubernetes returns c with Kubernetes access enabled, pointing to an API server that is down.
 func withKubernetes(t *testing.T, c Config) Config {
 	t.Helper()
 	c.Kubernetes, c.Namespace = &rest.Config{Host: "https://" + process.FreeAddr(t)}, "istio-system"
 	return c
 }
 
-// rawObject returns the operation that stores an object of a type for cluster 1.
+// rawObject returns the operation that stores an IstioResource of the given type for cluster 1.
 func rawObject(t *testing.T, id resource.TypeID, spec string) intent.Op {
 	t.Helper()
 	r := fleettest.IstioResourceSpec("raw", 1)
@@ -38,8 +37,8 @@ func rawObject(t *testing.T, id resource.TypeID, spec string) intent.Op {
 
 func ownVersion(a *Agent) *version { return a.link.Load().configuration.latest() }
 
-// waitForBundle waits until an agent has the version of the bundle that the hub expects, and
-// returns the objects of that bundle.
+// waitForBundle waits until an agent has the bundle version that the hub expects, and returns the bundle's
+// objects.
 func (f *fleet) waitForBundle(a *Agent, h *hub) []map[string]any {
 	f.t.Helper()
 	snap := h.snapshots.Build(f.store.State(), a.link.Load().configuration.cluster)
@@ -54,7 +53,7 @@ func (f *fleet) waitForBundle(a *Agent, h *hub) []map[string]any {
 	return objects
 }
 
-// checkBundle checks that an agent has exactly some objects for its API server, and that these are of some kinds.
+// checkBundle checks that the agent's objects for the API server equal want, and that their kinds match kinds.
 func checkBundle(t *testing.T, a *Agent, want []map[string]any, kinds string) {
 	t.Helper()
 	got, err := ownVersion(a).bundleObjects()
@@ -73,8 +72,8 @@ func checkBundle(t *testing.T, a *Agent, want []map[string]any, kinds string) {
 	}
 }
 
-// TestBundle checks that an agent has the objects of its cluster's bundle, whatever the cluster's record
-// says, and that its stored configuration has them too.
+// TestBundle checks that an agent receives the objects in its cluster's bundle for any settings in the cluster
+// record, and that its stored configuration also contains them.
 func TestBundle(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h := f.startHub("")
@@ -113,8 +112,8 @@ func TestBundle(t *testing.T) {
 	}
 }
 
-// TestPolicyCopies checks that the policies and their path filter go into the API server, unless the record opts out.
-// TestBundle shows that other EnvoyFilters don't.
+// TestPolicyCopies checks that policies and their path filter are written to the API server, unless the cluster
+// record opts out. TestBundle checks that other EnvoyFilters are not.
 func TestPolicyCopies(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h := f.startHub("")
@@ -127,7 +126,7 @@ func TestPolicyCopies(t *testing.T) {
 	checkBundle(t, a, f.waitForBundle(a, h), "Namespace")
 }
 
-// TestAlteredBundle checks that the checkpoint also vouches for the objects that istiod does not get.
+// TestAlteredBundle checks that the signed checkpoint also covers the objects that are not served to istiod.
 func TestAlteredBundle(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	f.store.MustApply(t, rawObject(t, resource.NetworkPolicy, `{"podSelector":{"matchLabels":{"app":"before"}}}`), externalServiceWithKey(t, "first"))
@@ -163,7 +162,7 @@ func TestAlteredBundle(t *testing.T) {
 			testfile.Write(t, path, data)
 			a := startAgent(t, c)
 			defer mustStop(t, a)
-			if status := statusOf(t, a); ownVersion(a) != nil || !strings.Contains(status, "not those that the checkpoint describes") {
+			if status := statusOf(t, a); ownVersion(a) != nil || !strings.Contains(status, "the resources do not match the checkpoint") {
 				t.Errorf("the agent has not refused the file: %s", status)
 			}
 		})

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// hubClock compares the local clock, which can be months off at an edge, with the hub's clock.
+// hubClock compares the local clock, which can be off by months on an edge computing device, with the hub's
+// clock.
 type hubClock struct {
 	local func() time.Time
 
@@ -13,11 +14,11 @@ type hubClock struct {
 	skew time.Duration
 }
 
-// set records the time that a hub has just told.
+// set records the time that a hub has just reported.
 func (c *hubClock) set(hub time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	// The skew changes by whole minutes only, so that it is no news in each report.
+	// Update the skew only in whole minutes, so that it does not change in every report.
 	if skew := c.local().Sub(hub); (skew - c.skew).Abs() >= time.Minute {
 		c.skew = skew.Round(time.Minute)
 	}
@@ -30,7 +31,7 @@ func (c *hubClock) skewSeconds() int64 {
 	return int64(c.skew / time.Second)
 }
 
-// now returns the time by the hub's clock, as far as it is known.
+// now returns the best estimate of the time on the hub's clock.
 func (c *hubClock) now() time.Time {
 	return c.local().Add(-time.Duration(c.skewSeconds()) * time.Second)
 }

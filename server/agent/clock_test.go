@@ -13,7 +13,7 @@ import (
 
 const day = 24 * time.Hour
 
-// backdate gives an agent a certificate of an age.
+// backdate gives an agent a certificate that was issued age ago.
 func (f *fleet) backdate(c Config, age time.Duration) {
 	f.t.Helper()
 	file := &identityFile{storage: directory(c.DataDir)}
@@ -22,7 +22,7 @@ func (f *fleet) backdate(c Config, age time.Duration) {
 		f.t.Fatal(err)
 	}
 	id := file.current.Load()
-	if id.certificate, err = f.ca.IssueEdgeCertificate(id.cluster.ClusterName(), &id.key.PublicKey, time.Now().Add(-age)); err != nil {
+	if id.certificate, err = f.ca.IssueClusterCertificate(id.cluster.ClusterName(), &id.key.PublicKey, time.Now().Add(-age)); err != nil {
 		f.t.Fatal(err)
 	}
 	if err := file.store(id); err != nil {
@@ -30,8 +30,8 @@ func (f *fleet) backdate(c Config, age time.Duration) {
 	}
 }
 
-// TestClockSkew runs agents whose clocks are 200 days off. The
-// links work, the hub learns the skew, and certificates are renewed by their real age.
+// TestClockSkew runs agents whose clocks are 200 days off. The agents must connect, the hub must detect the
+// skew, and certificates must be renewed according to their real age.
 func TestClockSkew(t *testing.T) {
 	for name, test := range map[string]struct {
 		skew, age time.Duration
@@ -65,8 +65,8 @@ func TestClockSkew(t *testing.T) {
 	}
 }
 
-// TestExpiredCertificate lets an agent return after its certificate has expired. It waits until
-// its new key is approved.
+// TestExpiredCertificate reconnects an agent after its certificate has expired. The agent must wait until its
+// new key is approved.
 func TestExpiredCertificate(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, cluster := f.startHub(""), fleettest.ClusterPath(1)

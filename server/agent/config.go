@@ -18,31 +18,31 @@ import (
 	"github.com/meshwright/meshwright/internal/network"
 )
 
-// Config says how an agent runs. Each field is a flag of `meshwright agent`. Certificates,
-// keys and CAs are PEM files.
+// Config configures an agent. Unless noted otherwise, each field corresponds to a flag of `meshwright agent`.
+// Certificates, keys and CAs are PEM files.
 type Config struct {
-	// Hubs has the host:port of each hub: the TLS port for xDS of a server.
+	// Hubs lists the host:port of each hub, which is a node's TLS port for xDS.
 	Hubs []string
 	// Token is a join token. The agent exchanges it for a certificate, unless it has done so
 	// already.
 	Token string
-	// TokenFile has the token instead. The agent reads it again while it runs.
+	// TokenFile is a file that contains the token, as an alternative to Token. The agent rereads the file while
+	// it runs.
 	TokenFile string
-	// DataDir has the certificate and the last configuration.
+	// DataDir is the directory that stores the certificate and the last configuration.
 	DataDir string
 	// StateSecret names a Secret in Namespace that replaces DataDir.
 	StateSecret string
 
-	// XDSAddrs has the host:port for istiods without TLS.
+	// XDSAddrs lists the plaintext host:port addresses on which to serve istiods.
 	XDSAddrs []string
-	// XDSTLSAddr is the host:port for istiods over TLS. It is open if
-	// there is an XDSCert.
+	// XDSTLSAddr is the host:port on which to serve istiods over TLS. It is used only if XDSCert is set.
 	XDSTLSAddr string
-	// XDSCert and XDSKey are for XDSTLSAddr.
+	// XDSCert and XDSKey are the certificate and key for XDSTLSAddr.
 	XDSCert, XDSKey string
 	// HTTPAddr is the host:port for health, metrics and status.
 	HTTPAddr string
-	// Insecure has the names of the [Risks] that the operator accepts.
+	// Insecure lists the names of the [Risks] that the operator accepts.
 	Insecure []string
 
 	// Istiods names the istiods whose configuration the agent reads back.
@@ -53,27 +53,27 @@ type Config struct {
 	Kubernetes *rest.Config `json:"-"`
 	// Namespace is the agent's own namespace in that cluster.
 	Namespace string
-	// RelayOnly keeps the agent from applying objects and reading facts, even with Kubernetes.
+	// RelayOnly prevents the agent from applying objects and reading facts, even if Kubernetes is set.
 	RelayOnly bool
 	// SecretNamespaces limits the namespaces in which the agent applies Secrets. Empty means all.
 	SecretNamespaces []string
-	// ForceConflicts overrules other tools also in objects that the agent has not created.
+	// ForceConflicts overrides other field managers even in objects that the agent did not create.
 	ForceConflicts bool
 
-	// Logger takes the log. It is no flag.
+	// Logger receives the agent's log. It has no flag.
 	Logger *slog.Logger
-	// Network opens the connections. It is no flag, and nil means TCP.
+	// Network opens the connections. It has no flag, and defaults to TCP.
 	Network *network.Network `json:"-"`
 
 	// Tests set these.
 	now            func() time.Time
-	connectTimeout time.Duration // of the first attempt
+	connectTimeout time.Duration // the timeout of the first attempt
 }
 
-// istiods and HTTP callers can't identify themselves.
+// istiods and HTTP clients can't authenticate to the agent.
 var (
-	unauthenticatedXDS  = access.Risk{Name: "unauthenticated-xds", Effect: "whoever reaches an xDS address from another machine can read this cluster's configuration, without Secrets, and disrupt its delivery to istiod"}
-	unauthenticatedHTTP = access.Risk{Name: "unauthenticated-http", Effect: "whoever reaches --http-addr from another machine can read the agent's status and metrics"}
+	unauthenticatedXDS  = access.Risk{Name: "unauthenticated-xds", Effect: "anyone who can reach an xDS address from another machine can read this cluster's configuration (except Secrets) and disrupt its delivery to istiod"}
+	unauthenticatedHTTP = access.Risk{Name: "unauthenticated-http", Effect: "anyone who can reach --http-addr from another machine can read the agent's status and metrics"}
 )
 
 // Risks are the values of [Config.Insecure].
@@ -92,7 +92,7 @@ func DefaultConfig() Config {
 // Validate returns an error that names the first setting with an unusable value.
 func (c Config) Validate() error {
 	if len(c.Hubs) == 0 {
-		return errors.New("--hub must name at least one hub, host:port")
+		return errors.New("--hub must specify at least one hub, as host:port")
 	}
 	for _, addr := range c.Hubs {
 		if err := checkAddr("--hub", addr); err != nil {
@@ -100,7 +100,7 @@ func (c Config) Validate() error {
 		}
 	}
 	if c.Token != "" && c.TokenFile != "" {
-		return errors.New("--join-token and --join-token-file can't both be given")
+		return errors.New("--join-token and --join-token-file are mutually exclusive")
 	}
 	if err := Risks.Check(c.Insecure); err != nil {
 		return fmt.Errorf("--insecure: %w", err)
@@ -114,26 +114,26 @@ func (c Config) Validate() error {
 		return err
 	}
 	if (c.XDSCert == "") != (c.XDSKey == "") {
-		return errors.New("--xds-cert and --xds-key go together")
+		return errors.New("--xds-cert and --xds-key must be specified together")
 	}
 	if c.XDSCert != "" {
 		if err := c.checkListener("--xds-tls-addr", c.XDSTLSAddr, unauthenticatedXDS); err != nil {
 			return err
 		}
 	} else if len(c.XDSAddrs) == 0 {
-		return errors.New("--xds-addr must name an address, unless there is an --xds-cert")
+		return errors.New("--xds-addr is required unless --xds-cert is specified")
 	}
 	if err := c.Istiods.Validate(); err != nil {
 		return fmt.Errorf("--%w", err)
 	}
 	if c.DataDir == "" {
-		return errors.New("--data-dir must name a directory")
+		return errors.New("--data-dir must not be empty")
 	}
 	return nil
 }
 
-// CheckFiles reads every file that a valid configuration names. The error names the flag of
-// the first one that can't be used.
+// CheckFiles reads every file that c refers to. c must be valid. The error names the flag of the first unusable
+// file.
 func (c Config) CheckFiles() error {
 	if c.XDSCert != "" {
 		if _, err := tls.LoadX509KeyPair(c.XDSCert, c.XDSKey); err != nil {
@@ -146,7 +146,7 @@ func (c Config) CheckFiles() error {
 		}
 	}
 	if _, err := os.Stat(c.identityPath()); err == nil || c.StateSecret != "" {
-		return nil // an agent that has joined serves without its token
+		return nil // an agent that has already joined does not need its token
 	}
 	_, err := c.readToken()
 	return err
@@ -176,8 +176,7 @@ func checkAddr(setting, addr string) error {
 	return nil
 }
 
-// checkListener refuses an address at which other machines could read the configuration,
-// unless that is intended.
+// checkListener returns an error if other machines could reach addr, unless the operator has accepted risk.
 func (c Config) checkListener(setting, addr string, risk access.Risk) error {
 	if err := checkAddr(setting, addr); err != nil {
 		return err
@@ -185,5 +184,5 @@ func (c Config) checkListener(setting, addr string, risk access.Risk) error {
 	if host, _, _ := net.SplitHostPort(addr); slices.Contains(c.Insecure, risk.Name) || access.IsLocalHost(host) {
 		return nil
 	}
-	return fmt.Errorf("%s: other machines could reach %s without authentication: let only istiods and your monitoring reach it, and %s", setting, addr, risk.Acceptance())
+	return fmt.Errorf("%s: other machines could reach %s without authentication: restrict access to istiods and your monitoring, and %s", setting, addr, risk.Acceptance())
 }

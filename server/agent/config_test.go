@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestExposure checks that an agent listens where other machines can reach it only if it is
-// told to.
+// TestExposure checks that an agent listens on an externally reachable address only if that is explicitly
+// allowed.
 func TestExposure(t *testing.T) {
 	for setting, expose := range map[string]func(*Config){
 		"--xds-addr":     func(c *Config) { c.XDSAddrs = append(c.XDSAddrs, ":15010") },

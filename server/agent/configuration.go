@@ -31,14 +31,14 @@ type configuration struct {
 	metrics      *metrics
 	log          *slog.Logger
 
-	beforeServing func(*version) // gets each new version before the istiods do; may be nil
+	beforeServing func(*version) // called with each new version before it is served to the istiods; may be nil
 
-	mu       sync.Mutex        // guards the rest
-	current  *version          // nil before the first update
-	heldBack string            // why the last update was refused, "" if it was not
-	held     *heldUpdate       // the last update, if it waits for an admin
-	position timeline.Position // of current, or of a stored configuration that can't be used
-	resync   bool              // the next stream has to bring everything
+	mu          sync.Mutex        // guards the rest
+	current     *version          // nil before the first update
+	pauseReason string            // why the last update was rejected; "" if it was not
+	paused      *pauseError       // the last update, if it is waiting for an admin's approval
+	position    timeline.Position // the position of current, or of a stored configuration that can't be used
+	resync      bool              // the next stream must request the full configuration
 }
 
 // version is the configuration at one checkpoint.
@@ -50,17 +50,18 @@ type version struct {
 	storeError error // why the version would not survive a restart
 }
 
-// errOutOfStep says that an update does not lead from the agent's configuration to the
-// hub's. The agent then asks for everything.
-var errOutOfStep = errors.New("the agent and its hub are out of step, and the agent asks for everything again")
+// errOutOfStep indicates that applying an update to the agent's configuration does not produce the hub's
+// configuration. The agent then requests the full configuration.
+var errOutOfStep = errors.New("the agent is out of sync with the hub, and requests the full configuration again")
 
-// errNotStored says that an update can't be stored. The agent serves the update, because a revocation must
-// not depend on a disk or an API server. A restart would undo it, so the agent does not confirm it, and asks for it again.
+// errNotStored indicates that an update can't be stored. The agent still serves the update, because a
+// revocation must not depend on a disk or an API server. Because a restart would undo the update, the agent
+// does not acknowledge it, and requests it again.
 var errNotStored = errors.New("the agent's configuration can't be stored")
 
-// errUnknownCA says that the hub signs with a key that the agent does not know. The
-// agent then asks for the current CAs.
-var errUnknownCA = errors.New("the agent does not know the authority that has signed the configuration")
+// errUnknownCA indicates that the hub signs with a key that the agent does not recognize. The agent then
+// requests the current CAs.
+var errUnknownCA = errors.New("the configuration is signed by a CA that the agent does not recognize")
 
 // load publishes the last known good configuration. A file that can't be trusted is
 // reported, and not used.
@@ -75,15 +76,15 @@ func (c *configuration) load() {
 		if next, err = c.build(nil, stored.checkpoint, stored.signed, stored.updates); err == nil {
 			next.position = c.position.MoveTo(checkpoint.PositionOf(next.checkpoint))
 			c.publish(next)
-			c.log.Info("the last configuration is served until a hub sends a newer one", "revision", next.checkpoint.Revision, "resources", next.snap.Len())
+			c.log.Info("serving the last known good configuration until a hub sends a newer one", "revision", next.checkpoint.Revision, "resources", next.snap.Len())
 			return
 		}
 	}
 	c.metrics.refusedFiles.Inc()
 	c.mu.Lock()
-	c.heldBack = "the stored configuration can't be used: " + err.Error()
+	c.pauseReason = "the stored configuration can't be used: " + err.Error()
 	c.mu.Unlock()
-	c.log.Error("the stored configuration can't be used, and the cluster gets none before a hub answers", "file", c.file.content.String(), "error", err.Error())
+	c.log.Error("the stored configuration can't be used, so none is served until a hub responds", "file", c.file.content.String(), "error", err.Error())
 }
 
 // apply applies an update: the responses for the types that have changed, and the
@@ -97,11 +98,14 @@ func (c *configuration) apply(last *discovery.DeltaDiscoveryResponse, responses 
 	switch {
 	case err == nil:
 		c.publish(next)
+		if len(responses) > 0 { // Otherwise only the checkpoint is new.
+			c.log.Info("configuration updated", "revision", next.checkpoint.Revision, "resources", next.snap.Len())
+		}
 	case errors.Is(err, errNotStored):
 		result, next.storeError = "not stored", err
 		c.publish(next)
-		c.log.Error("an update is served, but a restart of the agent would undo it", "error", err.Error())
-	case isOutdated(err): // which is no news for an operator
+		c.log.Error("serving an update that could not be stored, so restarting the agent would undo it", "error", err.Error())
+	case isOutdated(err): // not worth reporting to an operator
 		result = "out of step"
 	case errors.Is(err, errOutOfStep):
 		result = "out of step"
@@ -110,13 +114,13 @@ func (c *configuration) apply(last *discovery.DeltaDiscoveryResponse, responses 
 		c.mu.Unlock()
 		c.log.Warn(errOutOfStep.Error(), "error", err.Error())
 	default:
-		result = "held back"
-		c.metrics.heldBack.WithLabelValues(c.cluster.ClusterName()).Set(1)
+		result = "paused"
+		c.metrics.paused.WithLabelValues(c.cluster.ClusterName()).Set(1)
 		c.mu.Lock()
-		c.heldBack = err.Error()
-		c.held, _ = errors.AsType[*heldUpdate](err)
+		c.pauseReason = err.Error()
+		c.paused, _ = errors.AsType[*pauseError](err)
 		c.mu.Unlock()
-		c.log.Error("an update is held back, and the cluster keeps its configuration", "error", err.Error())
+		c.log.Error("updates are paused, and the cluster keeps its current configuration", "error", err.Error())
 	}
 	c.metrics.updates.WithLabelValues(result).Inc()
 	return err
@@ -139,7 +143,7 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 	for _, response := range responses {
 		t, known := resource.AnyTypeByURL(response.TypeUrl)
 		if !known || !c.takes(t) {
-			return nil, fmt.Errorf("the hub sent the type %q, which the agent did not ask for", response.TypeUrl)
+			return nil, fmt.Errorf("the hub sent the type %q, which the agent did not request", response.TypeUrl)
 		}
 		update := snapshot.TypeUpdate{Removed: response.RemovedResources}
 		for _, r := range response.Resources {
@@ -160,7 +164,7 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 	}
 	next, err := c.build(from, described, signed, updates)
 	if err != nil && from == nil {
-		return nil, err // the hub has sent everything, and would send the same again
+		return nil, err // the hub already sent the full configuration, so a resync would not help
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errOutOfStep, err)
@@ -168,8 +172,8 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 	return next, c.decide(next)
 }
 
-// build returns the configuration that follows from an older one, or from nothing, if that
-// matches the checkpoint.
+// build applies updates to from, which may be nil, and returns the resulting configuration if it matches the
+// checkpoint.
 func (c *configuration) build(from *version, described *agentpb.Checkpoint, signed *agentpb.SignedCheckpoint, updates map[resource.TypeID]snapshot.TypeUpdate) (*version, error) {
 	if err := checkNames(updates); err != nil {
 		return nil, err
@@ -180,7 +184,7 @@ func (c *configuration) build(from *version, described *agentpb.Checkpoint, sign
 	}
 	revision := intent.Revision(described.Revision)
 	if current := c.latest(); current != nil {
-		revision = max(revision, current.snap.Revision) // a new store starts again, and istiods never get an older revision
+		revision = max(revision, current.snap.Revision) // a new store restarts its revisions, but istiods must never see the revision decrease
 	}
 	description := checkpoint.DescriptionOf(described)
 	snap := c.mirror.Next(old, c.cluster, revision, updates).WithDescription(description)
@@ -190,8 +194,8 @@ func (c *configuration) build(from *version, described *agentpb.Checkpoint, sign
 	return &version{snap: snap, signed: signed, checkpoint: described}, nil
 }
 
-// checkNames refuses an update that names a resource twice. The version of a type is the sum of
-// its changes, so it would then match the checkpoint with other resources than those of the hub.
+// checkNames rejects an update that lists a resource twice. A type's version is computed incrementally from its
+// changes, so such an update could match the checkpoint even though the resources differ from the hub's.
 func checkNames(updates map[resource.TypeID]snapshot.TypeUpdate) error {
 	for id, update := range updates {
 		names := slices.Clone(update.Removed)
@@ -200,7 +204,7 @@ func checkNames(updates map[resource.TypeID]snapshot.TypeUpdate) error {
 		}
 		slices.Sort(names)
 		if count := len(names); len(slices.Compact(names)) < count {
-			return fmt.Errorf("the update names a resource of kind %s twice", resource.Types[id].Kind)
+			return fmt.Errorf("the update lists a resource of kind %s twice", resource.Types[id].Kind)
 		}
 	}
 	return nil
@@ -209,14 +213,14 @@ func checkNames(updates map[resource.TypeID]snapshot.TypeUpdate) error {
 // publish makes a configuration the current one.
 func (c *configuration) publish(next *version) {
 	c.mu.Lock()
-	c.current, c.heldBack, c.resync = next, "", false
-	c.position, c.held = next.position, nil
+	c.current, c.pauseReason, c.resync = next, "", false
+	c.position, c.paused = next.position, nil
 	c.mu.Unlock()
 	if c.beforeServing != nil {
 		c.beforeServing(next)
 	}
 	c.mirror.Publish(next.snap)
-	c.metrics.heldBack.WithLabelValues(c.cluster.ClusterName()).Set(0)
+	c.metrics.paused.WithLabelValues(c.cluster.ClusterName()).Set(0)
 	c.metrics.revision.WithLabelValues(c.cluster.ClusterName()).Set(float64(next.checkpoint.Revision))
 	c.metrics.resources.WithLabelValues(c.cluster.ClusterName()).Set(float64(next.snap.Len()))
 }
@@ -228,11 +232,11 @@ func (c *configuration) latest() *version {
 	return c.current
 }
 
-// rejection returns why the last update was held back, or "".
+// rejection returns why the last update was not applied, or "".
 func (c *configuration) rejection() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.heldBack
+	return c.pauseReason
 }
 
 // verify returns the content of a checkpoint if one of the CAs has signed it.

@@ -19,8 +19,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestWrongCheckpoint checks that an agent asks once for everything when its resources do not match a
-// checkpoint, and not again and again if that does not help.
+// TestWrongCheckpoint checks that an agent requests a full resync when its resources do not match a checkpoint,
+// and that it does not keep repeating the request if the mismatch remains.
 func TestWrongCheckpoint(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, r := f.startHubAndAgent()
@@ -37,7 +37,7 @@ func TestWrongCheckpoint(t *testing.T) {
 	}
 }
 
-// TestRepeatedResource follows a changed policy with the old one, whose hashes cancel out.
+// TestRepeatedResource sends a changed policy followed by the old policy, so that their hashes cancel out.
 func TestRepeatedResource(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, server := f.startHub(""), fleettest.ClusterPath(0)
@@ -62,7 +62,7 @@ func TestRepeatedResource(t *testing.T) {
 	}
 }
 
-// sign returns the last response of an update.
+// sign returns the final response of an update, which carries the signed checkpoint.
 func (f *fleet) sign(described *agentpb.Checkpoint) *discovery.DeltaDiscoveryResponse {
 	f.t.Helper()
 	signed := &agentpb.SignedCheckpoint{}
@@ -80,8 +80,8 @@ func (f *fleet) sign(described *agentpb.Checkpoint) *discovery.DeltaDiscoveryRes
 	return &discovery.DeltaDiscoveryResponse{Resources: []*discovery.Resource{{Resource: body}}}
 }
 
-// TestIstioRevision checks that an agent follows when its cluster gets another revision of
-// istiod, and when a resource names a revision of its own.
+// TestIstioRevision checks that an agent stays in sync when its cluster switches to another istiod revision,
+// and when a resource specifies its own revision.
 func TestIstioRevision(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	putRoutes(t, f, "first", 1, 3)
@@ -96,8 +96,8 @@ func TestIstioRevision(t *testing.T) {
 	f.waitInSync(r, h)
 }
 
-// TestLongList checks that an agent with more resources than it can list in a request still
-// gets changes after it has connected again.
+// TestLongList checks that an agent with more resources than it can list in one request still receives changes
+// after reconnecting.
 func TestLongList(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	putRoutes(t, f, "first", 1, 200)
@@ -113,8 +113,7 @@ func TestLongList(t *testing.T) {
 	f.startInSync(c, h)
 }
 
-// TestBundleDelivery checks that an agent follows when its cluster takes bundles instead, and
-// back.
+// TestBundleDelivery checks that an agent stays in sync when its cluster switches to bundle delivery and back.
 func TestBundleDelivery(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, r := f.startHubAndAgent()

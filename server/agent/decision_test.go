@@ -27,7 +27,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// clientPath is the only client of a service of fleettest.Fleet, which runs on cluster 0.
+// clientPath returns the path of the only client of a service in fleettest.Fleet. The service runs on cluster
+// 0.
 func clientPath(service int) intent.Path { return fleettest.ServicePath(0, service) + "/clients/c" }
 
 // ownConfiguration returns the configuration of an agent's own cluster.
@@ -36,12 +37,12 @@ func ownConfiguration(r *Agent) *configuration { return r.link.Load().configurat
 // servedVersions returns the versions that an agent serves to its istiods.
 func servedVersions(r *Agent) string { return versions(r.mirror.Snapshot(ownConfiguration(r).cluster)) }
 
-// waitHeld waits until an agent holds an update of the fleet's current timeline back, and checks that it
-// still serves some versions.
-func (f *fleet) waitHeld(r *Agent, reason timeline.HoldError, kept string) {
+// waitUntilPaused waits until an agent has paused an update from the fleet's current timeline for the given reason,
+// and checks that it still serves the versions in kept.
+func (f *fleet) waitUntilPaused(r *Agent, reason timeline.PauseError, kept string) {
 	f.t.Helper()
 	c := ownConfiguration(r)
-	wait.True(f.t, "the agent holds the update back", func() bool { return c.hold().GetTimeline() == f.store.State().Timeline().ID })
+	wait.True(f.t, "the agent holds the update back", func() bool { return c.pausedUpdate().GetTimeline() == f.store.State().Timeline().ID })
 	if !strings.Contains(c.rejection(), string(reason)) || servedVersions(r) != kept {
 		f.t.Fatalf("the agent says %q, and serves\n%swant\n%s", c.rejection(), servedVersions(r), kept)
 	}
@@ -67,7 +68,7 @@ func (f *fleet) withStore(store *fleettest.MemoryStore) *fleet {
 	return &fleet{t: f.t, store: testStore{store}, ca: f.ca, servers: f.servers}
 }
 
-// restoreToNewStore returns a fleet whose new store has restored a backup.
+// restoreToNewStore returns a fleet with a new store that was restored from backup.
 func (f *fleet) restoreToNewStore(backup *state.State) *fleet {
 	next := f.withStore(fleettest.NewMemoryStore())
 	next.store.Restore(f.t, backup)
@@ -87,9 +88,9 @@ func (f *fleet) newToken(cluster intent.Path) string {
 	return f.ca.Pin(token)
 }
 
-// TestWritesAreNeverHeld revokes the only client of 12 services, and then deletes everything while
-// the agent is away.
-func TestWritesAreNeverHeld(t *testing.T) {
+// TestWritesNeverPauseUpdates checks that ordinary writes never pause updates. It revokes the only client of each of
+// 12 services, and then deletes everything while the agent is disconnected.
+func TestWritesNeverPauseUpdates(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	revocations := []intent.Op{fleettest.RemoveOp(clientPath(0))}
 	for i := 1; i < 12; i++ {
@@ -108,7 +109,8 @@ func TestWritesAreNeverHeld(t *testing.T) {
 	}
 }
 
-// TestEmptiedWithoutWrite checks that an agent holds back the empty configuration of a defective hub.
+// TestEmptiedWithoutWrite checks that an agent pauses updates when a faulty hub sends an empty configuration
+// without a corresponding write.
 func TestEmptiedWithoutWrite(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, r := f.startHubAndAgent()
@@ -126,14 +128,14 @@ func TestEmptiedWithoutWrite(t *testing.T) {
 			updates = append(updates, update)
 		}
 	}
-	if err := c.apply(f.sign(described), updates); !errors.As(err, new(*heldUpdate)) {
+	if err := c.apply(f.sign(described), updates); !errors.As(err, new(*pauseError)) {
 		t.Fatalf("the agent says %v", err)
 	}
-	f.waitHeld(r, timeline.ErrNoWrite, before)
+	f.waitUntilPaused(r, timeline.ErrNoWrite, before)
 }
 
-// TestNewStore loses the hub, and joins an empty new one. The cluster keeps its configuration, also
-// over a restart and without its stored copy, until an admin accepts.
+// TestNewStore loses the hub and joins the agent to a new, empty hub. Until an admin accepts the new timeline,
+// the cluster must keep its configuration, even if the agent restarts or loses its stored copy.
 func TestNewStore(t *testing.T) {
 	f, cluster := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(1)
 	putRoutes(t, f, "first", 1, 30)
@@ -149,7 +151,7 @@ func TestNewStore(t *testing.T) {
 	h = empty.startHub(h.addr)
 	c.Token = empty.newToken(cluster)
 	r = startAgent(t, c)
-	empty.waitHeld(r, timeline.ErrUnrelated, before)
+	empty.waitUntilPaused(r, timeline.ErrUnrelated, before)
 	mustStop(t, r)
 
 	path := filepath.Join(c.DataDir, "edge", "c1", "last-known-good")
@@ -164,22 +166,22 @@ func TestNewStore(t *testing.T) {
 	testfile.Write(t, path, good)
 
 	r = startAgent(t, c)
-	empty.waitHeld(r, timeline.ErrUnrelated, before)
+	empty.waitUntilPaused(r, timeline.ErrUnrelated, before)
 	istiod := connectIstiod(t, r)
 	istiod.Ack(istiod.Next())
-	gauge := r.metrics.heldBack.WithLabelValues(cluster.ClusterName())
+	gauge := r.metrics.paused.WithLabelValues(cluster.ClusterName())
 	if testutil.ToFloat64(gauge) != 1 {
 		t.Error("the metrics do not say that an update is held back")
 	}
 	empty.accept(fleettest.ClusterPath(0))
 	empty.accept(cluster)
 	empty.waitOnTimeline(r, h)
-	istiod.Next() // although the new store has lower revisions
+	istiod.Next() // the update arrives even though the new store has lower revisions
 	wait.True(t, "the metrics say that no update is held back", func() bool { return testutil.ToFloat64(gauge) == 0 })
 }
 
-// TestRestoreAfterJoin makes a join token in a new store, and only then restores the backup. The agent
-// that has joined with it and the backup's own both follow, and nobody has to accept.
+// TestRestoreAfterJoin creates a join token in a new store before restoring the backup. Both the agent that
+// joined with that token and an agent from the backup must sync without an admin's acceptance.
 func TestRestoreAfterJoin(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, untouched := f.startHubAndAgent()
@@ -194,15 +196,16 @@ func TestRestoreAfterJoin(t *testing.T) {
 	h = next.startHub(h.addr)
 	c.Token = next.newToken(fleettest.ClusterPath(0))
 	rejoined = startAgent(t, c)
-	next.waitHeld(rejoined, timeline.ErrUnrelated, before)
+	next.waitUntilPaused(rejoined, timeline.ErrUnrelated, before)
 	next.store.Restore(t, f.store.State())
 	next.store.MustApply(t, fleettest.RemoveOp(clientPath(0)))
 	next.waitOnTimeline(rejoined, h)
 	next.waitOnTimeline(untouched, h)
 }
 
-// TestLostWritesAppliedAgain restores a backup into a new store, and creates a lost service again at
-// a later time. The hold lists the objects whose content differs, and ends when there are none.
+// TestLostWritesAppliedAgain restores a backup into a new store, and later recreates a service that was lost.
+// While updates are paused, the agent lists the objects whose content differs. It resumes updates when no
+// differences remain.
 func TestLostWritesAppliedAgain(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h := f.startHub("")
@@ -222,16 +225,16 @@ func TestLostWritesAppliedAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	h = next.startHub(h.addr)
-	next.waitHeld(r, timeline.ErrLostWrites, before)
+	next.waitUntilPaused(r, timeline.ErrLostWrites, before)
 
 	var got clusterStatus
 	if err := json.Unmarshal([]byte(statusOf(t, r)), &got); err != nil {
 		t.Fatal(err)
 	}
-	want := &intent.Hold{Timeline: next.store.State().Timeline().ID, Replaced: 1, Objects: []intent.HeldObject{
+	want := &intent.PausedUpdate{Timeline: next.store.State().Timeline().ID, Replaced: 1, Objects: []intent.PausedObject{
 		{Effect: intent.Replaced, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in1-c-allow-o5kqxcp6iridw4uq"},
 	}}
-	if diff := cmp.Diff(want, got.Hold); diff != "" {
+	if diff := cmp.Diff(want, got.PausedUpdate); diff != "" {
 		t.Errorf("the hold in the agent's status (-want +got):\n%s", diff)
 	}
 
@@ -239,8 +242,8 @@ func TestLostWritesAppliedAgain(t *testing.T) {
 	next.waitOnTimeline(r, h)
 }
 
-// TestRestoreInPlace restores an earlier backup of the same store. The agent receives the restore, a later
-// quarantine and a later revocation, and an admin who was removed after the backup stays removed.
+// TestRestoreInPlace restores an earlier backup into the same store. The agent must receive the restore, a
+// later quarantine and a later revocation. An admin who was removed after the backup must stay removed.
 func TestRestoreInPlace(t *testing.T) {
 	const admin = "/v2/role-bindings/eve"
 	f := newFleet(t, fleettest.Fleet(t, 3))
@@ -281,7 +284,7 @@ func TestRestoreInPlace(t *testing.T) {
 	checkAdmitted("revocation")
 }
 
-// TestOlderBackup restores a backup from before a revocation into a new store, three times.
+// TestOlderBackup restores a backup that predates a revocation into a new store, three times.
 func TestOlderBackup(t *testing.T) {
 	f, cluster := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(0)
 	backup, h := f.store.State(), f.startHub("")
@@ -293,7 +296,7 @@ func TestOlderBackup(t *testing.T) {
 		revoked := servedVersions(r)
 		f = f.restoreToNewStore(backup)
 		h = f.replaceHub(h)
-		f.waitHeld(r, timeline.ErrLostWrites, revoked)
+		f.waitUntilPaused(r, timeline.ErrLostWrites, revoked)
 	}
 	isRejected := func() bool {
 		return slices.ContainsFunc(h.tracker.Status(cluster).Types, func(s response.TypeStatus) bool { return s.Rejected != nil })
@@ -303,16 +306,16 @@ func TestOlderBackup(t *testing.T) {
 	if h.server.HasSuccessor() {
 		t.Error("the hub mistakes a held update for the report of a successor")
 	}
-	var got *intent.Hold
+	var got *intent.PausedUpdate
 	wait.True(t, "the agent reports the hold", func() bool {
 		for _, a := range h.tracker.TakeAcknowledgments() {
 			if a.Agent != nil {
-				got = a.Agent.Report.Hold
+				got = a.Agent.Report.PausedUpdate
 			}
 		}
 		return got != nil
 	})
-	want := &intent.Hold{Timeline: f.store.State().Timeline().ID, Created: 3, Replaced: 1, Deleted: 1, Objects: []intent.HeldObject{
+	want := &intent.PausedUpdate{Timeline: f.store.State().Timeline().ID, Created: 3, Replaced: 1, Deleted: 1, Objects: []intent.PausedObject{
 		{Effect: intent.Created, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-c-allow-c7zuom2ajkmbyyg4"},
 		{Effect: intent.Deleted, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-allow-mxd43m36ri7oc7wr"},
 		{Effect: intent.Replaced, Kind: "DestinationRule", Namespace: "shop", Name: "mw-p-g0-in0-service-ymintvnepepdph4w"},
@@ -323,24 +326,25 @@ func TestOlderBackup(t *testing.T) {
 		t.Errorf("the report (-want +got):\n%s", diff)
 	}
 
-	// The lost write is made again, which ends the hold.
+	// Repeating the lost write makes the agent resume updates.
 	f.store.MustApply(t, fleettest.RemoveOp(clientPath(0)))
 	f.waitOnTimeline(r, h)
 	wait.True(t, "the hub knows that the hold has ended", func() bool { return !isRejected() })
 
-	// An acceptance covers one restore, although the next backup contains its record.
+	// An acceptance applies to only one restore, even though the next backup contains the acceptance record.
 	revoked := servedVersions(r)
 	f = f.restoreToNewStore(backup)
 	h = f.replaceHub(h)
-	f.waitHeld(r, timeline.ErrLostWrites, revoked)
+	f.waitUntilPaused(r, timeline.ErrLostWrites, revoked)
 	f.accept(cluster)
 	f.waitOnTimeline(r, h)
 	backup = f.store.State()
 	revokeAndRestore()
 }
 
-// TestOutdatedAcceptance accepts a restored backup, and loses that hub before the agent has heard of it.
-// The agent follows a store that was recovered from before the restore, and then the lost hub returns.
+// TestOutdatedAcceptance accepts a restored backup, and loses that hub before the agent learns of the
+// acceptance. The agent syncs with a store that was recovered from before the restore, and then the lost hub
+// comes back.
 func TestOutdatedAcceptance(t *testing.T) {
 	lost, cluster := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(0)
 	backup := lost.store.State()
@@ -356,13 +360,13 @@ func TestOutdatedAcceptance(t *testing.T) {
 	recovered.waitOnTimeline(r, h)
 	h.stop()
 	h = lost.startHub(h.addr)
-	lost.waitHeld(r, timeline.ErrLostWrites, revoked)
+	lost.waitUntilPaused(r, timeline.ErrLostWrites, revoked)
 	lost.accept(cluster)
 	lost.waitOnTimeline(r, h)
 }
 
-// TestAcceptanceAfterWrongClock checks that an admin can end a hold, although the agent has had an
-// acceptance from a clock that was a year ahead.
+// TestAcceptanceAfterWrongClock checks that an admin can resume paused updates, even if the agent previously
+// received an acceptance from a clock that was a year ahead.
 func TestAcceptanceAfterWrongClock(t *testing.T) {
 	f, cluster := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(0)
 	backup, h := f.store.State(), f.startHub("")
@@ -372,13 +376,13 @@ func TestAcceptanceAfterWrongClock(t *testing.T) {
 	revoked := servedVersions(r)
 	f = f.restoreToNewStore(backup)
 	h = f.replaceHub(h)
-	f.waitHeld(r, timeline.ErrLostWrites, revoked)
+	f.waitUntilPaused(r, timeline.ErrLostWrites, revoked)
 	f.accept(cluster)
 	f.waitOnTimeline(r, h)
 }
 
-// TestBackupWithLastChange checks that lost writes for other clusters hold nothing back, even if the
-// agent has seen their revisions and misses the restore.
+// TestBackupWithLastChange checks that lost writes for other clusters don't pause updates, even if the agent
+// has seen their revisions and is disconnected during the restore.
 func TestBackupWithLastChange(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	backup, h := f.store.State(), f.startHub("")
@@ -394,8 +398,8 @@ func TestBackupWithLastChange(t *testing.T) {
 	f.waitOnTimeline(startAgent(t, c), h)
 }
 
-// TestPredecessorReturns recovers a store, and lets the old one return. An agent that has seen the
-// successor refuses the old hub, and tells it why. Other agents stay with the old hub until it stops.
+// TestPredecessorReturns recovers a store, and then brings the old store back. An agent that has seen the new
+// store must reject the old hub and report the reason to it. Other agents stay with the old hub until it stops.
 func TestPredecessorReturns(t *testing.T) {
 	for _, name := range []string{"applied", "held"} {
 		t.Run(name, func(t *testing.T) {
@@ -412,12 +416,12 @@ func TestPredecessorReturns(t *testing.T) {
 			mustStop(t, r)
 			unaware := old.startInSync(old.config(fleettest.ClusterPath(0), oldHub, nextHub), oldHub)
 
-			// The agent reaches the successor, and then the old store at the same address.
+			// The agent connects to the new store, and then to the old store at the same address.
 			nextHub = next.startHub(nextHub.addr)
 			moving, refused := next.startHub(""), oldHub
 			if c.Hubs = []string{moving.addr}; name == "held" {
 				r = startAgent(t, c)
-				next.waitHeld(r, timeline.ErrLostWrites, before)
+				next.waitUntilPaused(r, timeline.ErrLostWrites, before)
 				putRoutes(t, old, "late", 2, 2)
 				moving.stop()
 				refused = old.startHub(moving.addr)

@@ -1,24 +1,24 @@
-// Package agent runs in a member cluster, beside its istiods, and adds three things that a stock
-// istiod lacks as a client of Meshwright: a configuration source that is there when the hub
-// is not, an identity, and a link that carries only changes.
+// Package agent implements the agent, which runs in a cluster alongside its istiods. It provides three things
+// that an unmodified istiod lacks as a Meshwright client: a configuration source that stays available when the
+// hub is not, an identity, and a link to the hub that carries only changes.
 //
 //	hub ◀──────── upstream ──────── link ───────▶ configuration ───────▶ xDS server ◀── istiod
-//	     delta, zstd, client                       checks, keeps on disk   order of changes
+//	     delta, zstd, client                       verifies, persists      orders changes
 //	     certificate                               and publishes
 //
-//	agent.go           the Agent: start and stop
-//	config.go          its settings
-//	join.go            how the agent joins: it exchanges a token for a certificate
-//	renewal.go         how it renews the certificate
+//	agent.go           the Agent: startup and shutdown
+//	config.go          the agent's settings
+//	join.go            joining: exchanges a token for a certificate
+//	renewal.go         certificate renewal
 //	identity.go        the file with the certificate, its key, and the hub's CAs
 //	upstream.go        the connection to one of several hubs
-//	link.go            the stream with the configuration of one cluster
-//	configuration.go   the desired state of a cluster: checked, stored, published
-//	lastknowngood.go   the file that survives a restart without a hub
+//	link.go            the stream that delivers the cluster's configuration
+//	configuration.go   the cluster's desired state: verified, stored, published
+//	lastknowngood.go   the file that lets the agent restart without a hub
 //	downstream.go      the xDS server for istiods
-//	installation.go    gives the installer the objects for the API server
-//	report.go          tells the hub which objects the istiods use
-//	status.go          health and the agent's own status
+//	installation.go    passes the objects for the API server to the installer
+//	report.go          reports to the hub which objects the istiods use
+//	status.go          health checks and the agent's own status
 //
-// The hub's side of joining is package enrollment. DESIGN.md explains the failure modes.
+// Package enrollment implements the hub's side of joining. DESIGN.md explains the failure modes.
 package agent

@@ -53,8 +53,8 @@ type fleet struct {
 	ca      *access.CA
 	servers *accesstest.CA
 
-	maxRequestBytes int          // of the hubs; 0: as usual
-	hubLogger       *slog.Logger // nil: they log nothing
+	maxRequestBytes int          // the hubs' request size limit; 0 means the default
+	hubLogger       *slog.Logger // if nil, the hubs log nothing
 }
 
 var errCutOff = errors.New("the hub is cut off from the others")
@@ -72,17 +72,17 @@ func putCA(t testing.TB, ca *access.CA) intent.Op {
 	return fleettest.PutOp(t, intent.AgentCAPath, accesstest.SpecOf(t, ca))
 }
 
-// hub is a running xDS server.
+// hub is a running xDS server that represents one node of the hub.
 type hub struct {
 	addr      string
 	server    *server.Server
 	snapshots *snapshot.Cache
 	tracker   *clusters.Tracker
-	isCutOff  atomic.Bool // from the other hubs
+	isCutOff  atomic.Bool // whether it is partitioned from the other nodes
 	stop      func()
 }
 
-// startHub starts a hub. Without an address it chooses one.
+// startHub starts a hub on addr, or on a free address if addr is empty.
 func (f *fleet) startHub(addr string) *hub {
 	f.t.Helper()
 	if addr == "" {
@@ -140,7 +140,7 @@ func (f *fleet) startHub(addr string) *hub {
 	return h
 }
 
-// config returns the configuration of an agent that has joined for a cluster.
+// config returns the configuration of an agent that has already joined as the given cluster.
 func (f *fleet) config(cluster intent.Path, hubs ...*hub) Config {
 	f.t.Helper()
 	c := DefaultConfig()
@@ -156,7 +156,7 @@ func (f *fleet) config(cluster intent.Path, hubs ...*hub) Config {
 func (f *fleet) writeIdentity(dir string, cluster intent.Path) {
 	f.t.Helper()
 	key := accesstest.NewKey(f.t)
-	certificate, err := f.ca.IssueEdgeCertificate(cluster.ClusterName(), &key.PublicKey, time.Now())
+	certificate, err := f.ca.IssueClusterCertificate(cluster.ClusterName(), &key.PublicKey, time.Now())
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -166,7 +166,7 @@ func (f *fleet) writeIdentity(dir string, cluster intent.Path) {
 	}
 }
 
-// startAgent starts an agent, which stops with the test at the latest.
+// startAgent starts an agent and stops it when the test ends.
 func startAgent(t testing.TB, c Config) *Agent {
 	t.Helper()
 	r, err := Start(context.Background(), c)
@@ -185,7 +185,7 @@ func (f *fleet) startInSync(c Config, h *hub) *Agent {
 	return r
 }
 
-// startHubAndAgent starts a hub, and an agent of cluster 1 that is in sync with it.
+// startHubAndAgent starts a hub and an agent for cluster 1, and waits until the agent is in sync.
 func (f *fleet) startHubAndAgent() (*hub, *Agent) {
 	f.t.Helper()
 	h := f.startHub("")
@@ -220,7 +220,7 @@ func versions(snap *snapshot.Snapshot) string {
 	return out
 }
 
-// connectIstiod subscribes to the VirtualServices of an agent like a stock istiod.
+// connectIstiod subscribes to an agent's VirtualServices in the same way as an unmodified istiod.
 func connectIstiod(t *testing.T, r *Agent) *xdstest.Istiod {
 	t.Helper()
 	istiod := xdstest.NewIstiod(t.Context(), t, xdstest.Dial(t, r.XDSAddr().String()))

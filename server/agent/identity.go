@@ -22,11 +22,11 @@ type identity struct {
 	cluster     intent.Path
 	certificate *x509.Certificate
 	key         *ecdsa.PrivateKey
-	cas         []*x509.Certificate // issue the agents' certificates, and sign checkpoints
-	tokenHash   string              // of the join token that the agent has used
+	cas         []*x509.Certificate // the CAs that issue agents' certificates and sign checkpoints
+	tokenHash   string              // the hash of the join token that the agent used
 
-	// formerCAs count only for the stored configuration. An agent that has joined another store
-	// keeps the configuration of the last one until an admin accepts, also over a restart.
+	// formerCAs are trusted only for the stored configuration. An agent that has joined a different store keeps
+	// the previous store's configuration, even across restarts, until an admin accepts the new configuration.
 	formerCAs []*x509.Certificate
 }
 
@@ -58,7 +58,7 @@ const (
 	formerCABlock = "FORMER AUTHORITY"
 )
 
-// load reads the file. It returns no error if there is none yet.
+// load reads the file. A missing file is not an error.
 func (f *identityFile) load() error {
 	text, err := f.storage.read(identityName)
 	if errors.Is(err, os.ErrNotExist) {
@@ -90,7 +90,7 @@ func parseIdentity(text []byte) (*identity, error) {
 		case "PRIVATE KEY":
 			key, err := x509.ParsePKCS8PrivateKey(block.Bytes)
 			if err != nil {
-				return nil, errors.New("it has no valid key") // the error may quote the key
+				return nil, errors.New("the file contains no valid key") // the error may quote the key
 			}
 			id.key, _ = key.(*ecdsa.PrivateKey)
 		case formerCABlock:
@@ -113,15 +113,15 @@ func parseIdentity(text []byte) (*identity, error) {
 		}
 	}
 	if id.certificate == nil || id.key == nil || len(id.cas) == 0 || id.cluster == "" {
-		return nil, errors.New("it is not complete")
+		return nil, errors.New("the file is incomplete")
 	}
 	if !id.key.PublicKey.Equal(id.certificate.PublicKey) {
-		return nil, errors.New("the key does not belong to the certificate")
+		return nil, errors.New("the key does not match the certificate")
 	}
 	return id, nil
 }
 
-// store replaces the identity, in the file first.
+// store writes id to the file, and then makes it the current identity.
 func (f *identityFile) store(id *identity) error {
 	key, err := x509.MarshalPKCS8PrivateKey(id.key)
 	if err != nil {
@@ -158,15 +158,15 @@ func newIdentity(c *agentpb.Credentials, cluster intent.Path, key *ecdsa.Private
 		return nil, fmt.Errorf("the hub sent an invalid certificate: %w", err)
 	}
 	if id.cas, err = x509.ParseCertificates(slices.Concat(c.Authorities...)); err != nil {
-		return nil, fmt.Errorf("the hub sent an invalid authority: %w", err)
+		return nil, fmt.Errorf("the hub sent an invalid CA certificate: %w", err)
 	}
 	if len(id.cas) == 0 || !key.PublicKey.Equal(id.certificate.PublicKey) {
-		return nil, errors.New("the hub sent no authority, or a certificate for another key")
+		return nil, errors.New("the hub sent no CA certificate, or a certificate for a different key")
 	}
 	return id, nil
 }
 
-// clientCertificate is the GetClientCertificate of the connections to hubs.
+// clientCertificate implements tls.Config.GetClientCertificate for connections to hubs.
 func (f *identityFile) clientCertificate(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 	id := f.current.Load()
 	if id == nil { // the agent is about to join

@@ -19,32 +19,32 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Each channel waits for the other only briefly: a revocation must arrive even if the API server
-// or istiod is down.
+// The two delivery channels, xDS and the API server, wait for each other only briefly, because a revocation
+// must arrive even if the API server or istiod is down.
 const (
 	secretTimeout = 2 * time.Second // xDS waits this long for new Secrets
 	istiodTimeout = 5 * time.Second // the deletion of Secrets waits this long for the istiods
 )
 
-// installation connects the agent's own configuration with an installer, which applies the objects
-// for the API server. It sees only published versions, so a held update never reaches it.
+// installation connects the agent's configuration to an installer, which applies objects to the API server. It
+// sees only published versions, so a paused update never reaches it.
 type installation struct {
 	istiods func() response.XDSStatus
 
 	mu        sync.Mutex    // guards the rest
-	changed   chan struct{} // is closed and replaced when desired or secrets change
+	changed   chan struct{} // closed and replaced when desired or secrets changes
 	desired   *version
-	fetched   *version              // the installer's last bundle is of this version
-	secrets   *version              // the installer has applied the Secrets of this version
+	fetched   *version              // the version of the installer's last bundle
+	secrets   *version              // the version whose Secrets the installer has applied
 	report    *agentpb.Installation // nil before the first round has ended
-	isFailing bool                  // the last round did not end
+	isFailing bool                  // the last round was aborted
 }
 
 // startInstallation applies the objects of the agent's own cluster until ctx ends, if the agent has
 // permissions there. It must be called before the link runs.
 func (a *Agent) startInstallation(ctx context.Context, own *configuration) error {
 	if !a.config.appliesObjects() {
-		a.log.Info("the agent applies no objects to the API server, and only relays")
+		a.log.Info("the agent only relays xDS, and does not apply objects to the API server")
 		return nil
 	}
 	in := &installation{
@@ -67,8 +67,8 @@ func (a *Agent) startInstallation(ctx context.Context, own *configuration) error
 	return nil
 }
 
-// publish gives the installer a version. If that changes Secrets, it waits until they are applied,
-// so that istiod gets no Gateway without its certificate.
+// publish passes next to the installer. If next changes any Secrets, publish waits up to secretTimeout until
+// they are applied, so that istiod does not receive a Gateway before its certificate.
 func (in *installation) publish(next *version) {
 	in.mu.Lock()
 	old := in.desired
@@ -93,7 +93,7 @@ func (in *installation) notify() {
 	in.changed = make(chan struct{})
 }
 
-// await waits for a condition, which it checks while it holds mu. It returns false if ctx ends first.
+// await waits until isMet returns true. It calls isMet with mu held, and returns false if ctx is done first.
 func (in *installation) await(ctx context.Context, isMet func() bool) bool {
 	for {
 		in.mu.Lock()
@@ -137,7 +137,7 @@ func (in *installation) Fetch(ctx context.Context, etag string) (*installer.Bund
 	return b, nil
 }
 
-// Report implements [installer.Source]. The agent's next report has the results.
+// Report implements [installer.Source]. The results are included in the agent's next report.
 func (in *installation) Report(_ context.Context, b *installer.Bundle, results []installer.Result, repairs []intent.Repair) error {
 	report := &agentpb.Installation{Version: b.ETag, Revision: uint64(b.Position.Revision)}
 	for _, r := range results {
@@ -168,7 +168,7 @@ func (in *installation) RoundFailed(err error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if in.isFailing {
-		return // the texts of network errors vary, and are no news
+		return // keep the first error, because the text of network errors varies between attempts
 	}
 	report := &agentpb.Installation{Error: errorText(err)}
 	if in.report != nil {
@@ -211,7 +211,7 @@ func (in *installation) hasLaggingIstiod() bool {
 	})
 }
 
-// addTo adds the results to a report. The installation may be nil.
+// addTo adds the installer's results to report. The receiver may be nil.
 func (in *installation) addTo(report *agentpb.ReportRequest) {
 	if report.OnlyRelays = in == nil; in == nil {
 		return

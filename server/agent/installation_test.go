@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestOrderOfChannels checks that xDS waits for new Secrets, that the deletion of Secrets waits for
-// the istiods, and that neither waits for a part that is down. The tests with an API server are in
+// TestOrderOfChannels checks that xDS updates wait for new Secrets to be applied, that Secret deletions wait
+// for the istiods, and that neither waits for a component that is down. The tests that use an API server are in
 // test/kubernetes.
 func TestOrderOfChannels(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))

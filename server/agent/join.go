@@ -17,10 +17,10 @@ import (
 	"github.com/meshwright/meshwright/server/enrollment"
 )
 
-// tokenCheckInterval is the time between two reads of the join token file.
+// tokenCheckInterval is how often the join token file is read.
 const tokenCheckInterval = time.Second
 
-var errNoCertificate = errors.New("the agent has no certificate: get a join token from the hub by `meshwright cluster token PROVIDER/CLUSTER`, and start the agent with it")
+var errNoCertificate = errors.New("the agent has no certificate: create a join token with `meshwright cluster token CLUSTER`, and start the agent with it")
 
 var errNoPin = errors.New("the join token does not end with the fingerprint that identifies the hub: copy the whole token")
 
@@ -31,17 +31,17 @@ type joiner struct {
 	identity *identityFile
 	log      *slog.Logger
 
-	unusableToken string // is not tried again
+	unusableToken string // a token that is not tried again
 	readFailure   string // why the token file could not be read the last time
-	failures      int    // since the agent last joined
+	failures      int    // the number of failed attempts since the agent last joined
 
 	mu      sync.Mutex // guards failure
-	failure error      // of the last attempt
+	failure error      // the error from the last attempt
 }
 
-// enroll returns when the agent knows which cluster it serves. It waits for a hub only if the
-// agent has no certificate, or a token for another cluster than that of its certificate: a
-// copy of another agent's disk must not configure this cluster. Any other token is left to run.
+// enroll returns once the agent has determined which cluster it serves. It waits for a hub only if the agent
+// has no certificate, or has a token for a different cluster than its certificate, because a copy of another
+// agent's disk must not configure this cluster. Any other token is handled later, by run.
 func (j *joiner) enroll(ctx context.Context) error {
 	for pauses := newBackoff(); ; {
 		token := j.unusedToken()
@@ -64,7 +64,7 @@ func (j *joiner) enroll(ctx context.Context) error {
 	return nil
 }
 
-// run joins with each new token while the agent serves, until ctx ends.
+// run rejoins with each new token while the agent is serving, until ctx is done.
 func (j *joiner) run(ctx context.Context) error {
 	for pauses := newBackoff(); ; {
 		pause := tokenCheckInterval
@@ -78,7 +78,7 @@ func (j *joiner) run(ctx context.Context) error {
 			j.log.Error("the new join token is for another cluster: restart the agent to use it", "cluster", j.identity.current.Load().cluster.ClusterName())
 		case access.PinOf(token) == "":
 			j.unusableToken = token
-			j.log.Error("the new join token is unusable: the agent goes on with its old certificate", "error", errNoPin)
+			j.log.Error("the new join token is unusable: the agent keeps its old certificate", "error", errNoPin)
 		case !j.tryToken(ctx, token):
 			pause = pauses.Next()
 		}
@@ -88,7 +88,8 @@ func (j *joiner) run(ctx context.Context) error {
 	}
 }
 
-// unusedToken returns the configured token, or "" if there is none that is worth an attempt.
+// unusedToken returns the configured token, or "" if there is none or it is already used or known to be
+// unusable.
 func (j *joiner) unusedToken() string {
 	token, err := j.config.readToken()
 	if text := errorText(err); text != j.readFailure { // each reason is logged once
@@ -102,8 +103,8 @@ func (j *joiner) unusedToken() string {
 	return token
 }
 
-// canKeepCluster reports whether the agent has a certificate, and a token names no other
-// cluster than that.
+// canKeepCluster reports whether the agent has a certificate, and token does not name a different cluster than
+// the certificate.
 func (j *joiner) canKeepCluster(token string) bool {
 	id := j.identity.current.Load()
 	cluster, _ := access.ParseJoinToken(token)
@@ -121,14 +122,14 @@ func (j *joiner) tryToken(ctx context.Context, token string) (isDecided bool) {
 		isDecided, j.failures = true, 0
 	case isFinalRejection(err):
 		isDecided, j.unusableToken = true, token
-		failure = fmt.Errorf("the hub refuses the join token: %s", reasonOf(err))
-		if j.identity.current.Load() != nil { // the old one may still be good
-			j.log.Error("the hub refuses the join token: the agent goes on with its old certificate", "error", reasonOf(err))
+		failure = fmt.Errorf("the hub rejected the join token: %s", reasonOf(err))
+		if j.identity.current.Load() != nil { // the old certificate may still be valid
+			j.log.Error("the hub rejected the join token: the agent keeps its old certificate", "error", reasonOf(err))
 		}
 	default:
 		failure = fmt.Errorf("the agent can't join yet: %s", reasonOf(err))
 		if ctx.Err() == nil {
-			j.log.Warn("the agent can't join yet, and tries again", "error", reasonOf(err))
+			j.log.Warn("the agent can't join yet, will retry", "error", reasonOf(err))
 		}
 	}
 	j.mu.Lock()

@@ -20,12 +20,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// lastKnownGood is the file with the last configuration of a cluster: an
-// agentpb.LastKnownGood, compressed by zstd. It is replaced as a whole. The signed checkpoint
-// in it vouches for its content. It may have the cluster's Secrets, so only its owner can read it.
+// lastKnownGood is the file that holds a cluster's last configuration: an agentpb.LastKnownGood, compressed
+// with zstd. The file is always replaced as a whole, and the signed checkpoint in it authenticates its content.
+// It may contain the cluster's Secrets, so only its owner can read it.
 //
-// A second file has the position of the last configuration, so that nobody can put an older
-// file back, and the agent still judges updates when the first one is damaged.
+// A second file holds the position of the last configuration. It prevents rolling back to an older file, and
+// lets the agent evaluate updates even if the first file is damaged.
 type lastKnownGood struct {
 	content  storedFile
 	revision storedFile
@@ -33,8 +33,8 @@ type lastKnownGood struct {
 
 const lastKnownGoodName = "last-known-good"
 
-// fileEncoder is for the files of all clusters, because it keeps its buffers. Its window is small: the
-// default of 8 MiB would count twice in the heap that the garbage collector allows.
+// fileEncoder is shared by all files, because it retains its buffers. Its window is small, because the default
+// of 8 MiB would count twice toward the garbage collector's heap target.
 var fileEncoder = sync.OnceValues(func() (*zstd.Encoder, error) {
 	return zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true), zstd.WithWindowSize(256<<10), zstd.WithEncoderLevel(zstd.SpeedFastest))
 })
@@ -48,12 +48,11 @@ func newLastKnownGood(s storage, cluster intent.Path) *lastKnownGood {
 type storedConfiguration struct {
 	signed     *agentpb.SignedCheckpoint
 	checkpoint *agentpb.Checkpoint
-	updates    map[resource.TypeID]snapshot.TypeUpdate // that lead there from nothing
+	updates    map[resource.TypeID]snapshot.TypeUpdate // the updates that build the configuration from scratch
 }
 
-// read returns the content of the file, or nil if there is none. It checks the signature,
-// the cluster and the revision. The caller has to check that the resources are those of the
-// checkpoint.
+// read returns the file's content, or nil if the file does not exist. It verifies the signature, the cluster
+// and the revision. The caller must verify that the resources match the checkpoint.
 func (f *lastKnownGood) read(cas []*x509.Certificate, cluster intent.Path) (*storedConfiguration, error) {
 	data, err := f.content.Load()
 	if errors.Is(err, os.ErrNotExist) {
@@ -71,7 +70,7 @@ func (f *lastKnownGood) read(cas []*x509.Certificate, cluster intent.Path) (*sto
 		return nil, err
 	}
 	if out.checkpoint.Cluster != cluster.ClusterName() {
-		return nil, fmt.Errorf("the file belongs to cluster %s", out.checkpoint.Cluster)
+		return nil, fmt.Errorf("the file belongs to cluster %s", intent.FormatClusters(out.checkpoint.Cluster))
 	}
 	if err := f.checkRevision(out.checkpoint); err != nil {
 		return nil, err
@@ -80,7 +79,7 @@ func (f *lastKnownGood) read(cas []*x509.Certificate, cluster intent.Path) (*sto
 		group, kind, _ := strings.Cut(stored.Type, "/")
 		t, known := resource.TypeByGroupKind(group, kind)
 		if !known {
-			return nil, fmt.Errorf("the file has the type %q, which this release does not know", stored.Type)
+			return nil, fmt.Errorf("the file contains the type %q, which this release does not support", stored.Type)
 		}
 		update := snapshot.TypeUpdate{}
 		for _, encoded := range stored.Resources {
@@ -103,7 +102,7 @@ func encodeLastKnownGood(file *agentpb.LastKnownGood) ([]byte, error) {
 	}
 	encoder, err := fileEncoder()
 	if err != nil {
-		return nil, fmt.Errorf("prepare the compression: %w", err)
+		return nil, fmt.Errorf("create the zstd encoder: %w", err)
 	}
 	return encoder.EncodeAll(plain, nil), nil
 }
@@ -112,7 +111,7 @@ func encodeLastKnownGood(file *agentpb.LastKnownGood) ([]byte, error) {
 func decodeLastKnownGood(data []byte) (*agentpb.LastKnownGood, error) {
 	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(4*maxMessageSize))
 	if err != nil {
-		return nil, fmt.Errorf("prepare the decompression: %w", err)
+		return nil, fmt.Errorf("create the zstd decoder: %w", err)
 	}
 	defer decoder.Close()
 	plain, err := decoder.DecodeAll(data, nil)
@@ -146,7 +145,7 @@ func (f *lastKnownGood) readPosition() (timeline.Position, error) {
 func (f *lastKnownGood) checkRevision(c *agentpb.Checkpoint) error {
 	last, err := f.readPosition()
 	if err == nil && isOutdated(timeline.Decide(last, checkpoint.PositionOf(c), timeline.Changes)) {
-		return fmt.Errorf("the file is of revision %d, but the agent has had revision %d: somebody has put an older file back", c.Revision, last.Revision)
+		return fmt.Errorf("the file has revision %d, but the agent has already seen revision %d: the file was replaced with an older copy", c.Revision, last.Revision)
 	}
 	return err
 }

@@ -28,7 +28,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot"
 )
 
-// FuzzDecodeLastKnownGood checks that a file is refused, or decoded to a value that would be written
+// FuzzDecodeLastKnownGood checks that a file is either rejected or decoded to a value that can be encoded
 // again.
 func FuzzDecodeLastKnownGood(f *testing.F) {
 	encoder, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1))
@@ -59,8 +59,7 @@ func FuzzDecodeLastKnownGood(f *testing.F) {
 	})
 }
 
-// TestStoredConfiguration puts files in the place of the stored configuration that must not
-// be trusted.
+// TestStoredConfiguration replaces the stored configuration with files that the agent must not trust.
 func TestStoredConfiguration(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	putRoutes(t, f, "first", 1, 20)
@@ -81,14 +80,14 @@ func TestStoredConfiguration(t *testing.T) {
 	flipped[len(flipped)/2] ^= 4
 	for name, test := range map[string]struct {
 		data []byte
-		want string // in the agent's status; "" if the file is good
+		want string // expected in the agent's status; "" if the file is valid
 	}{
 		"as it was":    {good, ""},
 		"flipped bit":  {flipped, "damaged"},
 		"truncated":    {good[:len(good)-100], "damaged"},
 		"empty":        {nil, "signature"},
-		"other":        {read(filepath.Join(other.DataDir, "edge", "c0", "last-known-good")), "belongs to cluster edge/c0"},
-		"an older one": {older, "an older file"},
+		"other":        {read(filepath.Join(other.DataDir, "edge", "c0", "last-known-good")), "belongs to cluster c0"},
+		"an older one": {older, "replaced with an older copy"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			testfile.Write(t, path, test.data)
@@ -107,8 +106,8 @@ func TestStoredConfiguration(t *testing.T) {
 	}
 }
 
-// TestFullDisk checks that an agent which can't store an update serves it nevertheless, and stores
-// it once it can.
+// TestFullDisk checks that an agent that can't store an update still serves it, and stores it as soon as it
+// can.
 func TestFullDisk(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	putRoutes(t, f, "first", 1, 5)
@@ -119,7 +118,7 @@ func TestFullDisk(t *testing.T) {
 
 	path := filepath.Join(c.DataDir, "edge", "c1", "last-known-good")
 	testfile.Remove(t, path)
-	testfile.Write(t, filepath.Join(path, "in the way"), "") // no file can replace it
+	testfile.Write(t, filepath.Join(path, "in the way"), "") // a file can't replace a nonempty directory
 	putRoutes(t, f, "second", 1, 1)
 	waitForStatus(t, r, "the agent can't store the update", "can't be stored")
 	if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) == before {
@@ -137,7 +136,7 @@ func TestFullDisk(t *testing.T) {
 	}
 }
 
-// TestUnfinishedFiles checks that files which a killed agent was writing do not stay.
+// TestUnfinishedFiles checks that the agent cleans up partial files that a killed agent left behind.
 func TestUnfinishedFiles(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h := f.startHub("")
@@ -160,19 +159,19 @@ func TestUnfinishedFiles(t *testing.T) {
 
 var kills = flag.Int("kills", 10, "how often TestKill kills the agent")
 
-// configVariable makes the test's program run an agent with this configuration instead of
-// the tests.
+// configVariable is the environment variable that makes the test binary run an agent instead of the tests. Its
+// value is the agent's configuration.
 const configVariable = "AGENT_TEST_CONFIG"
 
-// TestKill kills an agent again and again while updates flow. Each time, its stored configuration
-// must be whole, and not older than before.
+// TestKill repeatedly kills an agent during a stream of updates. After each kill, the stored configuration must
+// be intact and at least as new as before.
 func TestKill(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	putRoutes(t, f, "route", 1, 100)
 	h := f.startHub("")
 	cluster := fleettest.ClusterPath(1)
 	c := f.config(cluster, h)
-	c.Logger = nil // it can't be passed on
+	c.Logger = nil // a logger can't be passed to the child process
 	text, err := json.Marshal(c)
 	if err != nil {
 		t.Fatal(err)
@@ -200,7 +199,7 @@ func TestKill(t *testing.T) {
 		cmd := exec.Command(os.Args[0])
 		cmd.Env = append(os.Environ(), configVariable+"="+string(text))
 		agent.Exec(t, cmd)
-		// The kill comes at any moment after the first new configuration is stored.
+		// Kill the agent at a random time after it has stored its first new configuration.
 		wait.True(t, "the agent has stored a newer configuration", func() bool {
 			stored, err := file.read(identity.current.Load().cas, cluster)
 			return err == nil && stored != nil && stored.checkpoint.Revision > last

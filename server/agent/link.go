@@ -18,8 +18,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
-// link keeps a stream open that brings the configuration of one cluster. agent.proto
-// describes the stream.
+// link keeps a stream open that delivers one cluster's configuration. agent.proto describes the stream.
 type link struct {
 	upstream      *upstream
 	configuration *configuration
@@ -27,8 +26,8 @@ type link struct {
 	status        *linkStatus
 }
 
-// run follows the hubs until ctx ends. When one fails it goes on with the next at once, and
-// pauses only after all have failed.
+// run receives updates from the hubs until ctx is done. When a hub fails, run tries the next hub immediately,
+// and backs off only after all hubs have failed.
 func (l *link) run(ctx context.Context) error {
 	pauses, failed := newBackoff(), 0
 	for ctx.Err() == nil {
@@ -42,7 +41,7 @@ func (l *link) run(ctx context.Context) error {
 			return nil //nolint:nilerr // The agent was asked to stop.
 		}
 		l.status.disconnected(err)
-		if !needsUpdateAgain(err) || isOutdated(err) { // else the hub has not failed
+		if !needsUpdateAgain(err) || isOutdated(err) { // otherwise the hub is not at fault
 			l.upstream.abandon(conn)
 		}
 		l.upstream.release(conn)
@@ -60,14 +59,14 @@ func (l *link) run(ctx context.Context) error {
 	return nil
 }
 
-// needsUpdateAgain reports whether the agent has to connect again after it has refused an
-// update: a hub does not repeat an update on the same stream.
+// needsUpdateAgain reports whether the agent must reconnect after it has rejected an update with err. A hub
+// does not resend an update on the same stream.
 func needsUpdateAgain(err error) bool {
 	return errors.Is(err, errOutOfStep) || errors.Is(err, errNotStored) || errors.Is(err, errUnknownCA) || isOutdated(err)
 }
 
-// follow opens a stream, and applies its updates until it ends. wasServed says that the
-// hub has sent an update which the agent does not need again.
+// follow opens a stream, and applies its updates until the stream ends. wasServed is true if the hub sent at
+// least one update that the agent does not need to request again.
 func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed bool, err error) {
 	ctx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx, checkpoint.VersionKey, checkpoint.Version))
 	defer cancel()
@@ -75,10 +74,10 @@ func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed boo
 	if err != nil {
 		return false, err
 	}
-	name, _ := os.Hostname() // helps only to recognize the agent
+	name, _ := os.Hostname() // used only to identify the agent to operators
 	subscription := &discovery.DeltaDiscoveryRequest{Node: &core.Node{Id: name}, TypeUrl: checkpoint.TypeURL, InitialResourceVersions: l.configuration.typeVersions()}
 	if err := stream.Send(subscription); err != nil {
-		_, err = stream.Recv() // has the reason
+		_, err = stream.Recv() // Recv returns the actual error
 		return false, err
 	}
 	var updates []*discovery.DeltaDiscoveryResponse
@@ -132,7 +131,7 @@ func sendLast(stream discovery.AggregatedDiscoveryService_DeltaAggregatedResourc
 	_, _ = stream.Recv()
 }
 
-// sendLists tells the hub which resources the agent has of some types.
+// sendLists tells the hub which resources the agent has of each of types.
 func (l *link) sendLists(stream grpc.BidiStreamingClient[discovery.DeltaDiscoveryRequest, discovery.DeltaDiscoveryResponse], types []*discovery.Resource) error {
 	room := maxListBytes
 	for _, t := range types {
@@ -142,12 +141,12 @@ func (l *link) sendLists(stream grpc.BidiStreamingClient[discovery.DeltaDiscover
 		}
 		room -= size
 		if err := stream.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: t.Name, InitialResourceVersions: have}); err != nil {
-			_, err = stream.Recv() // has the reason
+			_, err = stream.Recv() // Recv returns the actual error
 			return err
 		}
 	}
 	return nil
 }
 
-// reasonOf returns why a stream ended, for people.
+// reasonOf returns the human-readable message of a gRPC error.
 func reasonOf(err error) string { return status.Convert(err).Message() }

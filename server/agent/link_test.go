@@ -16,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
-// TestThreeDaysAway checks that an agent that was away for three days and 10,000 changes gets
-// one update, after which both sides have the same.
+// TestThreeDaysAway checks that an agent that was offline for three days and missed 10,000 changes catches up
+// with the hub in a single update.
 func TestThreeDaysAway(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	putRoutes(t, f, "first", 1, 100)
@@ -39,7 +39,7 @@ func TestThreeDaysAway(t *testing.T) {
 	}
 }
 
-// TestOlderAgent checks that an agent that knows only some types gets a checkpoint for these.
+// TestOlderAgent checks that an agent that supports only some types receives a checkpoint for those types.
 func TestOlderAgent(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	putRoutes(t, f, "first", 1, 2)
@@ -74,8 +74,8 @@ func TestOlderAgent(t *testing.T) {
 	}
 }
 
-// TestStreamsOfOneAgent checks that a cluster's certificate opens only a few streams, and that other
-// clusters are still served.
+// TestStreamsOfOneAgent checks that one cluster's certificate can open only a limited number of streams, and
+// that other clusters are still served.
 func TestStreamsOfOneAgent(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h := f.startHub("")
@@ -83,6 +83,6 @@ func TestStreamsOfOneAgent(t *testing.T) {
 		f.startInSync(f.config(fleettest.ClusterPath(1), h), h)
 	}
 	ninth := startAgent(t, f.config(fleettest.ClusterPath(1), h))
-	waitForStatus(t, ninth, "the ninth stream is refused", "the cluster has reached its limit of streams")
+	waitForStatus(t, ninth, "the ninth stream is refused", "the cluster has reached its stream limit")
 	f.startInSync(f.config(fleettest.ClusterPath(0), h), h)
 }

@@ -16,8 +16,8 @@ import (
 
 const meshCATimeout = 30 * time.Second
 
-// newMeshCARenewer returns a function that renews the cluster's mesh CA if that is due, and describes it.
-// The function returns nil if the hub does not issue the CA.
+// newMeshCARenewer returns a function that renews the cluster's mesh CA if it is due, and returns the CA's
+// facts. That function returns nil if the hub does not issue the CA.
 func (a *Agent) newMeshCARenewer() (func(context.Context, *intent.ClusterFacts) *intent.MeshCAFacts, error) {
 	renewer := &cacerts.Renewer{Namespace: a.config.Namespace, Issue: a.requestMeshCA, Logger: a.log}
 	if a.config.Kubernetes != nil {
@@ -35,7 +35,7 @@ func (a *Agent) newMeshCARenewer() (func(context.Context, *intent.ClusterFacts) 
 			return nil
 		}
 		if renewer.Secrets == nil {
-			return &intent.MeshCAFacts{Message: "it has no access to the API server"}
+			return &intent.MeshCAFacts{Message: "the agent has no access to the API server"}
 		}
 		ctx, cancel := context.WithTimeout(ctx, meshCATimeout)
 		defer cancel()

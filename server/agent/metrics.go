@@ -11,7 +11,7 @@ import (
 
 type metrics struct {
 	updates      *prometheus.CounterVec
-	heldBack     *prometheus.GaugeVec
+	paused       *prometheus.GaugeVec
 	refusedFiles prometheus.Counter
 	revision     *prometheus.GaugeVec
 	resources    *prometheus.GaugeVec
@@ -24,31 +24,31 @@ func newMetrics(reg prometheus.Registerer, identity *identityFile) *metrics {
 	m := &metrics{
 		installer: installer.NewMetrics(reg, "agent"),
 		updates: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "meshwright_agent_updates_total", Help: "Updates from hubs, by result: applied, not stored, held back, or out of step.",
+			Name: "meshwright_agent_updates_total", Help: "Updates from hubs, by result: applied, not stored, paused, or out of step.",
 		}, []string{"result"}),
-		heldBack: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "meshwright_agent_held_back", Help: "1 while a cluster keeps its configuration because the agent holds back the hub's newer one, else 0.",
+		paused: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "meshwright_agent_updates_paused", Help: "1 while the agent has paused updates and the cluster keeps its current configuration, else 0.",
 		}, []string{"cluster"}),
 		refusedFiles: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "meshwright_agent_refused_files_total", Help: "Stored configurations that were damaged, too old or of another cluster.",
+			Name: "meshwright_agent_refused_files_total", Help: "Stored configurations that were rejected because they were damaged, too old or for another cluster.",
 		}),
 		revision: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "meshwright_agent_revision", Help: "Revision of the hub's store up to which a cluster's configuration is applied.",
 		}, []string{"cluster"}),
 		resources: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "meshwright_agent_resources", Help: "Resources that a cluster has.",
+			Name: "meshwright_agent_resources", Help: "Resources in the cluster's current configuration.",
 		}, []string{"cluster"}),
 		connected: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "meshwright_agent_connected", Help: "Whether a hub serves the agent, 1 or 0.",
+			Name: "meshwright_agent_connected", Help: "1 while the agent is connected to a hub, else 0.",
 		}, []string{"cluster"}),
 		traffic: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "meshwright_agent_hub_bytes_total", Help: "Compressed bytes of messages to and from hubs, by direction: sent or received.",
 		}, []string{"direction"}),
 	}
-	for _, result := range []string{"applied", "not stored", "held back", "out of step"} {
+	for _, result := range []string{"applied", "not stored", "paused", "out of step"} {
 		m.updates.WithLabelValues(result) // a series that starts with 0 lets an alert see the first event
 	}
-	reg.MustRegister(m.updates, m.heldBack, m.refusedFiles, m.revision, m.resources, m.connected, m.traffic)
+	reg.MustRegister(m.updates, m.paused, m.refusedFiles, m.revision, m.resources, m.connected, m.traffic)
 	reg.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "meshwright_agent_certificate_expiration_timestamp_seconds", Help: "When the agent's own certificate expires, in Unix time, or 0 before the agent has joined.",
 	}, identity.expiration))

@@ -7,8 +7,8 @@ import (
 	"github.com/meshwright/meshwright/internal/metricstest"
 )
 
-// TestMetrics checks the metrics, that docs/tasks/agent.md lists them all, and the alerts and the
-// dashboard of agents.
+// TestMetrics checks that docs/tasks/agent.md lists all of the agent's metrics, and checks the metrics that the
+// agent's alerts and dashboard use.
 func TestMetrics(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	_, r := f.startHubAndAgent()

@@ -11,9 +11,9 @@ import (
 
 const nextKeyName = "next-key.pem"
 
-// nextKey returns the key for the agent's next certificate, and the request for that. The key is
-// stored until then: an admin approves it, and a token is used up for it, so it must survive
-// a restart. The caller holds replacing.
+// nextKey returns the key for the agent's next certificate, and a certificate request for it. The key is stored
+// until the certificate is issued. It must survive a restart, because an admin's approval or a used token is
+// tied to it. The caller must hold replacing.
 func (f *identityFile) nextKey() (*ecdsa.PrivateKey, []byte, error) {
 	file := storedFile{f.storage, nextKeyName}
 	key := readKey(file)
@@ -25,14 +25,14 @@ func (f *identityFile) nextKey() (*ecdsa.PrivateKey, []byte, error) {
 	}
 	request, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, key)
 	if err != nil {
-		return nil, nil, fmt.Errorf("make a certificate request: %w", err)
+		return nil, nil, fmt.Errorf("create a certificate request: %w", err)
 	}
 	return key, request, nil
 }
 
 // readKey returns the key in a file, or nil if the file has none.
 func readKey(file storedFile) *ecdsa.PrivateKey {
-	text, _ := file.Load() // a new key replaces one that can't be read
+	text, _ := file.Load() // an unreadable key is replaced with a new key
 	block, _ := pem.Decode(text)
 	if block == nil {
 		return nil

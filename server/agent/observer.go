@@ -25,7 +25,7 @@ type observer struct {
 	facts           []byte // as JSON; nil before the first reading
 	factsDigest     string
 
-	renewMeshCA func(context.Context, *intent.ClusterFacts) *intent.MeshCAFacts // it both depends on the facts and adds to them
+	renewMeshCA func(context.Context, *intent.ClusterFacts) *intent.MeshCAFacts // takes the observed facts, and returns the mesh CA facts to add
 }
 
 func newObserver(c Config, s storage) (o *observer, err error) {
@@ -53,7 +53,7 @@ func (o *observer) observe(ctx context.Context, seen istiod.Observation) (err er
 	return err
 }
 
-// setWorkloads takes the hub's list of the workloads to observe.
+// setWorkloads applies and stores the hub's list of workloads to observe.
 func (o *observer) setWorkloads(text []byte) {
 	o.decodeWorkloads(text)
 	if err := o.file.Store(text); err != nil {

@@ -9,7 +9,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// TestNewWorkloads checks that an agent learns of a workload from a write that changes none of its objects.
+// TestNewWorkloads checks that an agent learns about a new workload even if the write changes none of its
+// cluster's objects.
 func TestNewWorkloads(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, fleettest.Fleet(t, 2))

@@ -16,11 +16,11 @@ import (
 	"github.com/meshwright/meshwright/internal/agentpb"
 )
 
-// renewalInterval is how often the agent asks the hub whether its certificate is due.
+// renewalInterval is how often the agent checks with the hub whether its certificate is due for renewal.
 const renewalInterval = 10 * time.Minute
 
-// renewer replaces the agent's certificate: when a third of its time is over by the hub's clock,
-// when the hub has other CAs, and when the hub refuses it.
+// renewer renews the agent's certificate when a third of its lifetime has passed by the hub's clock, when the
+// hub's CAs have changed, or when the hub refuses the certificate.
 type renewer struct {
 	upstream *upstream
 	identity *identityFile
@@ -29,22 +29,22 @@ type renewer struct {
 
 	wake            chan struct{}
 	isRefused       atomic.Bool // a hub has refused the certificate
-	lacksCA         atomic.Bool // a hub has signed with a key that the agent does not know
-	hopeless        *identity   // a hub has refused to renew it for good
-	isCheckComplete bool        // the last check needs no second attempt
-	failure         string      // of the last renewal
+	lacksCA         atomic.Bool // a hub has signed with a key that the agent does not recognize
+	hopeless        *identity   // the identity that a hub has permanently refused to renew
+	isCheckComplete bool        // the last check does not need to be retried
+	failure         string      // the error from the last renewal
 }
 
 // linkServed tells the renewer that a hub can be reached.
 func (r *renewer) linkServed() {
 	select {
 	case r.wake <- struct{}{}:
-	default: // it is about to wake up
+	default: // a wakeup is already pending
 	}
 }
 
-// linkFailed tells the renewer why a stream has ended. The backoff of the link thus paces an agent
-// that waits for approval.
+// linkFailed tells the renewer why a stream ended. The link's backoff therefore also paces the retries of an
+// agent that is waiting for approval.
 func (r *renewer) linkFailed(err error) {
 	switch {
 	case errors.Is(err, errUnknownCA):
@@ -74,7 +74,7 @@ func (r *renewer) run(ctx context.Context) error {
 		if !isDue && !r.isCheckComplete {
 			var err error
 			isDue, err = r.check(ctx)
-			r.isCheckComplete = err == nil // the link logs that no hub answers
+			r.isCheckComplete = err == nil // the link already logs that no hub responds
 		}
 		if isDue {
 			r.tryRenewal(ctx, isRefused)
@@ -82,7 +82,7 @@ func (r *renewer) run(ctx context.Context) error {
 	}
 }
 
-// check sets the clock, and reports whether the certificate is due.
+// check updates the hub clock, and reports whether the certificate is due for renewal.
 func (r *renewer) check(ctx context.Context) (isDue bool, err error) {
 	var info *agentpb.HubInfo
 	err = r.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
@@ -112,11 +112,12 @@ func (r *renewer) tryRenewal(ctx context.Context, isRefused bool) {
 	}
 	if reason := reasonOf(err); reason != r.failure { // each reason is logged once
 		r.failure = reason
-		r.log.Warn("the agent's certificate could not be renewed, the agent tries again", "notAfter", id.certificate.NotAfter, "error", reason)
+		r.log.Warn("failed to renew the agent's certificate, will retry", "notAfter", id.certificate.NotAfter, "error", reason)
 	}
 }
 
-// renew replaces an identity. isRefused says that the connection is of no use with the old one.
+// renew replaces the identity old. isRefused indicates that the hub refused the old certificate, so the agent
+// must reconnect afterward.
 func (r *renewer) renew(ctx context.Context, old *identity, isRefused bool) error {
 	r.identity.replacing.Lock()
 	defer r.identity.replacing.Unlock()
@@ -148,12 +149,13 @@ func (r *renewer) renew(ctx context.Context, old *identity, isRefused bool) erro
 		if isRefused {
 			r.upstream.reconnect(conn)
 		}
-		r.log.Info("the agent's certificate is renewed", "notAfter", id.certificate.NotAfter)
+		r.log.Info("renewed the agent's certificate", "notAfter", id.certificate.NotAfter)
 		return nil
 	})
 }
 
-// isFinalRejection reports whether each hub would give the same answer to a request for a certificate.
+// isFinalRejection reports whether every hub would reject the certificate request with the same error, so that
+// retrying is pointless.
 func isFinalRejection(err error) bool {
 	return slices.Contains([]codes.Code{codes.Unauthenticated, codes.PermissionDenied, codes.InvalidArgument, codes.NotFound}, status.Code(err))
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// TestNewCA checks that agents follow when the store gets another agent CA.
+// TestNewCA checks that agents switch to a new agent CA when the store's CA is rotated.
 func TestNewCA(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, r := f.startHubAndAgent()

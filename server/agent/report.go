@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/internal/backoff"
 )
 
-const reportInterval = 3 * time.Second // between two looks at the istiods
+const reportInterval = 3 * time.Second // how often the istiods are checked
 
 // report tells the hub which objects the istiods of the agent's own cluster
 // use, together with the cluster's facts, whenever either has changed.
@@ -35,7 +35,8 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 			continue
 		}
 
-		// The order matters: the evidence about istiod and its proxies must be newer than the installation that the report confirms.
+		// The order matters: the evidence about istiod and its proxies must be newer than the installation that
+		// the report describes.
 		next := &agentpb.ReportRequest{}
 		a.installation.addTo(next)
 		target := newTarget(current, next.Installation)
@@ -53,13 +54,13 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 				a.log.Warn("the agent can't read back an istiod's configuration", "error", failure)
 			}
 		}
-		next.AckError = cmp.Or(errorText(current.storeError), next.AckError) // the hub must not confirm what a restart would undo
-		next.Revision, next.HeldBack = current.checkpoint.Revision, own.rejection()
-		next.Timeline, next.Hold = current.position.Timeline.ID, own.hold()
+		next.AckError = cmp.Or(errorText(current.storeError), next.AckError) // the hub must not count an update as acknowledged if a restart would undo it
+		next.Revision, next.PauseReason = current.checkpoint.Revision, own.rejection()
+		next.Timeline, next.PausedUpdate = current.position.Timeline.ID, own.pausedUpdate()
 		next.Version = current.snap.Summary().XDSHash()
 		next.Refusal, next.ClockSkewSeconds = rejection, a.clock.skewSeconds()
 		if err := sender.send(ctx, next, a.clusterStatus(a.link.Load()).Since); err != nil && ctx.Err() == nil {
-			a.log.Debug("a report could not be sent, the agent tries again", "error", reasonOf(err))
+			a.log.Debug("failed to send a report, will retry", "error", reasonOf(err))
 		}
 	}
 	return nil
@@ -75,5 +76,5 @@ func errorText(err error) string {
 	if err == nil {
 		return ""
 	}
-	return strings.ToValidUTF8(err.Error(), "") // protobuf refuses other strings
+	return strings.ToValidUTF8(err.Error(), "") // protobuf rejects invalid UTF-8
 }

@@ -11,21 +11,21 @@ import (
 	"github.com/meshwright/meshwright/server"
 )
 
-// repeatInterval is the time after which a report without news is repeated.
+// repeatInterval is how often an unchanged report is repeated.
 const repeatInterval = 10 * time.Minute
 
-// reportSender sends the parts of a report that the hub lacks.
+// reportSender sends only the parts of a report that the hub does not have yet.
 type reportSender struct {
 	upstream *upstream
 	observer *observer
 
-	sent      *agentpb.ReportRequest // the abridged form of the last report that a hub has taken
+	sent      *agentpb.ReportRequest // the abridged form of the last report that a hub accepted
 	sentAt    time.Time
-	linkSince time.Time // of the link at that time
+	linkSince time.Time // the link's start time when that report was sent
 }
 
-// send sends a report with the current facts, if there is news. It also repeats the report on each
-// new link, because a hub that has failed may not have stored the last one.
+// send sends report with the current facts, if anything has changed. It also repeats the report on each new
+// link, because a hub that failed may not have stored the last report.
 func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, linkSince time.Time) error {
 	full := proto.CloneOf(report)
 	full.Revision = 0 // it may advance while the cluster's configuration stays the same
@@ -44,7 +44,7 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 	if proto.Equal(abridged, s.sent) && time.Since(s.sentAt) < repeatInterval && linkSince.Equal(s.linkSince) {
 		return nil
 	}
-	request := abridged // after a start, the hub may still have everything
+	request := abridged // after a restart, the hub may still have the full report
 	switch {
 	case s.sent == nil:
 	case s.sent.FactsDigest != factsDigest:

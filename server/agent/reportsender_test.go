@@ -21,7 +21,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// TestReportDigests checks which parts of a report cross the link, and which of them are stored.
+// TestReportDigests checks which parts of a report are sent to the hub, and which of those parts are stored.
 func TestReportDigests(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	cluster, h := fleettest.ClusterPath(1), f.startHub("")
@@ -61,7 +61,7 @@ func TestReportDigests(t *testing.T) {
 		up.options = append(up.options, grpc.WithUnaryInterceptor(describe))
 		sender = &reportSender{upstream: up, observer: o}
 	}
-	report := &agentpb.ReportRequest{Cluster: cluster.ClusterName(), Revision: 1, Version: "hash", HeldBack: strings.Repeat("x", 200)}
+	report := &agentpb.ReportRequest{Cluster: cluster.ClusterName(), Revision: 1, Version: "hash", PauseReason: strings.Repeat("x", 200)}
 	linkSince := fleettest.Epoch
 	reconnect := func() { linkSince = linkSince.Add(time.Second) }
 	for _, step := range []struct {
@@ -123,10 +123,10 @@ func TestReportDigests(t *testing.T) {
 	stored := f.store.State().AgentStatus(cluster)
 	workloads, _ := json.Marshal(o.workloads)
 	want := []any{
-		"2 other " + report.HeldBack, &intent.ClusterFacts{Errors: []string{"the hub refuses the agent's facts: decode the facts: unexpected end of JSON input"}},
+		"2 other " + report.PauseReason, &intent.ClusterFacts{Errors: []string{"the hub rejected the agent's facts: decode the facts: unexpected end of JSON input"}},
 		`[{"namespace":"shop","selector":"app=client"},{"namespace":"shop","selector":"app=server0","service":"svc0"}]`,
 	}
-	got := []any{fmt.Sprint(stored.Revision, " ", stored.Version, " ", stored.Report.HeldBack), f.store.State().Facts(cluster).Facts, string(workloads)}
+	got := []any{fmt.Sprint(stored.Revision, " ", stored.Version, " ", stored.Report.PauseReason), f.store.State().Facts(cluster).Facts, string(workloads)}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the last report, facts and workloads (-want +got):\n%s", diff)
 	}

@@ -9,12 +9,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// errSecretsWithheld says why an agent that takes Secrets has not got them.
+// errSecretsWithheld explains why an agent that subscribes to Secrets does not have them.
 var errSecretsWithheld = errors.New("the agent stored its configuration without Secrets, before it had Kubernetes permissions: " +
-	"check that it reaches a hub")
+	"check that the agent can reach a hub")
 
-// missingSecrets returns an error if the cluster has Secrets that the agent has not got. Those in the
-// API server must then stay.
+// missingSecrets returns an error if the cluster has Secrets that the agent has not received. The Secrets in
+// the API server must then be kept.
 func (v *version) missingSecrets() error {
 	if v.snap.LacksSecrets() {
 		return errSecretsWithheld
@@ -22,9 +22,9 @@ func (v *version) missingSecrets() error {
 	return nil
 }
 
-// removeStoredSecrets removes the Secrets from all stored configurations but that of the agent's own
-// cluster, and from that one too if the agent only relays. The files may be from a time when the agent
-// had rights or another cluster, and no update may come to replace a file.
+// removeStoredSecrets removes the Secrets from the stored configurations of all clusters other than own, and
+// also from own's if the agent only relays. The files may date from when the agent had permissions or served
+// another cluster, and an update may never arrive to replace them.
 func (a *Agent) removeStoredSecrets(own intent.Path) {
 	for _, name := range a.storage.glob("*/*/" + lastKnownGoodName) {
 		if a.config.appliesObjects() && name == own.ClusterName()+"/"+lastKnownGoodName {
@@ -32,7 +32,7 @@ func (a *Agent) removeStoredSecrets(own intent.Path) {
 		}
 		file := storedFile{a.storage, name}
 		if err := removeSecretsFrom(file); err != nil {
-			a.log.Warn("a stored configuration may keep Secrets that the agent does not need", "file", file.String(), "error", err.Error())
+			a.log.Warn("a stored configuration may still contain Secrets that the agent does not need", "file", file.String(), "error", err.Error())
 		}
 	}
 }

@@ -31,7 +31,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
-// externalServiceWithKey returns the operation that gives cluster 1 a Secret with a private key.
+// externalServiceWithKey returns the operation that stores an external service, which generates a Secret with a
+// private key for cluster 1.
 func externalServiceWithKey(t *testing.T, name string) intent.Op {
 	t.Helper()
 	pair := fleettest.KeyPair()
@@ -43,7 +44,8 @@ func externalServiceWithKey(t *testing.T, name string) intent.Op {
 	})
 }
 
-// hasKey reports whether data has the private key of externalServiceWithKey, as a Secret or a PEM file has it.
+// hasKey reports whether data contains the private key from externalServiceWithKey, encoded either as in a
+// Secret or as in a PEM file.
 func hasKey(t *testing.T, data []byte) bool {
 	t.Helper()
 	encoded := fleettest.KeyPair().ServicePrivateKey
@@ -54,11 +56,12 @@ func hasKey(t *testing.T, data []byte) bool {
 	return bytes.Contains(data, []byte(encoded)) || bytes.Contains(data, bytes.Split(plain, []byte("\n"))[1])
 }
 
-// storesKey reports whether an agent has that key on its disk. Only its own user may read any file there.
+// storesKey reports whether the agent's data directory contains the private key from externalServiceWithKey. It
+// also checks that every file there is readable only by its owner.
 func storesKey(t *testing.T, c Config) (found bool) {
 	t.Helper()
 	err := filepath.WalkDir(c.DataDir, func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() || strings.HasPrefix(entry.Name(), ".") { // which is about to be renamed
+		if err != nil || entry.IsDir() || strings.HasPrefix(entry.Name(), ".") { // skip temporary files, which are about to be renamed
 			return err
 		}
 		if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 && runtime.GOOS != "windows" {
@@ -79,12 +82,12 @@ func storesKey(t *testing.T, c Config) (found bool) {
 	return found
 }
 
-// TestWhoGetsSecrets asks a hub and an agent for the Secrets of cluster 1 with every credential that
-// gets its other objects.
+// TestWhoGetsSecrets requests cluster 1's Secrets from a hub and from an agent, using every credential that can
+// read the cluster's other objects.
 func TestWhoGetsSecrets(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	f.store.MustApply(t, externalServiceWithKey(t, "first"), fleettest.PutOp(t, "/v2/role-bindings/other", &intent.RoleBindingSpec{
-		Role: intent.Edge, Cluster: "edge/c1", Subjects: []intent.Subject{{User: access.AgentName(fleettest.ClusterPath(0))}},
+		Role: intent.ClusterRole, Cluster: "edge/c1", Subjects: []intent.Subject{{User: access.AgentName(fleettest.ClusterPath(0))}},
 	}))
 	h := f.startHub("")
 	c := withKubernetes(t, f.config(fleettest.ClusterPath(1), h))
@@ -111,9 +114,9 @@ func TestWhoGetsSecrets(t *testing.T) {
 		client discovery.AggregatedDiscoveryServiceClient
 		want   []string
 	}{
-		"the cluster's agent":                {dial(h.addr, agentOf(1)), []string{namespaces, secrets}},
-		"another agent with the role edge":   {dial(h.addr, agentOf(0)), []string{namespaces}},
-		"a certificate of another authority": {dial(h.addr, f.servers.EdgeCertificate("edge/c1")), []string{namespaces}},
+		"the cluster's agent":                 {dial(h.addr, agentOf(1)), []string{namespaces, secrets}},
+		"another agent with the cluster role": {dial(h.addr, agentOf(0)), []string{namespaces}},
+		"a certificate of another authority":  {dial(h.addr, f.servers.ClusterCertificate("edge/c1")), []string{namespaces}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx := metadata.AppendToOutgoingContext(t.Context(), checkpoint.VersionKey, checkpoint.Version)
@@ -148,7 +151,7 @@ func TestWhoGetsSecrets(t *testing.T) {
 	}
 }
 
-// TestSecretsAreAudited checks that the hub logs each key when it sends it, and only then.
+// TestSecretsAreAudited checks that the hub logs a key if and only if it sends that key.
 func TestSecretsAreAudited(t *testing.T) {
 	f, log := newFleet(t, fleettest.Fleet(t, 2)), &process.Log{}
 	f.hubLogger = slog.New(slog.NewJSONHandler(log, nil))
@@ -170,7 +173,7 @@ func TestSecretsAreAudited(t *testing.T) {
 	addKey("second")
 	f.waitForBundle(a, h)
 	mustStop(t, a)
-	// Until the hub notices, it sends new keys on the old stream too, and rightly logs them.
+	// Until the hub notices the disconnect, it also sends new keys on the old stream, and correctly logs them.
 	wait.True(t, "the hub has ended the stream", func() bool { return len(h.tracker.Status(fleettest.ClusterPath(1)).Connections) == 0 })
 	addKey("third")
 	f.waitForBundle(startAgent(t, c), h)
@@ -189,8 +192,8 @@ func TestSecretsAreAudited(t *testing.T) {
 	}
 }
 
-// TestSecretsNeedRights checks that an agent has Secrets only while it has Kubernetes rights, and never
-// shows them.
+// TestSecretsNeedRights checks that an agent holds Secrets only while it has Kubernetes access, and never
+// exposes them.
 func TestSecretsNeedRights(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	f.store.MustApply(t, externalServiceWithKey(t, "first"))

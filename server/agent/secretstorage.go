@@ -27,17 +27,18 @@ import (
 )
 
 const (
-	// stateLabel is on the head and on all parts. Its value is the head's name.
+	// stateLabel is set on the head Secret and on all parts. Its value is the head's name.
 	stateLabel = "meshwright.io/agent-state"
 
 	maxInlineBytes = 64 << 10  // a larger file is split into parts
 	maxPartBytes   = 900 << 10 // Kubernetes limits a Secret to 1 MiB
 
-	// storageTimeout bounds each request, and so the time for which an API server that does not answer delays an update.
+	// storageTimeout limits each request, and therefore how long an unresponsive API server can delay an
+	// update.
 	storageTimeout = 10 * time.Second
 )
 
-var errOtherWriter = errors.New("another agent has changed the stored state, so this agent stops: run only one agent in a cluster")
+var errOtherWriter = errors.New("another agent has changed the stored state, so this agent is stopping: run only one agent per cluster")
 
 // secretStorage is a storage in the Secrets of the agent's namespace. One Secret, the head, contains the
 // small files and names the parts of the large files. Parts never change, so an update of the head
@@ -46,7 +47,7 @@ type secretStorage struct {
 	client    rest.Interface
 	metadata  metadata.ResourceInterface
 	namespace string
-	name      string // of the head
+	name      string // the name of the head Secret
 	writer    string // identifies this process
 	log       *slog.Logger
 	stop      func(error) // stops the agent
@@ -77,11 +78,11 @@ func newSecretStorage(c Config, stop func(error)) (*secretStorage, error) {
 	config.Timeout, config.QPS = storageTimeout, -1
 	client, err := rest.RESTClientFor(config)
 	if err != nil {
-		return nil, fmt.Errorf("prepare the client of the API server: %w", err)
+		return nil, fmt.Errorf("create the API server client: %w", err)
 	}
 	metadataClient, err := metadata.NewForConfigAndClient(config, client.Client)
 	if err != nil {
-		return nil, fmt.Errorf("prepare the client of the API server: %w", err)
+		return nil, fmt.Errorf("create the API server client: %w", err)
 	}
 
 	return &secretStorage{
@@ -231,7 +232,7 @@ func (s *secretStorage) headForUpdate(ctx context.Context) (*corev1.Secret, erro
 	return head, nil
 }
 
-// switchHead fails if the head has changed since it was read.
+// switchHead updates the head Secret to refer to files. It fails if the head has changed since it was read.
 func (s *secretStorage) switchHead(ctx context.Context, head *corev1.Secret, files map[string]secretFile) error {
 	index := map[string]secretFile{}
 	for name, file := range files {

@@ -18,7 +18,7 @@ import (
 	"github.com/meshwright/meshwright/server"
 )
 
-// linkStatus says whether a hub serves the agent, and since when.
+// linkStatus records whether the agent is connected to a hub, and since when.
 type linkStatus struct {
 	gauge prometheus.Gauge
 	log   *slog.Logger
@@ -28,7 +28,7 @@ type linkStatus struct {
 	isConnected bool
 	since       time.Time
 	reason      string // why the last stream ended
-	rejection   string // the same, if a hub that accepts the certificate has refused it
+	rejection   string // the same reason, if a hub accepted the certificate but refused the stream
 }
 
 func (s *linkStatus) connected() {
@@ -36,7 +36,7 @@ func (s *linkStatus) connected() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.isConnected, s.since, s.reason, s.rejection = true, s.now(), "", ""
-	s.log.Info("a hub serves the agent")
+	s.log.Info("connected to a hub")
 }
 
 func (s *linkStatus) disconnected(err error) {
@@ -44,7 +44,7 @@ func (s *linkStatus) disconnected(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if reason := reasonOf(err); s.isConnected || reason != s.reason { // each reason is logged once
-		s.log.Warn("no hub serves the agent, and the cluster keeps its configuration", "reason", reason)
+		s.log.Warn("not connected to a hub, so the cluster keeps its current configuration", "reason", reason)
 		s.reason = reason
 	}
 	if s.isConnected || s.since.IsZero() {
@@ -56,7 +56,7 @@ func (s *linkStatus) disconnected(err error) {
 	}
 }
 
-// lastRejection returns why a hub has refused the stream since one last served it, or "".
+// lastRejection returns why a hub refused the stream, or "" if none has since the agent was last connected.
 func (s *linkStatus) lastRejection() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -67,17 +67,17 @@ func (s *linkStatus) lastRejection() string {
 type clusterStatus struct {
 	Cluster     string    `json:"cluster"` // provider/cluster
 	Connected   bool      `json:"connected"`
-	Since       time.Time `json:"since,omitzero"`               // of Connected
-	Reason      string    `json:"reason,omitempty"`             // why no hub serves the agent
-	Timeline    string    `json:"timeline,omitempty"`           // of the revision
-	Revision    uint64    `json:"revision"`                     // of the configuration that the cluster has
-	Resources   int       `json:"resources"`                    // that the cluster has
-	HeldBack    string    `json:"heldBack,omitempty"`           // why an update was refused
+	Since       time.Time `json:"since,omitzero"`               // when Connected last changed
+	Reason      string    `json:"reason,omitempty"`             // why the agent is not connected to a hub
+	Timeline    string    `json:"timeline,omitempty"`           // the timeline of Revision
+	Revision    uint64    `json:"revision"`                     // the revision of the cluster's configuration
+	Resources   int       `json:"resources"`                    // the number of resources in that configuration
+	PauseReason string    `json:"pauseReason,omitempty"`        // why the last update was not applied
 	Certificate time.Time `json:"certificateNotAfter,omitzero"` // when the agent's certificate expires
 
 	MissingSecrets string `json:"missingSecrets,omitempty"` // why the agent can't apply the cluster's Secrets
 
-	Hold *intent.Hold `json:"hold,omitempty"` // what the held update would change
+	PausedUpdate *intent.PausedUpdate `json:"pausedUpdate,omitempty"` // what the paused update would change
 }
 
 func (a *Agent) clusterStatus(l *link) clusterStatus {
@@ -88,10 +88,10 @@ func (a *Agent) clusterStatus(l *link) clusterStatus {
 	c := l.configuration
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.held != nil {
-		out.Hold = server.NewHold(c.held.hold)
+	if c.paused != nil {
+		out.PausedUpdate = server.NewPausedUpdate(c.paused.update)
 	}
-	if out.HeldBack = c.heldBack; c.current != nil {
+	if out.PauseReason = c.pauseReason; c.current != nil {
 		out.Timeline, out.Revision, out.Resources = c.position.Timeline.ID, c.current.checkpoint.Revision, c.current.snap.Len()
 		if c.takesSecrets {
 			out.MissingSecrets = errorText(c.current.missingSecrets())
@@ -108,14 +108,14 @@ func (a *Agent) unreadyReason() string {
 	}
 	if l := a.link.Load(); l != nil {
 		own := a.clusterStatus(l)
-		if own.HeldBack != "" {
-			reasons = append(reasons, own.HeldBack)
+		if own.PauseReason != "" {
+			reasons = append(reasons, own.PauseReason)
 		}
 		if own.Reason != "" {
-			reasons = append(reasons, "no hub serves the agent: "+own.Reason)
+			reasons = append(reasons, "not connected to a hub: "+own.Reason)
 		}
 	}
-	return cmp.Or(strings.Join(reasons, "; "), "a hub has to answer first")
+	return cmp.Or(strings.Join(reasons, "; "), "waiting for a response from a hub")
 }
 
 // newHandler returns the HTTP interface: /healthz, /readyz, /status and /metrics.
@@ -124,14 +124,14 @@ func (a *Agent) newHandler(gatherer prometheus.Gatherer) http.Handler {
 	answer := func(w http.ResponseWriter, status int, body any) {
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(status)
-		_ = json.NewEncoder(w).Encode(body) // the client has gone
+		_ = json.NewEncoder(w).Encode(body) // fails only if the client has disconnected
 	}
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
 		answer(w, http.StatusOK, map[string]string{"status": "alive"})
 	})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
 		if !a.mirror.IsReady() {
-			answer(w, http.StatusServiceUnavailable, map[string]string{"status": "not ready", "detail": "there is no configuration yet: " + a.unreadyReason()})
+			answer(w, http.StatusServiceUnavailable, map[string]string{"status": "not ready", "detail": "the agent has no configuration yet: " + a.unreadyReason()})
 			return
 		}
 		answer(w, http.StatusOK, map[string]string{"status": "ready"})

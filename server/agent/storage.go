@@ -21,7 +21,7 @@ type storage interface {
 	remove(name string) error
 	// glob returns the names that match a valid pattern.
 	glob(pattern string) []string
-	// location tells a user where a file is.
+	// location describes where a file is stored, for use in messages.
 	location(name string) string
 }
 

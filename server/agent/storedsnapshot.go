@@ -7,13 +7,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot"
 )
 
-// reconnectTime is how long after the agent's start an istiod may still have the configuration from before it.
-// gRPC waits for up to two minutes between two attempts to connect.
+// reconnectTime is how long after the agent starts an istiod may still have the configuration from before the
+// restart. gRPC waits up to two minutes between connection attempts.
 const reconnectTime = 3 * time.Minute
 
 // storedSnapshot returns the agent's [server.Config.PreviousSnapshot]. It must be called before the link
-// starts. A hub often has news for a restarted agent before its istiods are back, and these then still have
-// the configuration from the disk.
+// starts. A restarted agent often receives updates from a hub before its istiods reconnect, and the istiods
+// then still have the stored configuration.
 func storedSnapshot(c *configuration) func(*snapshot.Snapshot) *snapshot.Snapshot {
 	var stored atomic.Pointer[snapshot.Snapshot]
 	if v := c.latest(); v != nil {

@@ -12,8 +12,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestIstiodReturnsAfterRestart moves a route to another host while the agent is down. The agent has the change
-// before its istiod is back, and still gives it the new host first, then the route, and then takes the old host away.
+// TestIstiodReturnsAfterRestart moves a route to another host while the agent is down. The agent receives the
+// change before its istiod reconnects. It must still send the new host first, then the route, and only then
+// remove the old host.
 func TestIstiodReturnsAfterRestart(t *testing.T) {
 	f := newFleet(t, fleettest.Clusters(t, 2))
 	f.store.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 1))...)

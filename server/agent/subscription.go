@@ -12,7 +12,8 @@ func (c *configuration) takes(t *resource.Type) bool {
 	return t.ID != resource.Secret || c.takesSecrets
 }
 
-// typeVersions returns the agent's subscription: the short version of each type that it takes, by type URL.
+// typeVersions returns the agent's subscription: the short version of each type that it subscribes to, by type
+// URL.
 func (c *configuration) typeVersions() map[string]string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -33,24 +34,24 @@ func (c *configuration) typeVersions() map[string]string {
 // the hub's limits for a request and for a stream. Tests change it.
 var maxListBytes = 3 << 20
 
-// fingerprints lists the agent's resources of a type, so that a hub sends only the others. If the
-// list takes more than maxBytes, the agent asks for everything on its next stream.
+// fingerprints lists the agent's resources of the type typeURL, so that a hub sends only the resources that
+// differ. If the list exceeds maxBytes, the agent requests the full configuration on its next stream.
 func (c *configuration) fingerprints(typeURL string, maxBytes int) (have map[string]string, size int, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	t, known := resource.AnyTypeByURL(typeURL)
 	if !known || c.current == nil {
-		return nil, 0, fmt.Errorf("the hub asks for the resources of type %.100q, and the agent has named none", typeURL)
+		return nil, 0, fmt.Errorf("the hub requested a list of resources of type %.100q, but the agent has not reported any", typeURL)
 	}
 	have = map[string]string{}
 	for o := range c.current.snap.Resources(t.ID).All() {
 		name, fingerprint := o.FullName(), o.Fingerprint()
 		have[name] = fingerprint
-		size += len(name) + len(fingerprint) + 10 // protobuf takes as much for an entry
+		size += len(name) + len(fingerprint) + 10 // protobuf's overhead per map entry
 	}
 	if size > maxBytes {
 		c.resync = true
-		return nil, 0, fmt.Errorf("%w: it has too many resources of kind %s to list them", errOutOfStep, t.Kind)
+		return nil, 0, fmt.Errorf("%w: the agent has too many resources of kind %s to list", errOutOfStep, t.Kind)
 	}
 	return have, size, nil
 }

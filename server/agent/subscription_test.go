@@ -22,7 +22,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// wireMeter is a proxy that counts the bytes of its connections.
+// wireMeter is a proxy that counts the bytes that pass through it.
 type wireMeter struct {
 	addr     string
 	up, down atomic.Int64
@@ -64,14 +64,14 @@ func startWireMeter(t *testing.T, target string) *wireMeter {
 	return m
 }
 
-// cost has the bytes of a connection in both directions together.
+// cost is the number of bytes that a connection transfers, summed over both directions.
 type cost struct {
-	messages int // as gRPC sends them, compressed
-	wire     int // with TLS and HTTP/2
+	messages int // gRPC messages, after compression
+	wire     int // including TLS and HTTP/2 overhead
 }
 
-// connectionCost starts an agent, and stops it when the hub at an address has served it, and a
-// condition is met.
+// connectionCost starts an agent and returns the cost of its connection. It stops the agent once the hub at
+// addr has served it and isDone returns true.
 func connectionCost(t *testing.T, c Config, addr string, isDone func() bool) cost {
 	t.Helper()
 	meter := startWireMeter(t, addr)
@@ -85,8 +85,8 @@ func connectionCost(t *testing.T, c Config, addr string, isDone func() bool) cos
 	return cost{up + down, int(meter.up.Load() + meter.down.Load())}
 }
 
-// waitBuilt waits until a hub has the current snapshot of a cluster. A hub that takes long to build it ends
-// the agent's first stream, and the second one would count too.
+// waitBuilt waits until a hub has built a cluster's current snapshot. If the build is slow, the hub closes the
+// agent's first stream, and the second stream would inflate the measured cost.
 func (f *fleet) waitBuilt(h *hub, cluster intent.Path) *hub {
 	f.t.Helper()
 	f.t.Cleanup(h.snapshots.Watch(cluster).Stop)
@@ -98,8 +98,8 @@ func (f *fleet) waitBuilt(h *hub, cluster intent.Path) *hub {
 
 func withoutReport() bool { return true }
 
-// storeReport returns a condition that stores a hub's acknowledgments as a node does, and is met once the
-// report of cluster 1 is at the store's revision.
+// storeReport returns a condition function that stores the hub's acknowledgments, as a node does, and reports
+// whether cluster 1's report has reached the store's revision.
 func (f *fleet) storeReport(h *hub) func() bool {
 	return func() bool {
 		if taken := h.tracker.TakeAcknowledgments(); len(taken) > 0 {
@@ -111,8 +111,8 @@ func (f *fleet) storeReport(h *hub) func() bool {
 	}
 }
 
-// TestReconnectCost checks that a reconnect, with the report that follows it, costs next to nothing for the
-// types without news. Each one is also a restart of the agent, and the store has had many recoveries.
+// TestReconnectCost checks that a reconnect and the report that follows it cost almost nothing for unchanged
+// types. Each reconnect also restarts the agent, and the store has been recovered many times.
 func TestReconnectCost(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-long runs this test")
@@ -128,7 +128,7 @@ func TestReconnectCost(t *testing.T) {
 	for _, kind := range resource.Types[resource.NetworkPolicy:] {
 		everyKind = append(everyKind, rawObject(t, kind.ID, "{}"))
 	}
-	var fleets sync.WaitGroup // they mostly wait for reports, and t.Parallel would let them take turns
+	var fleets sync.WaitGroup // the subtests mostly wait for reports, and t.Parallel would limit how many run at once
 	defer fleets.Wait()
 	for name, ops := range map[string][]intent.Op{"10 objects": routes(4), "10,000 objects": routes(9_994), "every kind": everyKind} {
 		test := func(t *testing.T) {
@@ -144,7 +144,7 @@ func TestReconnectCost(t *testing.T) {
 			c := withKubernetes(t, f.config(fleettest.ClusterPath(1), h))
 			t.Run("first sync", func(t *testing.T) {
 				connectionCost(t, c, h.addr, func() bool {
-					_, err := os.Stat(filepath.Join(c.DataDir, "workloads.json")) // is in the answer to the report
+					_, err := os.Stat(filepath.Join(c.DataDir, "workloads.json")) // the response to the report contains the workloads
 					return err == nil && f.storeReport(h)()
 				})
 			})
@@ -169,8 +169,9 @@ func TestReconnectCost(t *testing.T) {
 	}
 }
 
-// TestFirstSyncCost compares the first update of a cluster with about 1,000 objects with its REST bundle.
-// The objects cost the same if the cluster needs them in the API server: none is sent twice.
+// TestFirstSyncCost compares the size of the first update for a cluster with about 1,000 objects with the size
+// of its REST bundle. The cost must be the same if the cluster also needs the objects in the API server,
+// because no object is sent twice.
 func TestFirstSyncCost(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	for i := 1; i < 200; i++ {

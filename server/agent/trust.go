@@ -9,17 +9,17 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-var errUnknownHub = errors.New("the hub does not have the agent authority of the agent's certificate or join token: " +
-	"if its store is new, restore a backup or give the agent a new token")
+var errUnknownHub = errors.New("the hub does not have the agent CA that the agent's certificate or join token refers to: " +
+	"if the hub's store is new, restore a backup or start the agent with a new join token")
 
-// hubTrust authenticates hubs. A node proves that it has the key of an agent CA. The proof depends
-// neither on --xds-cert nor on a clock.
+// hubTrust authenticates hubs. A node proves its identity by holding the key of an agent CA. The proof depends
+// on neither --xds-cert nor a clock.
 type hubTrust struct {
 	identity *identityFile
-	pin      string // of a join token; if it is set, the CAs of the certificate do not count
+	pin      string // a join token's key fingerprint; if set, the identity's CAs are ignored
 }
 
-// fingerprints returns those of the keys by which a node may identify itself.
+// fingerprints returns the fingerprints of the keys that a node may use to identify itself.
 func (t *hubTrust) fingerprints() []string {
 	if t.pin != "" {
 		return []string{t.pin}
@@ -34,7 +34,7 @@ func (t *hubTrust) fingerprints() []string {
 func (t *hubTrust) tlsConfig() *tls.Config {
 	c := &tls.Config{
 		MinVersion: tls.VersionTLS13, GetClientCertificate: t.identity.clientCertificate,
-		InsecureSkipVerify: true, // VerifyConnection takes its place
+		InsecureSkipVerify: true, // VerifyConnection verifies the hub instead
 		VerifyConnection:   func(s tls.ConnectionState) error { return t.verify(s.PeerCertificates) },
 	}
 	for _, fingerprint := range t.fingerprints() {

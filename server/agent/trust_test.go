@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// TestReturnThroughProxy lets an agent with a wrong clock join through a TCP proxy. While it is away, the
-// agent CA is rotated, and the hub restarts with a certificate of another CA.
+// TestReturnThroughProxy joins an agent with a wrong clock through a TCP proxy. While the agent is offline, the
+// agent CA is rotated, and the hub restarts with a certificate from another CA.
 func TestReturnThroughProxy(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, cluster := f.startHub(""), fleettest.ClusterPath(1)
@@ -36,7 +36,8 @@ func TestReturnThroughProxy(t *testing.T) {
 	})
 }
 
-// TestAgentIsNoHub checks that the certificate of an agent, which may be stolen, does not identify a hub.
+// TestAgentIsNoHub checks that an agent certificate, which may have been stolen, can't be used to impersonate a
+// hub.
 func TestAgentIsNoHub(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	_, a := f.startHubAndAgent()

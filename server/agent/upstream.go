@@ -20,19 +20,19 @@ import (
 )
 
 const (
-	// maxDoublings bounds how often failures double the timeouts. A connection takes three
-	// round trips, for TCP, TLS and HTTP/2. Its timeout grows from 5 to 40 seconds.
+	// maxDoublings limits how many times failures double the timeouts. A connection takes three round trips,
+	// for TCP, TLS and HTTP/2. Its timeout grows from 5 to 40 seconds.
 	maxDoublings = 3
 
-	// maxMessageSize bounds the resources of one type.
+	// maxMessageSize limits the total size of the resources of one type.
 	maxMessageSize = 256 << 20
 )
 
-// upstream is the connection to a hub. The link and all calls but joins share it. Agents begin with a
-// random one of several hubs, which spreads them, and go on to the next when one fails.
+// upstream is the connection to a hub. It is shared by the link and by all calls except joins. If there are
+// several hubs, each agent starts with a random hub to spread the load, and moves to the next hub on failure.
 //
-// The timeouts are short at first, so that a silent hub costs little time. Each failure doubles
-// them, because the cause may be a slow link.
+// The timeouts start short, so that an unresponsive hub costs little time. Each failure doubles them, because
+// the cause may be a slow network.
 type upstream struct {
 	hubs           []string
 	trust          *hubTrust
@@ -42,7 +42,7 @@ type upstream struct {
 	mu       sync.Mutex // guards the rest
 	conn     *grpc.ClientConn
 	next     int                      // index in hubs
-	users    map[*grpc.ClientConn]int // of each open connection
+	users    map[*grpc.ClientConn]int // the number of users of each open connection
 	failures int                      // since a hub last served the agent
 }
 
@@ -64,17 +64,18 @@ func newUpstream(c Config, identity *identityFile, traffic stats.Handler) *upstr
 	return u
 }
 
-// connectTimeout returns the time that a new connection may take after some failures.
+// connectTimeout returns the timeout for a new connection after the given number of failures.
 func (u *upstream) connectTimeout(failures int) time.Duration {
 	return u.initialTimeout << min(failures, maxDoublings)
 }
 
-// callTimeout returns the time that a unary call may take after some failures, with that to connect.
+// callTimeout returns the timeout for a unary call, including the time to connect, after the given number of
+// failures.
 func (u *upstream) callTimeout(failures int) time.Duration {
 	return u.connectTimeout(failures) + 3*u.initialTimeout
 }
 
-// dial returns a new connection to the hub with an index.
+// dial returns a new connection to u.hubs[hub].
 func (u *upstream) dial(hub int, trust *hubTrust, failures int) (*grpc.ClientConn, error) {
 	timeout := u.connectTimeout(failures)
 	conn, err := grpc.NewClient("passthrough:///"+u.hubs[hub], append([]grpc.DialOption{
@@ -88,7 +89,7 @@ func (u *upstream) dial(hub int, trust *hubTrust, failures int) (*grpc.ClientCon
 	return conn, nil
 }
 
-// resetTimeouts records that a hub serves the agent.
+// resetTimeouts resets the timeouts after a hub has served the agent.
 func (u *upstream) resetTimeouts() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -132,11 +133,12 @@ func (u *upstream) call(ctx context.Context, invoke func(context.Context, *grpc.
 	return err
 }
 
-// join runs the call that exchanges a token with a pin. The number of earlier failures chooses the hub.
+// join runs invoke, the call that exchanges a join token. pin is the token's key fingerprint. failures, the
+// number of earlier failures, selects the hub.
 //
-// A join has a connection of its own, to a hub that has the pinned key. The hub of the agent's old
-// certificate may have another store, and would refuse the token for good. If the call succeeds, all
-// other connections end, because they have the old certificate, and the next one is to this hub.
+// A join uses its own connection, to a hub that has the pinned key. The hub that issued the agent's old
+// certificate may have a different store, and would reject the token permanently. If the call succeeds, all
+// other connections are closed, because they use the old certificate, and the next connection goes to this hub.
 func (u *upstream) join(ctx context.Context, pin string, failures int, invoke func(context.Context, *grpc.ClientConn) error) error {
 	hub, trust := failures%len(u.hubs), *u.trust
 	trust.pin = pin
@@ -171,8 +173,8 @@ func (u *upstream) release(conn *grpc.ClientConn) {
 	}
 }
 
-// abandon makes the next connection one to another hub, because this one has failed for the
-// caller. It stays open as long as calls use it.
+// abandon makes the next connection go to another hub, because conn has failed for the caller. conn stays open
+// as long as calls are using it.
 func (u *upstream) abandon(conn *grpc.ClientConn) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -183,8 +185,8 @@ func (u *upstream) abandon(conn *grpc.ClientConn) {
 	}
 }
 
-// reconnect makes the next connection a new one to the same hub, which has just issued a certificate.
-// The next hub may be the one that has refused the agent, and would refuse it again.
+// reconnect makes the next call open a new connection to the same hub, which has just issued a certificate. It
+// does not move to the next hub, because that hub may have refused the agent and would refuse it again.
 func (u *upstream) reconnect(conn *grpc.ClientConn) {
 	u.mu.Lock()
 	defer u.mu.Unlock()

@@ -14,8 +14,8 @@ import (
 	"github.com/meshwright/meshwright/internal/timeline"
 )
 
-// TestFailover checks that an agent goes on with another hub, and that a hub that comes back
-// has the agent's configuration.
+// TestFailover checks that an agent fails over to another hub, and that a hub that comes back has the agent's
+// configuration.
 func TestFailover(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	hubs := []*hub{f.startHub(""), f.startHub(""), f.startHub("")}
@@ -31,7 +31,7 @@ func TestFailover(t *testing.T) {
 	f.waitInSync(r, f.startHub(hubs[1].addr))
 }
 
-// TestJoinKeepsHub checks that an agent shows a new certificate to the hub that has issued it.
+// TestJoinKeepsHub checks that an agent presents its new certificate to the same hub that issued it.
 func TestJoinKeepsHub(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, fleettest.Fleet(t, 2))
@@ -42,7 +42,7 @@ func TestJoinKeepsHub(t *testing.T) {
 	token := f.newToken(cluster)
 	testfile.Write(t, c.TokenFile, token)
 	wait.True(t, "the agent has joined", func() bool { return a.identity.current.Load().tokenHash == hashToken(token) })
-	a.identity.replacing.Lock() // waits for the end of the join
+	a.identity.replacing.Lock() // wait for the join to finish
 	defer a.identity.replacing.Unlock()
 	conn, err := a.upstream.connection()
 	if err != nil {
@@ -54,8 +54,8 @@ func TestJoinKeepsHub(t *testing.T) {
 	}
 }
 
-// TestJoinPassesOtherStore gives an agent the token of a new store while the hub of the old one still
-// serves it. That hub does not know the token, and must not decide on it.
+// TestJoinPassesOtherStore gives an agent a token from a new store while the old store's hub is still serving
+// the agent. The old hub does not know the token, so its response must not be treated as final.
 func TestJoinPassesOtherStore(t *testing.T) {
 	t.Parallel()
 	old, next := newFleet(t, fleettest.Fleet(t, 2)), newFleet(t, fleettest.Clusters(t, 2))
@@ -65,21 +65,21 @@ func TestJoinPassesOtherStore(t *testing.T) {
 	a := old.startInSync(c, h)
 	before := servedVersions(a)
 	testfile.Write(t, c.TokenFile, next.newToken(cluster))
-	next.waitHeld(a, timeline.ErrUnrelated, before)
+	next.waitUntilPaused(a, timeline.ErrUnrelated, before)
 }
 
-// TestUnreadyHub checks that an agent goes on with another hub when one does not become ready.
+// TestUnreadyHub checks that an agent fails over to another hub if the first hub does not become ready.
 func TestUnreadyHub(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h := f.startHub("")
 	unready := &fleet{t: t, store: testStore{fleettest.NewMemoryStore()}, ca: f.ca, servers: f.servers}
 	unready.store.Ready = make(chan struct{})
 	other := unready.startHub("")
-	c := f.config(fleettest.ClusterPath(1), other, other, other, h) // it most likely begins with the other one
+	c := f.config(fleettest.ClusterPath(1), other, other, other, h) // the agent most likely tries the unready hub first
 	f.startInSync(c, h)
 }
 
-// TestHubBehind checks that an agent does not stay with a hub that is behind it.
+// TestHubBehind checks that an agent leaves a hub whose revision is older than the agent's.
 func TestHubBehind(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	behind, current := f.withStore(f.store.Copy()).startHub("").addr, f.startHub("")
@@ -87,14 +87,14 @@ func TestHubBehind(t *testing.T) {
 	c := f.config(fleettest.ClusterPath(1), current)
 	r := f.startInSync(c, current)
 	mustStop(t, r)
-	c.Hubs = []string{behind, behind, behind, current.addr} // it most likely begins with the one that is behind
+	c.Hubs = []string{behind, behind, behind, current.addr} // the agent most likely tries the lagging hub first
 	r = startAgent(t, c)
 	putRoutes(t, f, "third", 1, 1)
 	f.waitInSync(r, current)
 }
 
-// TestHubCutOff checks that an agent leaves a hub that has lost the others, and that such a hub
-// still serves an agent that has less or nothing.
+// TestHubCutOff checks that an agent leaves a node that is partitioned from the other nodes, and that such a
+// node still serves an agent that has an older configuration or none.
 func TestHubCutOff(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	cutOff := f.startHub("")
@@ -113,8 +113,8 @@ func TestHubCutOff(t *testing.T) {
 	f.startInSync(f.config(fleettest.ClusterPath(0), cutOff), cutOff)
 }
 
-// startSlowLink starts a proxy that delays everything to and from an address, as a link with a
-// round-trip time does. It returns its own address.
+// startSlowLink starts a proxy to addr that simulates a link with the given round-trip time. It returns the
+// proxy's address.
 func startSlowLink(t *testing.T, addr string, roundTrip time.Duration) string {
 	t.Helper()
 	lis := process.Listen(t)
@@ -125,7 +125,7 @@ func startSlowLink(t *testing.T, addr string, roundTrip time.Duration) string {
 				return
 			}
 			go func() {
-				time.Sleep(roundTrip) // TCP's handshake
+				time.Sleep(roundTrip) // simulate the TCP handshake
 				server, err := net.Dial("tcp", addr)
 				if err != nil {
 					_ = client.Close()
@@ -164,10 +164,10 @@ func copyDelayed(dst io.WriteCloser, src io.Reader, delay time.Duration) {
 	_ = dst.Close()
 }
 
-// TestSlowLink lets an agent join and get its configuration over a link with a round trip of
-// three seconds. The link and the agent's timeouts run five times as fast as the real ones.
+// TestSlowLink checks that an agent can join and download its configuration over a link with a three-second
+// round-trip time. The test speeds up both the link and the agent's timeouts by a factor of five.
 func TestSlowLink(t *testing.T) {
-	const speedup = 5 // gRPC gives each connection at least a second
+	const speedup = 5 // gRPC allows each connection attempt at least one second
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, cluster := f.startHub(""), fleettest.ClusterPath(1)
 	c := f.config(cluster, &hub{addr: startSlowLink(t, h.addr, 3*time.Second/speedup)})

@@ -9,19 +9,19 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Only an agent with a credential that the hub has issued gets a join request, and each key gets
-// one write. These limits bound the writes of somebody who has stolen such a credential. Denied
-// requests don't count, because each took an admin's write.
+// A join request is created only for an agent with a credential that the hub has issued, and each key causes
+// only one write. These limits cap the writes by someone who has stolen such a credential. Denied requests
+// don't count, because each of them required an admin's write.
 const (
 	maxRequestsPerCluster = 4 // for the cluster's own credentials, and for each shared token
 	maxRequestsPerToken   = 1000
 
-	requestLifetime  = 7 * 24 * time.Hour // an agent that still waits then makes a new request
-	maxLapsedDeletes = 100                // with one new request
+	requestLifetime  = 7 * 24 * time.Hour // an agent that is still waiting after this time creates a new request
+	maxLapsedDeletes = 100                // expired requests that are deleted along with each new request
 )
 
-// requestApproval makes an agent wait for approval, and stores its join request unless it has one.
-// sharedToken is the ID of its token, or "".
+// requestApproval makes an agent wait for approval, and stores a join request for it unless one exists.
+// sharedToken is the ID of the agent's shared token, or "".
 func requestApproval(st *state.State, a *applicant, reason, sharedToken string) (admission, error) {
 	if err := checkNotShutOut(st, a.cluster); err != nil {
 		return admission{}, err
@@ -54,16 +54,16 @@ func createRequest(st *state.State, a *applicant, request *intent.JoinRequestSpe
 		}
 	}
 	if ofCluster >= maxRequestsPerCluster || request.SharedToken != "" && ofToken >= maxRequestsPerToken {
-		return admission{}, refusef(codes.ResourceExhausted, "%s, and too many agents wait for approval: an admin must first decide on those in `meshwright cluster requests`", request.Reason)
+		return admission{}, refusef(codes.ResourceExhausted, "%s, and too many agents are waiting for approval: an admin must first approve or deny the requests listed by `meshwright cluster requests`", request.Reason)
 	}
 	return admission{ops: ops, request: request}, nil
 }
 
-// checkNotShutOut refuses the agents of a quarantined cluster. The code has them ask again, so that an admin
-// can approve them after a release.
+// checkNotShutOut refuses the agents of a quarantined or retired cluster. The status code makes the agents
+// retry, so that an admin can approve them after the cluster is released.
 func checkNotShutOut(st *state.State, cluster intent.Path) error {
 	if st.IsShutOut(cluster) {
-		return refusef(codes.FailedPrecondition, "the cluster %s is %s", cluster.ClusterName(), st.Get(cluster).ShutOutReason())
+		return refusef(codes.FailedPrecondition, "the cluster %s is %s", cluster.ShortClusterName(), st.Get(cluster).ShutOutReason())
 	}
 	return nil
 }

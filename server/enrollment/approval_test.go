@@ -20,15 +20,16 @@ import (
 	"github.com/meshwright/meshwright/server/enrollment"
 )
 
-// sharedToken returns a shared token that is good for an hour, as a function of a site's name.
-func (h *hub) sharedToken() (forSite func(name string) string, id string) {
+// sharedToken creates a shared token that is valid for an hour. It returns the token's ID, and a function that
+// returns the token for a given cluster name.
+func (h *hub) sharedToken() (forCluster func(name string) string, id string) {
 	token, id, hash := access.NewSharedToken("acme")
 	h.apply(intent.PutOp(intent.SharedTokenPath(id), &intent.SharedTokenSpec{Hash: hash, Provider: "acme", TrustDomainSuffix: "example", ExpiresAt: h.now.Add(time.Hour)}))
 	return func(name string) string { return strings.Replace(token, access.AnyCluster, name, 1) }, id
 }
 
-// TestRequestLimits counts the writes that agents without a good credential cause. Each comes from
-// an address of its own, so that the limit of rejections does not hide the others.
+// TestRequestLimits counts the writes that agents without a valid credential can cause. Each agent uses a
+// different address, so that the per-address rejection limit does not mask the other limits.
 func TestRequestLimits(t *testing.T) {
 	h := newHub(t)
 	var got []string
@@ -51,7 +52,7 @@ func TestRequestLimits(t *testing.T) {
 	try("another provider", strings.Replace(shared("x"), "acme", "other", 1), newAgent(t))
 	try("no name", shared("*"), newAgent(t))
 	try("a name that gives no trust domain", shared("a_b"), newAgent(t))
-	try("one site again and again", shared("shop-2"), waiting, waiting, waiting)
+	try("one cluster again and again", shared("shop-2"), waiting, waiting, waiting)
 	try("a registered name", shared("shop-1"), five()...)
 	try("the cluster's own agent", used, newAgent(t))
 	try("its used token", used, five()...)
@@ -62,7 +63,7 @@ func TestRequestLimits(t *testing.T) {
 		ops = append(ops, intent.PutOp(p, &intent.JoinRequestSpec{SharedToken: id, ExpiresAt: h.now.Add(time.Hour)}))
 	}
 	h.apply(ops...)
-	try("a thousand sites wait", shared("shop-3"), newAgent(t))
+	try("a thousand clusters wait", shared("shop-3"), newAgent(t))
 	h.now = h.now.Add(time.Hour)
 	try("the token has expired", shared("shop-2"), newAgent(t), waiting)
 	h.apply(intent.Op{Method: intent.Delete, Path: intent.SharedTokenPath(id)})
@@ -76,11 +77,11 @@ func TestRequestLimits(t *testing.T) {
 		"another provider: Unauthenticated; 0 writes, 0 requests",
 		"no name: InvalidArgument; 0 writes, 0 requests",
 		"a name that gives no trust domain: InvalidArgument; 0 writes, 0 requests",
-		"one site again and again: FailedPrecondition FailedPrecondition FailedPrecondition; 1 writes, 1 requests",
+		"one cluster again and again: FailedPrecondition FailedPrecondition FailedPrecondition; 1 writes, 1 requests",
 		"a registered name:" + four + " ResourceExhausted; 4 writes, 5 requests",
 		"the cluster's own agent: OK; 1 writes, 5 requests",
 		"its used token:" + four + " ResourceExhausted; 4 writes, 9 requests",
-		"a thousand sites wait: ResourceExhausted; 0 writes, 1004 requests",
+		"a thousand clusters wait: ResourceExhausted; 0 writes, 1004 requests",
 		"the token has expired: Unauthenticated FailedPrecondition; 0 writes, 1004 requests",
 		"it is revoked: Unauthenticated; 0 writes, 1004 requests",
 		"a request deletes lapsed ones: FailedPrecondition; 1 writes, 905 requests",
@@ -94,23 +95,24 @@ func TestRequestLimits(t *testing.T) {
 	}
 }
 
-// TestForgedExpiredCertificate checks that an expired certificate of another CA gets no
-// join request. X.509 checks the time before the signature.
+// TestForgedExpiredCertificate checks that an expired certificate from another CA does not create a join
+// request. This needs a test because X.509 verification checks the expiration time before the signature.
 func TestForgedExpiredCertificate(t *testing.T) {
 	h, stranger := newHub(t), newAgent(t)
 	long := h.now.Add(-200 * 24 * time.Hour)
-	certificate, err := accesstest.NewAgentCA(t, long).IssueEdgeCertificate(shop.ClusterName(), &stranger.key.PublicKey, long)
+	certificate, err := accesstest.NewAgentCA(t, long).IssueClusterCertificate(shop.ClusterName(), &stranger.key.PublicKey, long)
 	if err != nil {
 		t.Fatal(err)
 	}
 	stranger.credentials = &agentpb.Credentials{Certificate: certificate.Raw}
-	const want = "the client certificate is of no authority that this server trusts"
+	const want = "the client certificate was not issued by a CA that this hub trusts"
 	if got := stranger.renew(h, func(*agentpb.RenewRequest) {}); got != want || h.store.State().Len(intent.KindJoinRequest) > 0 {
 		t.Errorf("%q and %d join requests, want %q and none", got, h.store.State().Len(intent.KindJoinRequest), want)
 	}
 }
 
-// TestThiefCannotAskForApproval checks that only the successor of a stolen machine can appear among the join requests.
+// TestThiefCannotAskForApproval checks that only a stolen machine's replacement, and not the thief, can create
+// a join request.
 func TestThiefCannotAskForApproval(t *testing.T) {
 	h, thief, successor := newHub(t), newAgent(t), newAgent(t)
 	expect := func(got, want string) {

@@ -1,10 +1,10 @@
-// Package enrollment gives agents their certificates: the first one for a join token, and
-// each later one for a certificate that is still valid.
+// Package enrollment issues agents' certificates: the first in exchange for a join token, and each later one in
+// exchange for a certificate that is still valid.
 //
-// A token is used up in the replicated log, so that it is good for one agent whichever hubs
-// are asked. Certificates are not stored. A time in the agent record of their
-// cluster revokes them, see [access.Identity.IsRevoked].
+// Using a token is recorded in the replicated log, so that the token works for only one agent, whichever node
+// receives the request. Certificates are not stored. They are revoked by a timestamp in the cluster's agent
+// record; see [access.Identity.IsRevoked].
 //
-// An agent with a shared token, or with a credential of its cluster that is no longer good, gets
-// a join request in the store, which an admin approves or denies. Strangers cause no write.
+// If an agent presents a shared token, or a credential for its cluster that is no longer valid, the hub stores
+// a join request, which an admin approves or denies. Unauthenticated clients never cause a write.
 package enrollment

@@ -16,11 +16,11 @@ import (
 // maxRequestBytes bounds the size of an agent's request. A request with a P-256 key takes 300 bytes.
 const maxRequestBytes = 4096
 
-// parseRequest returns the agent of a certificate request, after it has proved that it has the
-// private key.
+// parseRequest parses a certificate request and returns the applicant. It verifies the request's signature,
+// which proves that the agent has the private key.
 func parseRequest(der []byte) (*applicant, error) {
 	if len(der) > maxRequestBytes {
-		return nil, refusef(codes.InvalidArgument, "the certificate request has %d bytes, and may have %d", len(der), maxRequestBytes)
+		return nil, refusef(codes.InvalidArgument, "the certificate request is %d bytes, but must be at most %d bytes", len(der), maxRequestBytes)
 	}
 	request, err := x509.ParseCertificateRequest(der)
 	if err == nil {
@@ -39,12 +39,12 @@ func parseRequest(der []byte) (*applicant, error) {
 func (s *Server) ca(st *state.State) (*access.CA, error) {
 	ca, err := s.config.Authorities.CA(st)
 	if err == nil && ca == nil {
-		err = errors.New("the store has no agent authority")
+		err = errors.New("the store has no agent CA")
 	}
 	return ca, err
 }
 
-// issue issues a certificate for an agent, as of a State.
+// issue issues a certificate for the applicant a, based on st.
 func (s *Server) issue(st *state.State, a *applicant) (*agentpb.Credentials, error) {
 	cluster, key := a.cluster, a.key
 	if err := checkNotShutOut(st, cluster); err != nil {
@@ -54,10 +54,9 @@ func (s *Server) issue(st *state.State, a *applicant) (*agentpb.Credentials, err
 	if err != nil {
 		return nil, err
 	}
-	// The certificate begins a little earlier than now, so that a hub whose clock is behind
-	// accepts it, and one whose clock is ahead can revoke it. It must not begin before the
-	// last revocation, nor before the certificate that it replaces: a restore may bring back a
-	// revocation between the two.
+	// Backdate the certificate slightly, so that a node whose clock is behind accepts it, and a node whose
+	// clock is ahead can revoke it. It must not be backdated to before the last revocation, or to before the
+	// certificate that it replaces, because a restore may bring back a revocation that lies between the two.
 	now := s.config.Now()
 	start := now.Add(-access.MaxAgentClockSkew)
 	if a.validSince.After(start) && !a.validSince.After(now) {
@@ -66,7 +65,7 @@ func (s *Server) issue(st *state.State, a *applicant) (*agentpb.Credentials, err
 	if from := st.AgentCertificatesValidFrom(cluster); from.After(start) {
 		start = from
 	}
-	certificate, err := ca.IssueEdgeCertificate(cluster.ClusterName(), key, start)
+	certificate, err := ca.IssueClusterCertificate(cluster.ClusterName(), key, start)
 	if err != nil {
 		return nil, err
 	}

@@ -25,7 +25,7 @@ func (s *Server) Join(ctx context.Context, r *agentpb.JoinRequest) (*agentpb.Cre
 	return s.answer(ctx, "join", r.CertificateRequest, func(st *state.State, a *applicant) (admission, error) {
 		hash, isSigned := access.VerifyJoin(r.Cluster, r.TokenKey, r.Signature, r.CertificateRequest)
 		if a.cluster = intent.ParseClusterName(r.Cluster); a.cluster == "" || !isSigned {
-			return admission{}, refusef(codes.InvalidArgument, "this is not a join token: `meshwright cluster token PROVIDER/CLUSTER` makes one, and a shared token needs the cluster's name in the place of its %s", access.AnyCluster)
+			return admission{}, refusef(codes.InvalidArgument, "invalid join token: create one with `meshwright cluster token CLUSTER`; in a shared token, replace %s with the cluster's name", access.AnyCluster)
 		}
 		if a.isAdmitted(st) {
 			return admission{}, nil
@@ -36,7 +36,7 @@ func (s *Server) Join(ctx context.Context, r *agentpb.JoinRequest) (*agentpb.Cre
 		case i < 0:
 			return useSharedToken(st, a, hash)
 		case !tokens[i].UsedAt.IsZero() && tokens[i].UsedBy != a.fingerprint:
-			return requestApproval(st, a, "the join token was used at "+tokens[i].UsedAt.Format(time.RFC3339)+", and is good for one agent", "")
+			return requestApproval(st, a, "the join token was already used at "+tokens[i].UsedAt.Format(time.RFC3339)+", and is valid for only one agent", "")
 		case !a.now.Before(tokens[i].ExpiresAt):
 			return requestApproval(st, a, "the join token expired at "+tokens[i].ExpiresAt.Format(time.RFC3339), "")
 		}
@@ -44,16 +44,17 @@ func (s *Server) Join(ctx context.Context, r *agentpb.JoinRequest) (*agentpb.Cre
 	})
 }
 
-// useToken uses up the join token at an index of the agent record. An earlier join request of
-// the agent is thereby settled.
+// useToken marks the join token at index i of the agent record as used. It also deletes any earlier join
+// request from the agent.
 func useToken(st *state.State, a *applicant, i int) admission {
 	agent := st.Agent(a.cluster)
-	if st.HasJoinedAgent(a.cluster) { // a replaced machine must not confirm changes for the cluster
+	if st.HasJoinedAgent(a.cluster) { // a replaced machine must not acknowledge changes for the cluster
 		agent = st.WithRevokedAgents(a.cluster, a.now)
 	}
 	agent.JoinTokens = slices.Clone(agent.JoinTokens)
 	agent.JoinTokens[i].UsedAt, agent.JoinTokens[i].UsedBy = a.now, a.fingerprint
-	// A spare token from before this join would replace the agent without anybody's consent.
+	// Drop unused tokens from before this join, which could otherwise replace the agent without anyone's
+	// approval.
 	agent.JoinTokens = slices.DeleteFunc(agent.JoinTokens, func(t intent.JoinToken) bool { return t.UsedAt.IsZero() })
 	ops := []intent.Op{intent.PutOp(intent.AgentPath(a.cluster), &agent)}
 	if request := st.Get(a.requestPath()); request != nil {
@@ -62,18 +63,18 @@ func useToken(st *state.State, a *applicant, i int) admission {
 	return admission{ops: ops}
 }
 
-// useSharedToken asks for the approval of a site that has a shared token.
+// useSharedToken requests approval for an agent that presents a shared token.
 func useSharedToken(st *state.State, a *applicant, hash string) (admission, error) {
 	id := access.SharedTokenID(hash)
 	token := st.SharedToken(id)
 	if token == nil || token.Hash != hash {
-		return admission{}, refusef(codes.Unauthenticated, "the join token is not known: it is old, or it was revoked, or its cluster was deleted: make a new one")
+		return admission{}, refusef(codes.Unauthenticated, "unknown join token: it is old or was revoked, or its cluster was deleted: create a new token")
 	}
 	if !a.now.Before(token.ExpiresAt) && st.JoinRequest(a.requestPath(), a.now) == nil {
-		return admission{}, refusef(codes.Unauthenticated, "the shared token expired at %s: make a new one", token.ExpiresAt.Format(time.RFC3339))
+		return admission{}, refusef(codes.Unauthenticated, "the shared token expired at %s: create a new token", token.ExpiresAt.Format(time.RFC3339))
 	}
 	if err := token.Cluster(a.cluster.Name()).Validate(); err != nil {
 		return admission{}, refusef(codes.InvalidArgument, "choose another name for the cluster: %v", err)
 	}
-	return requestApproval(st, a, "the join token is shared by many sites", id)
+	return requestApproval(st, a, "the join token is shared by many clusters", id)
 }

@@ -36,7 +36,7 @@ func (s *Server) IssueMeshCA(ctx context.Context, r *agentpb.MeshCARequest) (*ag
 		return nil, err
 	}
 	if meshca.Version(st, cluster) == "" {
-		return nil, status.Errorf(codes.FailedPrecondition, "the hub does not issue the mesh CA of cluster %s", cluster.ClusterName())
+		return nil, status.Errorf(codes.FailedPrecondition, "the hub does not issue the mesh CA of cluster %s", cluster.ShortClusterName())
 	}
 
 	spec, constraints := st.MeshCA(), meshca.ConstraintsOf(st.Get(cluster).ClusterSpec())

@@ -25,14 +25,14 @@ func (s *Server) Renew(ctx context.Context, r *agentpb.RenewRequest) (*agentpb.C
 		if err != nil {
 			return admission{}, err
 		}
-		a.cluster, a.validSince = agent.EdgeCluster(), agent.IssuedAt()
+		a.cluster, a.validSince = agent.CertifiedCluster(), agent.IssuedAt()
 		switch {
 		case st.Get(a.cluster) == nil:
 			return admission{}, refusef(codes.Unauthenticated, "%v", access.ErrRevoked)
 		case a.isAdmitted(st):
 			return admission{}, nil
-		case agent.IsRevoked(st, ca) && st.IsFromStolenMachine(a.cluster, a.validSince): // an admin could mistake it for the successor
-			return admission{}, refusef(codes.PermissionDenied, "the cluster has got a new trust domain since this agent was quarantined: the agent needs a new join token")
+		case agent.IsRevoked(st, ca) && st.IsFromStolenMachine(a.cluster, a.validSince): // an admin could mistake the stolen agent for its replacement
+			return admission{}, refusef(codes.PermissionDenied, "the cluster's trust domain has changed since this agent was quarantined: the agent needs a new join token")
 		case agent.IsRevoked(st, ca):
 			return requestApproval(st, a, "the agent's certificate was revoked", "")
 		case !a.now.Before(agent.ExpiresAt):
@@ -42,18 +42,18 @@ func (s *Server) Renew(ctx context.Context, r *agentpb.RenewRequest) (*agentpb.C
 	})
 }
 
-// identify returns the identity of an agent that has the key of a certificate from the CA.
-// The certificate may have expired.
+// identify returns the identity of the agent that sent r, after verifying that the agent has the key of a
+// certificate issued by ca. The certificate may have expired.
 func identify(ca *access.CA, r *agentpb.RenewRequest, now time.Time) (*access.Identity, error) {
 	if len(r.Certificate) > maxRequestBytes {
-		return nil, refusef(codes.InvalidArgument, "the certificate has %d bytes, and may have %d", len(r.Certificate), maxRequestBytes)
+		return nil, refusef(codes.InvalidArgument, "the certificate is %d bytes, but must be at most %d bytes", len(r.Certificate), maxRequestBytes)
 	}
 	certificate, err := x509.ParseCertificate(r.Certificate)
 	if err != nil {
 		return nil, refusef(codes.InvalidArgument, "the certificate is not valid: %v", err)
 	}
 	agent, err := ca.IdentifyAgent(certificate, now)
-	if errors.Is(err, access.ErrAgentExpired) && now.After(certificate.NotAfter) { // which says nothing of the issuer
+	if errors.Is(err, access.ErrAgentExpired) && now.After(certificate.NotAfter) { // this error does not show whether the issuer is valid
 		agent, err = ca.IdentifyAgent(certificate, certificate.NotAfter)
 	}
 	if err == nil {
@@ -65,8 +65,8 @@ func identify(ca *access.CA, r *agentpb.RenewRequest, now time.Time) (*access.Id
 	return agent, nil
 }
 
-// GetHubInfo tells an agent the time and the current CAs, by which it knows when to renew.
-// Neither is a secret.
+// GetHubInfo returns the hub's time and current CAs, which an agent uses to decide when to renew. Neither is
+// secret.
 func (s *Server) GetHubInfo(context.Context, *agentpb.HubInfoRequest) (*agentpb.HubInfo, error) {
 	ca, err := s.ca(s.config.Store.State())
 	if err != nil {

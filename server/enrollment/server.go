@@ -42,7 +42,7 @@ type Config struct {
 	Authenticate func(context.Context) (intent.Path, error)
 }
 
-// Server answers the requests of agents for certificates.
+// Server handles agents' certificate requests.
 type Server struct {
 	agentpb.UnimplementedEnrollmentServer
 	agentpb.UnimplementedMeshCAServer
@@ -52,17 +52,18 @@ type Server struct {
 	rejections  *lru.Cache[string, *rate.Limiter] // by the address of the peer
 }
 
-// A peer may be refused this often at once, and then once in each interval. An agent that is
-// refused stops, so only mistakes and attacks get here. The limit spares the log, and never stops a good
-// credential: behind a load balancer or a proxy, all agents have the address of the attacker.
+// These constants rate-limit rejections per peer: a burst of maxRejections, and then one per rejectionInterval.
+// A rejected agent stops retrying, so only misconfigurations and attacks reach the limit. The limit protects
+// the log. It never blocks a valid credential, because behind a load balancer or a proxy all agents share the
+// attacker's address.
 const (
 	maxRejections     = 10
 	rejectionInterval = 10 * time.Second
-	maxPeers          = 10_000 // whose rejections are remembered
+	maxPeers          = 10_000 // the number of peers whose rejections are tracked
 )
 
 var (
-	errTooManyRejections = status.Error(codes.ResourceExhausted, "requests from this address were refused too often: try again in a minute")
+	errTooManyRejections = status.Error(codes.ResourceExhausted, "too many requests from this address were refused: try again in a minute")
 	errUnavailable       = status.Error(codes.Unavailable, "the hub can't issue certificates now: try again")
 )
 
@@ -76,7 +77,7 @@ func New(config Config) *Server {
 		config: config, rejections: rejections,
 		enrollments: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "meshwright_agent_enrollments_total",
-			Help: "Requests of agents for certificates, by request (join, renew) and result: issued, waiting for approval, refused, limited if the peer was refused too often, failed if it may try again.",
+			Help: "Certificate requests from agents, by request (join, renew) and result: issued, waiting (for approval), refused, limited (the peer was refused too often), failed (the agent may retry).",
 		}, []string{"request", "result"}),
 	}
 	for _, request := range []string{"join", "renew"} {
@@ -93,11 +94,11 @@ type admitFunc func(*state.State, *applicant) (admission, error)
 
 // An admission is the decision on an agent's request.
 type admission struct {
-	ops     []intent.Op             // must be stored before the agent gets its answer
-	request *intent.JoinRequestSpec // if set, the agent gets no certificate until an admin approves
+	ops     []intent.Op             // must be stored before the agent receives the response
+	request *intent.JoinRequestSpec // if set, no certificate is issued until an admin approves
 }
 
-// answer answers one request, and counts and logs the result.
+// answer handles one request, and counts and logs the result.
 func (s *Server) answer(ctx context.Context, request string, certificateRequest []byte, admit admitFunc) (*agentpb.Credentials, error) {
 	address := "unknown"
 	if p, ok := peer.FromContext(ctx); ok {
@@ -123,12 +124,12 @@ func (s *Server) answer(ctx context.Context, request string, certificateRequest 
 		return nil, status.Error(rejection.code, rejection.reason)
 	}
 	s.enrollments.WithLabelValues(request, "failed").Inc()
-	log.ErrorContext(ctx, "no certificate could be issued to an agent", "error", err)
+	log.ErrorContext(ctx, "failed to issue a certificate to an agent", "error", err)
 	return nil, errUnavailable
 }
 
-// admitAndIssue issues the certificate as of the State in which the agent was admitted: a revocation
-// that comes later must count for it.
+// admitAndIssue admits the agent, and issues the certificate based on the State in which the agent was
+// admitted, so that any later revocation applies to the certificate.
 func (s *Server) admitAndIssue(ctx context.Context, address string, certificateRequest []byte, admit admitFunc) (*agentpb.Credentials, error) {
 	a, err := parseRequest(certificateRequest)
 	if err != nil {
@@ -158,14 +159,14 @@ func (s *Server) admitAndIssue(ctx context.Context, address string, certificateR
 
 	if request := decided.request; request != nil {
 		if len(decided.ops) > 0 {
-			s.config.Logger.WarnContext(ctx, "an agent waits for approval", "cluster", a.cluster.ClusterName(), "key", a.fingerprint, "peer", a.address, "reason", request.Reason)
+			s.config.Logger.WarnContext(ctx, "an agent is waiting for approval", "cluster", a.cluster.ClusterName(), "key", a.fingerprint, "peer", a.address, "reason", request.Reason)
 		}
-		return nil, refusef(codes.FailedPrecondition, "%s: the agent waits for `meshwright cluster approve %s %s`", request.Reason, a.cluster.ClusterName(), a.fingerprint)
+		return nil, refusef(codes.FailedPrecondition, "%s: the agent is waiting for `meshwright cluster approve %s %s`", request.Reason, a.cluster.ShortClusterName(), a.fingerprint)
 	}
 	return s.issue(checked, a)
 }
 
-// rejectionsOf returns the limit of rejections for the host of an address.
+// rejectionsOf returns the rejection rate limiter for the host in address.
 func (s *Server) rejectionsOf(address string) *rate.Limiter {
 	if host, _, err := net.SplitHostPort(address); err == nil {
 		address = host
@@ -173,14 +174,14 @@ func (s *Server) rejectionsOf(address string) *rate.Limiter {
 	limiter, known := s.rejections.Get(address)
 	if !known {
 		limiter = rate.NewLimiter(rate.Every(rejectionInterval), maxRejections)
-		if first, found, _ := s.rejections.PeekOrAdd(address, limiter); found { // another request was first
+		if first, found, _ := s.rejections.PeekOrAdd(address, limiter); found { // a concurrent request added a limiter first
 			limiter = first
 		}
 	}
 	return limiter
 }
 
-// rejectionError is why an agent gets no certificate, whichever hub it asks.
+// rejectionError explains why an agent is not issued a certificate. Every node would give the same answer.
 type rejectionError struct {
 	code   codes.Code
 	reason string // one sentence for the operator of the agent

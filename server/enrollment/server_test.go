@@ -33,7 +33,7 @@ import (
 
 var shop = intent.ClusterPath("acme", "shop-1")
 
-// hub is a server with a store of its own, the cluster shop, and a clock that the test sets.
+// hub is an enrollment server with its own store and a fake clock. The store contains the cluster shop.
 type hub struct {
 	*enrollment.Server
 	t        *testing.T
@@ -81,7 +81,7 @@ func (h *hub) replaceCA() {
 	h.apply(fleettest.PutOp(h.t, intent.AgentCAPath, accesstest.SpecOf(h.t, accesstest.NewAgentCA(h.t, h.now))))
 }
 
-// token returns a new join token that is good for an hour.
+// token returns a new join token that is valid for an hour.
 func (h *hub) token() string {
 	h.t.Helper()
 	token, hash := access.NewJoinToken(shop)
@@ -97,7 +97,7 @@ func (h *hub) revoke() {
 
 func (h *hub) deleteCluster() { h.apply(intent.Op{Method: intent.Delete, Path: shop}) }
 
-// agent is the key of an agent, and its certificate if it has one.
+// agent holds an agent's key and, once issued, its certificate.
 type agent struct {
 	key         *ecdsa.PrivateKey
 	credentials *agentpb.Credentials
@@ -107,15 +107,15 @@ func newAgent(t *testing.T) *agent { return &agent{key: accesstest.NewKey(t)} }
 
 func (r *agent) request(t *testing.T) []byte { return accesstest.CertificateRequest(t, r.key) }
 
-// join returns why the agent is refused, or "".
+// join joins with token. It returns the reason if the agent is refused, or "" on success.
 func (r *agent) join(h *hub, token string) string {
 	h.t.Helper()
 	credentials, err := h.Join(h.t.Context(), enrollment.NewJoinRequest(token, r.request(h.t)))
 	return r.accept(h, credentials, err)
 }
 
-// renew replaces the key and the certificate, or returns why the agent is refused. change
-// alters the request.
+// renew replaces the agent's key and certificate. It returns the reason if the agent is refused, or "" on
+// success. change modifies the request.
 func (r *agent) renew(h *hub, change func(*agentpb.RenewRequest)) string {
 	h.t.Helper()
 	next := newAgent(h.t)
@@ -133,7 +133,7 @@ func (r *agent) renew(h *hub, change func(*agentpb.RenewRequest)) string {
 	return rejection
 }
 
-// accept checks the credentials that an agent got.
+// accept checks the credentials that the agent received, or returns the message of err.
 func (r *agent) accept(h *hub, credentials *agentpb.Credentials, err error) string {
 	h.t.Helper()
 	if err != nil {
@@ -151,7 +151,7 @@ func (r *agent) accept(h *hub, credentials *agentpb.Credentials, err error) stri
 	if err != nil {
 		h.t.Fatalf("the hub does not accept its own certificate: %v", err)
 	}
-	if id.EdgeCluster() != shop || id.IsRevoked(h.store.State(), ca) || credentials.Cluster != "acme/shop-1" || !r.key.PublicKey.Equal(certificate.PublicKey) {
+	if id.CertifiedCluster() != shop || id.IsRevoked(h.store.State(), ca) || credentials.Cluster != "acme/shop-1" || !r.key.PublicKey.Equal(certificate.PublicKey) {
 		h.t.Errorf("the certificate is for %s and %s, and revoked: %t", id.Name, credentials.Cluster, id.IsRevoked(h.store.State(), ca))
 	}
 	if !bytes.Equal(credentials.Authorities[0], ca.Certificates[0].Raw) {
@@ -161,7 +161,7 @@ func (r *agent) accept(h *hub, credentials *agentpb.Credentials, err error) stri
 	return ""
 }
 
-// TestJoin joins with tokens that are good, used, late, revoked, unknown and none at all.
+// TestJoin joins with valid, used, expired, revoked, unknown and missing tokens.
 func TestJoin(t *testing.T) {
 	h := newHub(t)
 	first := newAgent(t)
@@ -174,7 +174,7 @@ func TestJoin(t *testing.T) {
 	}
 	check("a new token", "", first.join(h, token))
 	check("the same agent again, because it did not get the answer", "", first.join(h, token))
-	check("another agent with the same token", "the join token was used at "+h.now.UTC().Format(time.RFC3339), newAgent(t).join(h, token))
+	check("another agent with the same token", "the join token was already used at "+h.now.UTC().Format(time.RFC3339), newAgent(t).join(h, token))
 
 	late := h.token()
 	h.now = h.now.Add(time.Hour)
@@ -183,14 +183,14 @@ func TestJoin(t *testing.T) {
 
 	revoked := h.token()
 	h.revoke()
-	check("a revoked token", "the join token is not known", newAgent(t).join(h, revoked))
+	check("a revoked token", "unknown join token", newAgent(t).join(h, revoked))
 	check("a new token after the revocation", "", newAgent(t).join(h, h.token()))
 
-	check("no token", "this is not a join token", newAgent(t).join(h, "x"))
-	check("the token of an unknown cluster", "the join token is not known", newAgent(t).join(h, "acme/none/x"))
+	check("no token", "invalid join token", newAgent(t).join(h, "x"))
+	check("the token of an unknown cluster", "unknown join token", newAgent(t).join(h, "acme/none/x"))
 	deleted := h.token()
 	h.deleteCluster()
-	check("the token of a deleted cluster", "the join token is not known", newAgent(t).join(h, deleted))
+	check("the token of a deleted cluster", "unknown join token", newAgent(t).join(h, deleted))
 
 	for _, secret := range []string{token, late, revoked, deleted} {
 		if strings.Contains(h.log.String(), secret[strings.LastIndexByte(secret, '/'):]) {
@@ -204,7 +204,8 @@ func TestJoin(t *testing.T) {
 	}
 }
 
-// TestForwardedJoin lets somebody who has seen a request use it for another key, and for another cluster.
+// TestForwardedJoin simulates an attacker who has intercepted a join request and replays it for another key and
+// for another cluster.
 func TestForwardedJoin(t *testing.T) {
 	h := newHub(t)
 	shared, _ := h.sharedToken()
@@ -231,7 +232,7 @@ func TestForwardedJoin(t *testing.T) {
 	}
 }
 
-// TestTokenIsUsedOnce lets many agents join with one token at the same moment.
+// TestTokenIsUsedOnce makes many agents join concurrently with the same token.
 func TestTokenIsUsedOnce(t *testing.T) {
 	h := newHub(t)
 	token := h.token()
@@ -251,12 +252,12 @@ func TestTokenIsUsedOnce(t *testing.T) {
 	}
 }
 
-// TestRenew renews certificates that are good, expired, revoked, of another CA, and of
-// a deleted cluster, and lets others ask for the agent.
+// TestRenew renews certificates that are valid, expired, revoked, from another CA, or for a deleted cluster. It
+// also covers renewal requests that others make in the agent's name.
 func TestRenew(t *testing.T) {
 	asIs := func(*agentpb.RenewRequest) {}
 	for name, test := range map[string]struct {
-		before func(*hub) // after the agent has joined
+		before func(*hub) // runs after the agent has joined
 		change func(*agentpb.RenewRequest)
 		want   string
 	}{
@@ -265,13 +266,13 @@ func TestRenew(t *testing.T) {
 		"expired":               {func(h *hub) { h.now = h.now.Add(90*24*time.Hour + time.Second) }, asIs, "the agent's certificate expired at "},
 		"revoked at once":       {func(h *hub) { h.now = h.now.Add(time.Second); h.revoke() }, asIs, "was revoked"},
 		"of a deleted cluster":  {(*hub).deleteCluster, asIs, "was revoked"},
-		"of another authority":  {(*hub).replaceCA, asIs, "of no authority that this server trusts"},
+		"of another authority":  {(*hub).replaceCA, asIs, "not issued by a CA that this hub trusts"},
 		"signed by nobody":      {func(*hub) {}, func(r *agentpb.RenewRequest) { r.Signature = nil }, "the signature of the meshwright agent renewal is not valid"},
 		"for another key":       {func(*hub) {}, func(r *agentpb.RenewRequest) { r.CertificateRequest = newAgent(t).request(t) }, "the signature of the meshwright agent renewal is not valid"},
 		"junk":                  {func(*hub) {}, func(r *agentpb.RenewRequest) { r.Certificate = []byte("junk") }, "the certificate is not valid"},
 		"a request that is too large": {
 			func(*hub) {}, func(r *agentpb.RenewRequest) { r.CertificateRequest = make([]byte, 5000) },
-			"the certificate request has 5000 bytes, and may have 4096",
+			"the certificate request is 5000 bytes, but must be at most 4096 bytes",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -292,8 +293,9 @@ func TestRenew(t *testing.T) {
 	}
 }
 
-// TestRenewalKeepsStart renews a certificate while the store lacks a revocation from before it, as between
-// two restores. The revocation must not hit the new certificate when it returns.
+// TestRenewalKeepsStart renews a certificate while the store is missing a revocation that predates the
+// certificate, as can happen between two restores. When the revocation is restored, it must not invalidate the
+// renewed certificate.
 func TestRenewalKeepsStart(t *testing.T) {
 	h, r, asIs := newHub(t), newAgent(t), func(*agentpb.RenewRequest) {}
 	h.now = h.now.Add(time.Hour)
@@ -311,7 +313,8 @@ func TestRenewalKeepsStart(t *testing.T) {
 	}
 }
 
-// TestRejectionLimit checks that a peer which is refused often has to wait, and that it stops no agent at its address.
+// TestRejectionLimit checks that a peer that is refused often is rate limited, and that the limit does not
+// block a legitimate agent at the same address.
 func TestRejectionLimit(t *testing.T) {
 	h := newHub(t)
 	from := func(host string, port int, token string) string {
@@ -332,7 +335,7 @@ func TestRejectionLimit(t *testing.T) {
 	}
 }
 
-// TestStoreUnavailable checks that an agent may try again when the store can't be reached.
+// TestStoreUnavailable checks that an agent receives a retryable error when the store is unreachable.
 func TestStoreUnavailable(t *testing.T) {
 	h := newHub(t)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -357,8 +360,8 @@ func TestJoinRevokesPredecessor(t *testing.T) {
 	for i := range got {
 		got[i], _, _ = strings.Cut(got[i], ": ")
 	}
-	used := "the join token was used at " + h.now.UTC().Format(time.RFC3339) + ", and is good for one agent"
-	if diff := cmp.Diff([]string{"", "the join token is not known", "", used, "the agent's certificate was revoked", "", ""}, got); diff != "" {
+	used := "the join token was already used at " + h.now.UTC().Format(time.RFC3339) + ", and is valid for only one agent"
+	if diff := cmp.Diff([]string{"", "unknown join token", "", used, "the agent's certificate was revoked", "", ""}, got); diff != "" {
 		t.Errorf("the rejections (-want +got):\n%s", diff)
 	}
 }

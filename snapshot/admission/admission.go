@@ -1,5 +1,5 @@
-// Package admission rejects a write whose generated objects Istio or Envoy would reject, or whose calls can't work.
-// Package lint finds the problems that only deserve a warning.
+// Package admission rejects writes that would generate objects that Istio or Envoy rejects, or that declare
+// calls that cannot work. Problems that only deserve a warning are found by package lint.
 package admission
 
 import (
@@ -15,10 +15,11 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Validate checks the objects that a write would generate, with Istio's own validation. The error is an
-// [intent.Error] of kind Invalid, which names only the intents that canRead allows; nil allows all.
+// Validate checks the objects that a write would generate, using Istio's own validation. It returns an
+// [intent.Error] of kind Invalid, which mentions only the intents for which canRead returns true. A nil canRead
+// allows all intents.
 //
-// If ctx ends, the validation stops before the next service or cluster, and returns the error of ctx.
+// If ctx is done, validation stops before the next service or cluster and returns ctx.Err().
 func Validate(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool) error {
 	units := d.Units()
 	if len(units) == 0 {
@@ -36,13 +37,13 @@ func Validate(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool)
 	for _, p := range paths {
 		written[plan.UnitOf(p)] = true
 	}
-	isWritten := func(unit intent.Path) bool { // by the write itself; other units are only affected
+	isWritten := func(unit intent.Path) bool { // changed by the write itself, not merely affected by it
 		for unit != "" && !written[unit] {
 			unit = unit.Parent()
 		}
 		return unit != ""
 	}
-	for _, isIstioResource := range []bool{true, false} { // Istio resources come first, because Sidecars are generated from them
+	for _, isIstioResource := range []bool{true, false} { // IstioResources come first, because Sidecars are generated from them
 		for _, path := range units {
 			if unit := d.New.Get(path); unit != nil && (path.Kind() == intent.KindIstioResource) == isIstioResource {
 				if err := validateUnit(ctx, d, unit, isWritten(path)); err != nil {
@@ -54,14 +55,14 @@ func Validate(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool)
 	return ctx.Err()
 }
 
-// validateUnit validates the objects of one unit on the clusters where they may change.
+// validateUnit validates one unit's objects on the clusters where they may change.
 //
-// If the write changes the unit itself (isWritten), a field that the Istio release of a cluster does not know is
-// an error. Otherwise it is only a warning, because the cause is a cluster's record or a related intent. The same
-// holds for oversized objects and unsupported ambient pods, which also pass if the cluster had them before: they
-// must not block a revocation.
+// A field that the cluster's Istio release does not support is an error if the write changes the unit itself
+// (isWritten). Otherwise it is only a warning, because it is caused by a cluster record or a related intent.
+// The same applies to oversized objects and unsupported ambient pods. These two are also accepted if the
+// cluster already had them before the write, because they must not block a revocation.
 func validateUnit(ctx context.Context, d *diff.Diff, unit *intent.Object, isWritten bool) error {
-	if err := ctx.Err(); err != nil || unit.Kind() == intent.KindGeneratorResult { // a generator's objects must not prevent a write
+	if err := ctx.Err(); err != nil || unit.Kind() == intent.KindGeneratorResult { // an external generator's objects must not block a write
 		return err
 	}
 	if unit.Kind() == intent.KindIstioResource {
@@ -87,7 +88,8 @@ func validateUnit(ctx context.Context, d *diff.Diff, unit *intent.Object, isWrit
 func validateDataPlane(d *diff.Diff, unit, cluster *intent.Object, isWritten bool) error {
 	err := plan.ValidateAmbient(d.New, unit, cluster)
 	contradictsItself := cluster.ClusterSpec().DataPlane.HasZtunnel()
-	if err == nil || !isWritten && !contradictsItself {
+	isEnforced := isWritten || contradictsItself
+	if err == nil || !isEnforced {
 		return nil
 	}
 	if was, record, ok := oldVersions(d, unit, cluster); ok && plan.ValidateAmbient(d.Old, was, record) != nil {
@@ -106,7 +108,8 @@ func validateConfig(d *diff.Diff, config *resource.Config, unit, cluster *intent
 		return nil
 	}
 	err := check.ValidateForCluster(config, unit, cluster.Path)
-	if err != nil && isOversized(*config) && (!isWritten || wasOversized(d, unit, cluster)) {
+	isTooLarge := err != nil && isOversized(*config)
+	if isTooLarge && (!isWritten || wasOversized(d, unit, cluster)) {
 		return nil // the cluster's status reports it
 	}
 	return err
@@ -120,7 +123,8 @@ func wasOversized(d *diff.Diff, unit, cluster *intent.Object) bool {
 	return ok && slices.ContainsFunc(d.Classifier(d.Old, was, plan.AllParts).ClassOf(record).Output().Configs, isOversized)
 }
 
-// oldVersions returns a unit and a cluster as they were before the write, and whether the cluster received the unit.
+// oldVersions returns unit and cluster as they were before the write, and reports whether the unit applied to
+// the cluster then.
 func oldVersions(d *diff.Diff, unit, cluster *intent.Object) (was, record *intent.Object, ok bool) {
 	was, record = d.Old.Get(unit.Path), d.Old.Get(cluster.Path)
 	return was, record, was != nil && plan.Concerns(d.Old, was, record)

@@ -26,8 +26,8 @@ func validateWrite(t testing.TB, m *fleettest.MemoryStore, canRead func(intent.P
 	return lint.WriteWarnings(t.Context(), d, canRead)
 }
 
-// TestLargeObjectsAreRefused checks that a small intent is refused if it would generate a
-// very large object, before Istio's validation spends time on that.
+// TestLargeObjectsAreRefused checks that a small intent that would generate a very large object is rejected
+// before Istio's validation spends time on the object.
 func TestLargeObjectsAreRefused(t *testing.T) {
 	long := strings.Repeat("x", 900)
 	service := fleettest.ServiceSpec(0)
@@ -55,9 +55,9 @@ func TestLargeObjectsAreRefused(t *testing.T) {
 		want string
 	}{
 		fleettest.ServicePath(0, 0) + "/clients/c/access-points/much": {ap, "would generate an object of "},
-		fleettest.ServicePath(0, 0) + "/routing-rules/much":           {rule, "would generate a VirtualService with 1056 matches, the limit is 1000"},
-		fleettest.ServicePath(0, 0):                                   {named, "would have proxies ask for a server name of 262 bytes, 255 at most"},
-		fleettest.IstioResourcePath(0, 0):                             {raw, "would generate a VirtualService with 1001 matches, the limit is 1000"},
+		fleettest.ServicePath(0, 0) + "/routing-rules/much":           {rule, "would generate a VirtualService with 1056 matches, but the limit is 1000"},
+		fleettest.ServicePath(0, 0):                                   {named, "would generate a TLS server name (SNI) of 262 bytes, but the limit is 255"},
+		fleettest.IstioResourcePath(0, 0):                             {raw, "would generate a VirtualService with 1001 matches, but the limit is 1000"},
 	} {
 		m := fleettest.Fleet(t, 2)
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0), service))
@@ -69,9 +69,9 @@ func TestLargeObjectsAreRefused(t *testing.T) {
 	}
 }
 
-// TestFieldsUnknownToRelease checks that an Istio resource is refused if the Istio release
-// of a cluster does not know one of its fields. The error names the field, the first
-// release with it, and the cluster's release.
+// TestFieldsUnknownToRelease checks that an IstioResource is rejected if a cluster's Istio release does not
+// support one of its fields. The error must name the field, the first release that supports it, and the
+// cluster's release.
 func TestFieldsUnknownToRelease(t *testing.T) {
 	for _, test := range []struct {
 		kind, spec, field string
@@ -107,7 +107,7 @@ func TestFieldsUnknownToRelease(t *testing.T) {
 					}
 					continue
 				}
-				want := fmt.Sprintf("%s%s needs Istio 1.%d or later, and the cluster runs %s", test.kind, test.field, test.since, release)
+				want := fmt.Sprintf("%s%s requires Istio 1.%d or later, but the cluster runs %s", test.kind, test.field, test.since, release)
 				var rejection *intent.Error
 				if !errors.As(err, &rejection) || rejection.Violations[0].Field != "/spec/resource/spec" || !strings.HasPrefix(rejection.Violations[0].Message, want) {
 					t.Errorf("release %q: %v, want %s", release, err, want)

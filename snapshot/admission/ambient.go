@@ -11,9 +11,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// validateAmbientCalls refuses a write of intents that introduces a call which ambient mode does not support.
-// If a cluster record brings such a call about, the call only gets a problem in its status. It does not
-// block later writes either, because one of them may revoke a client.
+// validateAmbientCalls rejects a write of intents that introduces a call that ambient mode does not support. If
+// a change to a cluster record introduces such a call, the problem is only reported in the status. An existing
+// unsupported call does not block later writes either, because such a write may be revoking a client.
 func validateAmbientCalls(old, next *state.State, written, affectedUnits []intent.Path, canRead func(intent.Path) bool) error {
 	if !next.MayUseAmbient() {
 		return nil
@@ -27,7 +27,7 @@ func validateAmbientCalls(old, next *state.State, written, affectedUnits []inten
 			rejections := plan.AddedAmbientRejections(old, next, caller)
 			if len(rejections) > 0 {
 				cluster := slices.Min(slices.Collect(maps.Keys(rejections)))
-				rejection := plan.NewProblem("", "%s on cluster %s: %s", caller, cluster.ClusterName(), rejections[cluster])
+				rejection := plan.NewProblem("", "%s on cluster %s: %s", caller, cluster.ShortClusterName(), rejections[cluster])
 				if canRead != nil {
 					rejection = rejection.For(canRead)
 				}
@@ -38,8 +38,9 @@ func validateAmbientCalls(old, next *state.State, written, affectedUnits []inten
 	return nil
 }
 
-// writtenCallers returns an external service, or the clients of a service intent, if a write changes them, their
-// service, or a group that places one of the apps. The unit is nil if it was deleted.
+// writtenCallers returns the callers in unit that the write touches. A caller is an external service or one of
+// a service's clients. It is touched if the write changes the caller, its service, or a group that places
+// either app. unit is nil if it was deleted.
 func writtenCallers(st *state.State, unit *intent.Object, isWritten map[intent.Path]bool) (callers []intent.Path) {
 	if unit == nil {
 		return nil
@@ -58,8 +59,9 @@ func writtenCallers(st *state.State, unit *intent.Object, isWritten map[intent.P
 	return callers
 }
 
-// validateAmbientPorts refuses a write of intents after which a service in ambient mode lacks a targetPort. Its global name
-// then leads to the pods instead of the Kubernetes Service, for callers with sidecars too, so a wrong guess would fail all calls.
+// validateAmbientPorts rejects a write of intents that leaves a service in ambient mode without a targetPort.
+// In ambient mode, the service's global name resolves to the pods instead of the Kubernetes Service, even for
+// callers with sidecars, so guessing the wrong port would make all calls fail.
 func validateAmbientPorts(d *diff.Diff, written []intent.Path, canRead func(intent.Path) bool) error {
 	if !d.New.MayUseAmbient() || !slices.ContainsFunc(written, func(p intent.Path) bool { return p.Group() != "" }) {
 		return nil
@@ -69,7 +71,7 @@ func validateAmbientPorts(d *diff.Diff, written []intent.Path, canRead func(inte
 			continue
 		}
 		if cluster := findGuessedPort(d.New, service); cluster != "" && findGuessedPort(d.Old, service) == "" {
-			rejection := plan.NewProblem("", "%s on cluster %s: %s", service, cluster.ClusterName(), plan.AmbientNeedsTargetPort)
+			rejection := plan.NewProblem("", "%s on cluster %s: %s", service, cluster.ShortClusterName(), plan.AmbientNeedsTargetPort)
 			if canRead != nil {
 				rejection = rejection.For(canRead)
 			}
@@ -79,7 +81,8 @@ func validateAmbientPorts(d *diff.Diff, written []intent.Path, canRead func(inte
 	return nil
 }
 
-// findGuessedPort returns a cluster on which a service is in ambient mode although a port of its pods is unknown, or "".
+// findGuessedPort returns a cluster on which the service runs in ambient mode with an unknown pod port, or ""
+// if there is none.
 func findGuessedPort(st *state.State, path intent.Path) intent.Path {
 	service := st.Get(path)
 	if service == nil || plan.HasKnownPodPorts(service.ServiceSpec()) {

@@ -11,8 +11,8 @@ import (
 
 func TestAmbientRefused(t *testing.T) {
 	for want, spec := range map[string]*intent.ClusterSpec{
-		"from the API server only": {DataPlane: intent.Ambient, Delivery: intent.DeliverXDS},
-		"need Istio 1.24":          {DataPlane: intent.Mixed, Istio: &intent.IstioInstall{Version: "1.23"}},
+		"only from the API server": {DataPlane: intent.Ambient, Delivery: intent.DeliverXDS},
+		"require Istio 1.24":       {DataPlane: intent.Mixed, Istio: &intent.IstioInstall{Version: "1.23"}},
 	} {
 		if _, err := validateWrite(t, fleettest.Fleet(t, 2), nil, fleettest.PutOp(t, fleettest.ClusterPath(0), spec)); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("got %v, want an error with %q", err, want)
@@ -20,7 +20,8 @@ func TestAmbientRefused(t *testing.T) {
 	}
 }
 
-// TestSidecarGroupInAmbientCluster checks that ztunnel must get the policies of pods that could be ambient by mistake.
+// TestSidecarGroupInAmbientCluster checks that policies must be delivered to ztunnel even for a sidecar group
+// in an ambient cluster, because the group's pods could end up in ambient mode by mistake.
 func TestSidecarGroupInAmbientCluster(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	for group := range m.State().List(intent.KindGroup, "") {
@@ -28,7 +29,7 @@ func TestSidecarGroupInAmbientCluster(t *testing.T) {
 		spec.DataPlane = intent.Sidecar
 		m.MustApply(t, fleettest.PutOp(t, group.Path, &spec))
 	}
-	for delivery, want := range map[intent.Delivery]string{"": "<nil>", intent.DeliverXDS: "from the API server only"} {
+	for delivery, want := range map[intent.Delivery]string{"": "<nil>", intent.DeliverXDS: "only from the API server"} {
 		record := fleettest.PutOp(t, fleettest.ClusterPath(0), &intent.ClusterSpec{DataPlane: intent.Mixed, Delivery: delivery})
 		if _, err := validateWrite(t, m, nil, record); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("delivery %q: got %v, want %q", delivery, err, want)
@@ -38,10 +39,10 @@ func TestSidecarGroupInAmbientCluster(t *testing.T) {
 
 func TestCallsThatNeedSidecars(t *testing.T) {
 	const (
-		remote = "client p/ca/v1/g0/tg/in0/c on cluster edge/c1: ambient mode does not support calls between clusters, so the client and the service need sidecars: " +
+		remote = "client p/ca/v1/g0/tg/in0/c on cluster c1: ambient mode does not support calls between clusters, so the client and the service need sidecars: " +
 			"set dataPlane to sidecar for both apps, or place the service on the client's cluster"
-		external = "externalservice p/ca/v1/g0/tg/bank on cluster edge/c1: ambient mode does not support tls or egressGateway for an external service, " +
-			"so app client needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app open TLS itself"
+		external = "externalservice p/ca/v1/g0/tg/bank on cluster c1: ambient mode does not support tls or egressGateway for an external service, " +
+			"so app client needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app originate TLS itself"
 	)
 	service := fleettest.ServicePath(0, 0)
 	group := func(server, client intent.DataPlane, serverClusters ...int) intent.Op {
@@ -63,7 +64,7 @@ func TestCallsThatNeedSidecars(t *testing.T) {
 	known, fleetWide := fleettest.ServiceSpec(0), fleettest.ServiceSpec(0)
 	known.TargetPort, fleetWide.TargetPort, fleetWide.Scope = 8080, 8080, intent.ScopeFleet
 	withoutTargetPort := fleettest.PutOp(t, service, fleettest.ServiceSpec(0))
-	const guessed = "service p/ca/v1/g0/tg/in0 on cluster edge/c1: with ambient pods or clients, calls go directly to the service's pods: set the targetPort of each port, as in the Kubernetes Service"
+	const guessed = "service p/ca/v1/g0/tg/in0 on cluster c1: calls go directly to the service's pods when it has ambient pods or clients: set each port's targetPort to match the Kubernetes Service"
 
 	for name, test := range map[string]struct {
 		before []intent.Op

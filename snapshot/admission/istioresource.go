@@ -12,10 +12,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// validateIstioResource returns an error for an Istio resource that can't be delivered:
-// istiod does not take its kind, its spec does not decode as that kind, or Istio's own
-// validation refuses it. The error is an [intent.Error] of kind Invalid whose violations
-// point into the intent.
+// validateIstioResource returns an error if an IstioResource can't be delivered: istiod does not accept its
+// kind, its spec does not decode as that kind, or it fails Istio's own validation. The error is an
+// [intent.Error] of kind Invalid whose violations refer to fields of the intent.
 func validateIstioResource(st *state.State, unit *intent.Object) error {
 	_, violation := decodeValid(plan.IstioResource(st, unit))
 	if violation == nil {
@@ -23,13 +22,13 @@ func validateIstioResource(st *state.State, unit *intent.Object) error {
 	}
 	return &intent.Error{
 		Kind: intent.Invalid, Path: unit.Path,
-		Detail:     "the Istio resource can't be delivered",
+		Detail:     "the IstioResource can't be delivered",
 		Violations: []field.Violation{*violation},
 	}
 }
 
-// ValidateGeneratorResult returns an error for the first object of an external generator
-// that can't be delivered to a cluster.
+// ValidateGeneratorResult returns an error for the first object in an external generator's result that can't be
+// delivered to cluster.
 func ValidateGeneratorResult(result, cluster *intent.Object) error {
 	for i, o := range plan.GeneratedObjects(result) {
 		r, violation := decodeValid(o)
@@ -39,13 +38,14 @@ func ValidateGeneratorResult(result, cluster *intent.Object) error {
 			}
 		}
 		if violation != nil {
-			return fmt.Errorf("object %d, the %s %s/%s: %s", i, o.Object.Kind, o.Namespace, o.Object.Metadata.Name, violation.Message)
+			return fmt.Errorf("object %d (%s %s/%s): %s", i, o.Object.Kind, o.Namespace, o.Object.Metadata.Name, violation.Message)
 		}
 	}
 	return nil
 }
 
-// decodeValid decodes and validates an object that somebody else wrote, or returns its fault.
+// decodeValid decodes and validates an object supplied by a user or an external generator. It returns a
+// violation if the object is invalid.
 func decodeValid(o plan.RawObject) (*resource.Config, *field.Violation) {
 	r, violation := generate.Decode(o)
 	if violation != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// TestValidateIstioResource checks which Istio resources are refused, and that the error
-// names the field.
+// TestValidateIstioResource checks which IstioResources are rejected, and that the error names the invalid
+// field.
 func TestValidateIstioResource(t *testing.T) {
 	const (
 		group = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"
@@ -33,14 +33,14 @@ func TestValidateIstioResource(t *testing.T) {
 		{"Gateway API's older version", `{"apiVersion":"gateway.networking.k8s.io/v1alpha2","kind":"TCPRoute","metadata":{"name":"a"}}`, "", ""},
 		{"Gateway API's unknown version", `{"apiVersion":"gateway.networking.k8s.io/v2","kind":"TCPRoute","metadata":{"name":"a"},"spec":{"rules":[]}}`, "/spec/resource/apiVersion", "use gateway.networking.k8s.io/v1 or gateway.networking.k8s.io/v1alpha2"},
 		{"Gateway API's unknown field", `{"apiVersion":"gateway.networking.k8s.io/v1","kind":"HTTPRoute","metadata":{"name":"a"},"spec":{"hosts":["a.example"]}}`, "/spec/resource/spec", `unknown field "spec.hosts"`},
-		{"Secret", `{"apiVersion":"v1","kind":"Secret","metadata":{"name":"a"},"spec":{}}`, "/spec/resource/kind", "can't be delivered by this release"},
-		{"another kind", `{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"a"},"spec":{}}`, "/spec/resource/kind", "can't be delivered by this release"},
-		{"another group", `{"apiVersion":"v1","kind":"Gateway","metadata":{"name":"a"},"spec":{}}`, "/spec/resource/kind", "can't be delivered by this release"},
+		{"Secret", `{"apiVersion":"v1","kind":"Secret","metadata":{"name":"a"},"spec":{}}`, "/spec/resource/kind", "is not supported by this release"},
+		{"another kind", `{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"a"},"spec":{}}`, "/spec/resource/kind", "is not supported by this release"},
+		{"another group", `{"apiVersion":"v1","kind":"Gateway","metadata":{"name":"a"},"spec":{}}`, "/spec/resource/kind", "is not supported by this release"},
 		{"unknown field", `{"apiVersion":"networking.istio.io/v1","kind":"ServiceEntry","metadata":{"name":"a"},"spec":{"hostz":["a.example.com"]}}`, "/spec/resource/spec", `unknown field "hostz"`},
-		{"wrong type", `{"apiVersion":"networking.istio.io/v1","kind":"ServiceEntry","metadata":{"name":"a"},"spec":{"hosts":"a.example.com"}}`, "/spec/resource/spec", "can't be read as the spec of kind ServiceEntry"},
-		{"refused by Istio", `{"apiVersion":"networking.istio.io/v1","kind":"ServiceEntry","metadata":{"name":"a"},"spec":{"hosts":["a.example.com","b.example.com"],"resolution":"STATIC","ports":[{"number":80,"name":"tcp","protocol":"TCP"}]}}`, "/spec/resource/spec", "multiple hosts provided with non-HTTP, non-TLS ports"},
-		{"no spec", `{"apiVersion":"networking.istio.io/v1","kind":"DestinationRule","metadata":{"name":"a"}}`, "/spec/resource/spec", "is refused by Istio"},
-		{"a generated object's name", `{"apiVersion":"networking.istio.io/v1","kind":"ServiceEntry","metadata":{"name":"mw-p-g"},"spec":{"hosts":["a.example.com"]}}`, "/spec/resource/metadata/name", "kept for generated objects"},
+		{"wrong type", `{"apiVersion":"networking.istio.io/v1","kind":"ServiceEntry","metadata":{"name":"a"},"spec":{"hosts":"a.example.com"}}`, "/spec/resource/spec", "is not a valid spec for kind ServiceEntry"},
+		{"rejected by Istio", `{"apiVersion":"networking.istio.io/v1","kind":"ServiceEntry","metadata":{"name":"a"},"spec":{"hosts":["a.example.com","b.example.com"],"resolution":"STATIC","ports":[{"number":80,"name":"tcp","protocol":"TCP"}]}}`, "/spec/resource/spec", "multiple hosts provided with non-HTTP, non-TLS ports"},
+		{"no spec", `{"apiVersion":"networking.istio.io/v1","kind":"DestinationRule","metadata":{"name":"a"}}`, "/spec/resource/spec", "is rejected by Istio"},
+		{"a generated object's name", `{"apiVersion":"networking.istio.io/v1","kind":"ServiceEntry","metadata":{"name":"mw-p-g"},"spec":{"hosts":["a.example.com"]}}`, "/spec/resource/metadata/name", "reserved for generated objects"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			err := validateIstioResource(st, resource(test.resource))

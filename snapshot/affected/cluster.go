@@ -10,8 +10,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// Clusters lists the clusters that changes between two States concern, even if only
-// the metadata of an intent changes, in path order.
+// Clusters returns, in path order, the clusters affected by the changes between old and next. Changes to an
+// intent's metadata alone are included.
 func Clusters(old, next *state.State, changes []state.Change) []intent.Path {
 	units, touched := Units(old, next, changes)
 	for _, c := range changes {
@@ -27,15 +27,16 @@ func Clusters(old, next *state.State, changes []state.Change) []intent.Path {
 	return slices.Sorted(maps.Keys(touched))
 }
 
-// A ClusterLister lists clusters of a unit, in path order.
+// A ClusterLister returns clusters that a unit applies to, in path order.
 type ClusterLister func(st *state.State, unit *intent.Object) []intent.Path
 
-// ChangedClusters returns the result of [Units], and a lister of the [plan.UnitClusters] on which one of these
-// units may differ between the two States. A unit that is affected only by the records of clusters differs on
-// these, and on the clusters that call them or are called by them.
+// ChangedClusters returns the results of [Units], and a function that lists the subset of a unit's
+// [plan.UnitClusters] on which the unit may differ between old and next. A unit that is affected only by
+// changes to cluster records can differ only on those clusters and on the clusters that they call or are called
+// by.
 func ChangedClusters(old, next *state.State, changes []state.Change) (units []intent.Path, touched map[intent.Path]bool, clustersOf ClusterLister) {
 	units, touched = Units(old, next, changes)
-	everywhere := slices.Clone(units) // callers may sort the units anew
+	everywhere := slices.Clone(units) // cloned because callers may reorder units
 	if len(touched) > 0 {
 		isOfCluster := func(c state.Change) bool {
 			return c.Path.Kind() == intent.KindCluster || c.Path.Kind() == intent.KindFormerDomain
@@ -59,7 +60,7 @@ func ChangedClusters(old, next *state.State, changes []state.Change) (units []in
 	}
 }
 
-// concerned returns those of some clusters that are among the [plan.UnitClusters].
+// concerned returns the intersection of clusters and the unit's [plan.UnitClusters].
 func concerned(st *state.State, unit *intent.Object, clusters []intent.Path) []intent.Path {
 	if len(clusters) <= fewClusters {
 		return slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { return !plan.Concerns(st, unit, st.Get(cluster)) })

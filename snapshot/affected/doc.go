@@ -1,3 +1,3 @@
-// Package affected finds the units and clusters that a change of intents invalidates. It must
-// know every dependency of a plan on other intents than its own unit.
+// Package affected finds the units and clusters whose output may change when intents change. It must account
+// for every dependency that a unit's plan has on intents outside that unit.
 package affected

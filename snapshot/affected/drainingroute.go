@@ -8,13 +8,13 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// hasDrainingRoutes reports whether any of some States has a draining route.
+// hasDrainingRoutes reports whether any of the states contains a draining route.
 func hasDrainingRoutes(states []*state.State) bool {
 	return slices.ContainsFunc(states, func(st *state.State) bool { return st.Len(intent.KindDrainingRoute) > 0 })
 }
 
-// addRetainedServices adds the services of changed draining routes, and those with a former gateway host that an
-// affected unit claims or gives up.
+// addRetainedServices adds the services whose draining routes have changed, and the services whose former
+// gateway host is claimed or released by an affected unit.
 func (f *finder) addRetainedServices(states ...*state.State) {
 	if !hasDrainingRoutes(states) {
 		return
@@ -32,8 +32,9 @@ func (f *finder) addRetainedServices(states ...*state.State) {
 	}
 }
 
-// addDrainingRoutes adds the draining routes whose objects on former servers may change: with their services, with
-// these clusters, or with a raw object, which may be a policy that they lack.
+// addDrainingRoutes adds the draining routes whose objects may change on the clusters that used to run the
+// service. They can change with the service, with those clusters' records, or with an IstioResource or
+// generator result, which may be a policy that those clusters lack.
 func (f *finder) addDrainingRoutes(states ...*state.State) {
 	if !hasDrainingRoutes(states) {
 		return

@@ -10,11 +10,11 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// addIngressNeighbors adds the services that share a server of the ingress gateways with an affected
-// one. Those of its host depend on its routes. Those with its certificate may be thousands,
-// and depend only on its host and clusters.
+// addIngressNeighbors adds the services that share an ingress gateway server with an affected service. Services
+// with the same host depend on the affected service's routes. Services with the same certificate can number in
+// the thousands, but depend only on its host and clusters.
 func (f *finder) addIngressNeighbors(old, next *state.State) {
-	listed := map[*state.State]map[intent.Path]bool{old: {}, next: {}} // the services of the certificates that are done
+	listed := map[*state.State]map[intent.Path]bool{old: {}, next: {}} // services whose certificate has already been handled
 	for _, unit := range slices.Collect(maps.Keys(f.units)) {
 		if unit.Kind() != intent.KindService {
 			continue
@@ -38,8 +38,8 @@ func (f *finder) addIngressNeighbors(old, next *state.State) {
 	}
 }
 
-// addWildcardServices adds the services with a wildcard name in a project that is created or deleted. Such
-// a name conflicts with the names of other projects only while its own project has grants.
+// addWildcardServices adds the services with a wildcard host in a project that is being created or deleted. A
+// wildcard host conflicts with other projects' hosts only while its own project has grants.
 func (f *finder) addWildcardServices(st *state.State, project state.Change) {
 	if project.Effect() == intent.Replaced {
 		return
@@ -51,7 +51,7 @@ func (f *finder) addWildcardServices(st *state.State, project state.Change) {
 	}
 }
 
-// A serverUse has the facts about a service on which others with its certificate depend.
+// A serverUse holds the properties of a service that affect other services with the same certificate.
 type serverUse struct {
 	host         string
 	certificates *intent.Certificates
@@ -59,7 +59,8 @@ type serverUse struct {
 	conflicts    []state.Conflict
 }
 
-// serverUseOf returns the zero value unless gateways serve HTTPS for a service.
+// serverUseOf returns the service's serverUse, or the zero value if gateways do not terminate HTTPS for the
+// service.
 func serverUseOf(st *state.State, service intent.Path) serverUse {
 	o := st.Get(service)
 	if o == nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addGroupsInSameNamespace adds the groups that have the same namespace as an affected
-// one, if its Namespace or Sidecar belongs to them before or after the change.
+// addGroupsInSameNamespace adds the groups that share the affected group's namespace, if they own the Namespace
+// or Sidecar object before or after the change.
 func (f *finder) addGroupsInSameNamespace(old, next *state.State, group intent.Path) {
 	for _, at := range []*state.State{old, next} {
 		o := at.Get(group)
@@ -25,7 +25,7 @@ func (f *finder) addGroupsInSameNamespace(old, next *state.State, group intent.P
 		if len(clusters) > fewClusters && !sharesNamespace(old, namespace, group) && !sharesNamespace(next, namespace, group) {
 			continue
 		}
-		if old.Get(group) == next.Get(group) { // only the labels of clusters have changed
+		if old.Get(group) == next.Get(group) { // only cluster labels have changed
 			clusters = slices.Collect(maps.Keys(f.touched))
 		}
 		if f.owned[namespace] == nil {
@@ -44,10 +44,11 @@ func (f *finder) addGroupsInSameNamespace(old, next *state.State, group intent.P
 	}
 }
 
-// fewClusters is the number of clusters up to which it is cheaper to look at each than to compare whole lists.
+// fewClusters is the largest number of clusters for which checking each cluster is cheaper than comparing whole
+// lists.
 const fewClusters = 16
 
-// sharesNamespace reports whether another group has a namespace, too.
+// sharesNamespace reports whether any group other than group uses namespace.
 func sharesNamespace(st *state.State, namespace string, group intent.Path) bool {
 	for other := range st.GroupsWithNamespace(namespace) {
 		if other.Path != group {
@@ -57,7 +58,7 @@ func sharesNamespace(st *state.State, namespace string, group intent.Path) bool 
 	return false
 }
 
-// addSidecarGroupsOn adds the groups to which a namespace's Sidecars on some clusters may belong.
+// addSidecarGroupsOn adds the groups that may own the namespace's Sidecar on any of the given clusters.
 func (f *finder) addSidecarGroupsOn(st *state.State, namespace string, clusters []intent.Path) {
 	if len(clusters) <= fewClusters {
 		for _, cluster := range clusters {
@@ -74,8 +75,8 @@ func (f *finder) addSidecarGroupsOn(st *state.State, namespace string, clusters 
 	}
 }
 
-// addSidecarGroups adds the groups whose Sidecars have hosts of an affected unit. Groups whose
-// own change affects a Sidecar are found by [finder.addGroupsInSameNamespace].
+// addSidecarGroups adds the groups whose Sidecars list an affected unit's hosts. If a change to the group
+// itself affects a Sidecar, [finder.addGroupsInSameNamespace] finds the group.
 func (f *finder) addSidecarGroups(states ...*state.State) {
 	for st, o := range f.foundIn(states) {
 		f.addSidecarGroupsFor(st, o)
@@ -84,13 +85,13 @@ func (f *finder) addSidecarGroups(states ...*state.State) {
 
 func (f *finder) addSidecarGroupsFor(st *state.State, unit *intent.Object) {
 	add := func(namespace string, clusters func() []intent.Path) {
-		if st.HasSidecarScope(namespace) { // saves the list of clusters, because most namespaces have no Sidecar
+		if st.HasSidecarScope(namespace) { // avoids listing the clusters, since most namespaces have no Sidecar
 			f.addSidecarGroupsOn(st, namespace, clusters())
 		}
 	}
 	switch spec := unit.Spec.(type) {
 	case *intent.ServiceSpec:
-		add(st.Namespace(unit.Path), func() []intent.Path { return st.ClustersOfApp(unit.Path.Group(), spec.App) }) // for its peers
+		add(st.Namespace(unit.Path), func() []intent.Path { return st.ClustersOfApp(unit.Path.Group(), spec.App) }) // the service's pods may call each other
 		for client := range st.List(intent.KindClient, unit.Path) {
 			for _, namespace := range st.ClientNamespaces(client) {
 				add(namespace, func() []intent.Path { return st.ClientClusters(client) })

@@ -8,7 +8,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// Parts returns a function that says which parts of one of the [Units] may differ between two States.
+// Parts returns a function that returns the parts of a unit that may differ between old and next. The unit must
+// be one returned by [Units].
 func Parts(old, next *state.State, changes []state.Change) func(unit intent.Path) plan.Parts {
 	routing := slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool {
 		return !affectsRouting(old, c.Path) && !affectsRouting(next, c.Path)
@@ -26,8 +27,9 @@ func Parts(old, next *state.State, changes []state.Change) func(unit intent.Path
 	}
 }
 
-// affectsRouting reports whether the [plan.RoutingPart] of a service may depend on an intent. Only the pods
-// enforce access points, unless there is a waypoint, or an ingress gateway that filters by a client's CIDRs.
+// affectsRouting reports whether a service's [plan.RoutingPart] may depend on the intent at path. Access points
+// do not affect routing because only the pods enforce them, unless there is a waypoint or an ingress gateway
+// that filters by the client's CIDRs.
 func affectsRouting(st *state.State, path intent.Path) bool {
 	if path.Kind() != intent.KindAccessPoint || st.MayUseAmbient() {
 		return true

@@ -9,8 +9,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// servicesWithChangedPatterns lists the services whose patterns of trust domains differ because a cluster
-// has changed. That cluster may have nothing to do with them: a pattern excludes each one that it matches.
+// servicesWithChangedPatterns returns the services whose trust domain patterns differ because a cluster has
+// changed. That cluster may be unrelated to the services, because a pattern must exclude every unrelated
+// cluster that it would match.
 func servicesWithChangedPatterns(old, next *state.State, changes []state.Change) (services []intent.Path) {
 	if !slices.ContainsFunc(changes, state.Change.MayChangePatterns) {
 		return nil

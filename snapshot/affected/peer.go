@@ -12,28 +12,28 @@ import (
 
 // A peerFinder finds the peers of changed clusters: the other clusters whose objects depend on their records.
 type peerFinder struct {
-	states   []*state.State // before and after the change
-	touched  []intent.Path  // in path order
-	units    []intent.Path  // that are affected
-	patterns []intent.Path  // the services whose patterns of trust domains change
+	states   []*state.State // the States before and after the change
+	touched  []intent.Path  // the changed clusters, in path order
+	units    []intent.Path  // the affected units
+	patterns []intent.Path  // the services whose trust domain patterns change
 
-	ofServices      sync.Map // a function for each service, which finds its peers once
+	ofServices      sync.Map // maps each service to a memoized function that finds its peers
 	findCallers     sync.Once
-	callers         []intent.Path // of the affected services, on the changed clusters
+	callers         []intent.Path // the clusters that call the affected services on the changed clusters
 	areCallersKnown bool
 }
 
-// peersOf returns the peers for a unit, in path order. It is false if they may be all of the unit's clusters.
-// The result is the same for both States, or a cluster would seem to gain or lose the unit.
+// peersOf returns the peers for unit, in path order. areKnown is false if any of the unit's clusters may be a
+// peer. The result is the same for both States; otherwise a cluster would appear to gain or lose the unit.
 func (p *peerFinder) peersOf(unit *intent.Object) (peers []intent.Path, areKnown bool) {
 	switch spec := unit.Spec.(type) {
 	case *intent.ServiceSpec:
 		find, _ := p.ofServices.LoadOrStore(unit.Path, sync.OnceValues(func() ([]intent.Path, bool) { return p.peersOfServices(false, unit.Path) }))
 		return find.(func() ([]intent.Path, bool))()
-	case *intent.DrainingRouteSpec: // it has few clusters
+	case *intent.DrainingRouteSpec: // a draining route has few clusters, so check them all
 		return nil, false
 	case *intent.GroupSpec:
-		// A Sidecar has the hosts of the services that its callers reach.
+		// A Sidecar lists the hosts of the services that its workloads call.
 		if p.states[0].HasSidecarScope(spec.Namespace) || p.states[1].HasSidecarScope(spec.Namespace) {
 			p.findCallers.Do(func() { p.callers, p.areCallersKnown = p.peersOfServices(true, p.units...) })
 			return p.callers, p.areCallersKnown
@@ -42,7 +42,8 @@ func (p *peerFinder) peersOf(unit *intent.Object) (peers []intent.Path, areKnown
 	return nil, true
 }
 
-// peersOfServices is like peersOf, for the services among some units. It can leave out the servers.
+// peersOfServices is like peersOf, but for all services among units. If wantsCallersOnly is true, it omits the
+// clusters that run the services.
 func (p *peerFinder) peersOfServices(wantsCallersOnly bool, units ...intent.Path) (peers []intent.Path, areKnown bool) {
 	found := &sorted.Lists[intent.Path]{}
 	for _, unit := range units {
@@ -63,9 +64,10 @@ func (p *peerFinder) peersOfServices(wantsCallersOnly bool, units ...intent.Path
 	return found.Union(), true
 }
 
-// changesEverywhere reports whether a service's app or that of a client gets its
-// first cluster or loses its last, or whether it comes to a cluster that a split names or leaves it. All clusters
-// report an app that runs nowhere, and all callers a share without an instance, in their scope or not.
+// changesEverywhere reports whether the change can affect the service's output on every cluster. This is the
+// case if the service's app or a client's app gains its first cluster or loses its last, or if the service
+// starts or stops running on a cluster that a traffic split names. Regardless of scope, every cluster reports
+// an app that runs nowhere, and every caller reports a split destination without an instance.
 func (p *peerFinder) changesEverywhere(service *intent.Object) bool {
 	old, next := p.states[0], p.states[1]
 	before, after := old.ServerClusters(service), next.ServerClusters(service)
@@ -88,10 +90,11 @@ func (p *peerFinder) changesEverywhere(service *intent.Object) bool {
 	return false
 }
 
-// addPeers adds the clusters that call a service on a changed cluster, and those that it calls.
+// addPeers adds the clusters that call the service on a changed cluster, and the clusters on which a changed
+// cluster calls the service.
 func (p *peerFinder) addPeers(found *sorted.Lists[intent.Path], st *state.State, service *intent.Object, wantsCallersOnly bool) {
 	if !wantsCallersOnly && slices.Contains(p.patterns, service.Path) {
-		found.Add(st.ServerClusters(service)) // only their policies have patterns
+		found.Add(st.ServerClusters(service)) // only the policies on the serving clusters contain patterns
 	}
 	visibility, hasZone := st.Visibility(service), false
 	clients := slices.Collect(st.List(intent.KindClient, service.Path))

@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// addAppsSharingAccounts adds the units of the apps whose service account another app starts or stops sharing.
-// That changes whether their pods may call each other, and which apps can call in their name.
+// addAppsSharingAccounts adds the units of each app whose service account another app starts or stops sharing.
+// Sharing affects whether the app's pods may call each other, and which other apps can use its identity.
 func (f *finder) addAppsSharingAccounts(old, next *state.State, changes []state.Change) {
 	apps := map[state.App]bool{}
 	compare := func(st *state.State, ours, theirs map[state.AppAccount]intent.ClusterSelector) {
@@ -26,8 +26,9 @@ func (f *finder) addAppsSharingAccounts(old, next *state.State, changes []state.
 		if kind := c.Path.Kind(); kind == intent.KindGroup || kind == intent.KindClient {
 			was, is := placementsByAccount(old, c.Path), placementsByAccount(next, c.Path)
 			compare(old, was, is)
-			// If this were tracked, all writes that declare the same client would conflict. An app that joins an account
-			// can only remove the default access of peers, so a check that misses a concurrent write opens nothing.
+			// This read is untracked, because otherwise all writes that declare the same client would conflict.
+			// An app that joins an account can only remove the default access between peers, so missing a
+			// concurrent write never grants access.
 			compare(next.Untracked(), is, was)
 		}
 	}
@@ -41,7 +42,8 @@ func (f *finder) addAppsSharingAccounts(old, next *state.State, changes []state.
 	}
 }
 
-// placementsByAccount returns the service accounts that depend on a group or a client, with the placements of their apps.
+// placementsByAccount returns the service accounts that depend on the group or client at p, each with the
+// placement of its app.
 func placementsByAccount(st *state.State, p intent.Path) map[state.AppAccount]intent.ClusterSelector {
 	o := st.Get(p)
 	if o == nil {

@@ -12,15 +12,15 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// Units lists the units that changes between two States affect, in path order, and
-// the clusters that were added, removed or changed.
+// Units returns the units affected by the changes between old and next, in path order, and the clusters that
+// were added, removed or changed.
 func Units(old, next *state.State, changes []state.Change) (units []intent.Path, touched map[intent.Path]bool) {
 	f := newFinder(old, next, changes)
 	for cluster := range f.clusters {
 		f.add(plan.ClusterUnits(old, cluster)...)
 		f.add(plan.ClusterUnits(next, cluster)...)
 	}
-	if len(f.clusters) > 0 { // A service's policies have the clients of all services of its pods, in any cluster.
+	if len(f.clusters) > 0 { // A service's policies include the clients of all services that select its pods, in any cluster.
 		f.addConflictingUnits(old, next)
 		f.addRelatedUnits(old, next)
 		f.addSidecarGroups(old, next)
@@ -33,8 +33,8 @@ func Units(old, next *state.State, changes []state.Change) (units []intent.Path,
 	return slices.Sorted(maps.Keys(f.units)), f.touched
 }
 
-// ChangesOf returns the changes of all transactions. Some may be newer than the State
-// that is built, which only means that their units are generated twice.
+// ChangesOf returns the changes of all transactions. Some changes may be newer than the State being built,
+// which is harmless: their units are generated twice.
 func ChangesOf(transactions []state.Transaction) []state.Change {
 	var out []state.Change
 	for _, t := range transactions {
@@ -43,18 +43,18 @@ func ChangesOf(transactions []state.Transaction) []state.Change {
 	return out
 }
 
-// A finder collects the units that have to be generated again after some changes.
+// A finder collects the units that must be regenerated after a set of changes.
 type finder struct {
 	units    map[intent.Path]bool
-	groups   map[intent.Path]bool // all of whose units are affected
-	clusters map[intent.Path]bool // whose records changed, so that all their units are affected
+	groups   map[intent.Path]bool // groups in which every unit is affected
+	clusters map[intent.Path]bool // clusters whose record changed in a way that affects all their units
 	touched  map[intent.Path]bool // clusters that were added, removed or changed
 
-	owned map[string]map[intent.Path]bool // the clusters on which the owners of a namespace were compared
+	owned map[string]map[intent.Path]bool // by namespace, the clusters on which its owner has already been compared
 }
 
-// newFinder finds the units that changes between two States affect directly. Placements can change without
-// their group: by the labels of a cluster, or by another group's apps.
+// newFinder finds the units that are directly affected by the changes between old and next. A group's
+// placements can change even if the group does not, through a cluster's labels or another group's apps.
 func newFinder(old, next *state.State, changes []state.Change) finder {
 	f := finder{units: map[intent.Path]bool{}, groups: map[intent.Path]bool{}, clusters: map[intent.Path]bool{}, touched: map[intent.Path]bool{}}
 	f.owned = map[string]map[intent.Path]bool{}
@@ -122,8 +122,9 @@ func (f *finder) foundIn(states []*state.State) iter.Seq2[*state.State, *intent.
 	}
 }
 
-// addCluster adds the units that depend on a cluster's record, except those that select it by its labels. If
-// these have changed, it returns the old and the new ones, so that all selectors are read only once.
+// addCluster adds the units that depend on a cluster record, except for those that select the cluster by label.
+// If the labels have changed, it returns the old and new labels, so that the caller can scan all selectors in
+// one pass.
 func (f *finder) addCluster(old, next *state.State, c state.Change) (labels []map[string]string) {
 	f.touched[c.Path] = true
 	for _, o := range []*intent.Object{c.Old, c.New} {
@@ -149,7 +150,7 @@ func (f *finder) addCluster(old, next *state.State, c state.Change) (labels []ma
 	return labels
 }
 
-// addChoosers adds groups and Istio resources whose clusters may have changed.
+// addChoosers adds groups and IstioResources whose selected clusters may have changed.
 func (f *finder) addChoosers(objects iter.Seq[*intent.Object]) {
 	for o := range objects {
 		if o.Kind() == intent.KindIstioResource {
@@ -160,8 +161,8 @@ func (f *finder) addChoosers(objects iter.Seq[*intent.Object]) {
 	}
 }
 
-// addScopedServices adds the services whose scope is a label that one version of a cluster's record has,
-// and the other lacks or has with another value.
+// addScopedServices adds the services that are scoped by a label of the cluster record one, if the label is
+// missing from the record other or has a different value there.
 func (f *finder) addScopedServices(st *state.State, one, other *intent.Object) {
 	for key, value := range one.Metadata.Labels {
 		if theirs, ok := other.Metadata.Labels[key]; !ok || theirs != value {
@@ -206,7 +207,7 @@ func (f *finder) addEditedGroup(old, next *state.State, group intent.Path) {
 
 	f.add(group)
 	f.addGroupsInSameNamespace(old, next, group)
-	for app, units := range unitsByApp(next, group) { // an intent that differs in old has a change of its own
+	for app, units := range unitsByApp(next, group) { // no need to check old: an intent that differs there has its own change
 		if !reflect.DeepEqual(oldApps[app], newApps[app]) {
 			f.add(units...)
 		}
@@ -236,7 +237,7 @@ func splitByApp(spec intent.GroupSpec) (shared intent.GroupSpec, apps map[string
 	return spec, apps
 }
 
-// unitsByApp returns the units in which each app of a group is the server or a caller.
+// unitsByApp returns, for each app in group, the units in which the app is the server or a caller.
 func unitsByApp(st *state.State, group intent.Path) map[string][]intent.Path {
 	units := map[string][]intent.Path{}
 	add := func(app string, unit intent.Path) { units[app] = append(units[app], unit) }
@@ -257,9 +258,8 @@ func unitsByApp(st *state.State, group intent.Path) map[string][]intent.Path {
 	return units
 }
 
-// addRelatedUnits adds the units that depend on each other: service intents whose services have
-// the same Kubernetes name, service intents that select the same pods, and external services with the
-// same host.
+// addRelatedUnits adds the units that depend on an affected unit: services with the same Kubernetes name,
+// services that select the same pods, and external services with the same host.
 func (f *finder) addRelatedUnits(states ...*state.State) {
 	for st, o := range f.foundIn(states) {
 		switch o.Kind() {
@@ -278,8 +278,8 @@ func (f *finder) addRelatedUnits(states ...*state.State) {
 	}
 }
 
-// addConflictingUnits adds the units that conflict with an affected unit, because they may be left out
-// before or after the change.
+// addConflictingUnits adds the units that conflict with an affected unit, because the conflict may cause them
+// to be omitted before or after the change.
 func (f *finder) addConflictingUnits(states ...*state.State) {
 	for st, o := range f.foundIn(states) {
 		for _, c := range st.Conflicts(o) {
@@ -288,8 +288,8 @@ func (f *finder) addConflictingUnits(states ...*state.State) {
 	}
 }
 
-// addRoutedServices adds the services whose calls an affected Istio resource routes: their own
-// routes give way to it.
+// addRoutedServices adds the services whose calls are routed by an affected IstioResource, because the
+// IstioResource overrides their own routes.
 func (f *finder) addRoutedServices(states ...*state.State) {
 	for st, o := range f.foundIn(states) {
 		if o.Kind() == intent.KindIstioResource {
@@ -298,8 +298,8 @@ func (f *finder) addRoutedServices(states ...*state.State) {
 	}
 }
 
-// addMirroringServices adds the services that mirror calls to an affected one: their
-// routes depend on whether their callers can reach it.
+// addMirroringServices adds the services that mirror calls to an affected service, because their routes depend
+// on whether their callers can reach the mirror.
 func (f *finder) addMirroringServices(states ...*state.State) {
 	for _, unit := range slices.Collect(maps.Keys(f.units)) {
 		for _, st := range states {
@@ -310,7 +310,7 @@ func (f *finder) addMirroringServices(states ...*state.State) {
 	}
 }
 
-// addWaypointGroups adds the groups of affected units that start or cease to need a waypoint somewhere.
+// addWaypointGroups adds the groups of affected units that start or stop needing a waypoint on any cluster.
 func (f *finder) addWaypointGroups(old, next *state.State) {
 	if !old.MayUseAmbient() && !next.MayUseAmbient() {
 		return
@@ -333,18 +333,18 @@ func (f *finder) addWaypointGroups(old, next *state.State) {
 	}
 }
 
-// addGenerator adds all that a generator gave if its priority changes.
+// addGenerator adds all of a generator's results if its priority has changed.
 func (f *finder) addGenerator(next *state.State, c state.Change) {
 	if c.Old == nil || c.New == nil || c.Old.GeneratorSpec().Priority == c.New.GeneratorSpec().Priority {
-		return // its results have changes of their own
+		return // any affected results appear as separate changes
 	}
 	for o := range next.List(intent.KindGeneratorResult, c.Path) {
 		f.units[o.Path] = true
 	}
 }
 
-// addCompetingResults adds the results of external generators with objects that may belong
-// to an affected unit.
+// addCompetingResults adds the external generator results that contain objects that an affected unit may also
+// produce.
 func (f *finder) addCompetingResults(states ...*state.State) {
 	if !slices.ContainsFunc(states, func(st *state.State) bool { return st.Len(intent.KindGeneratorResult) > 0 }) {
 		return

@@ -5,8 +5,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// AgentObjects returns the manifests that an agent applies, in the order in which they have to be applied.
-// They are the objects of the channel [WithoutXDS], and the copies of the security policies.
+// AgentObjects returns the manifests that an agent applies, in the order in which they must be applied. These
+// are the objects in the [WithoutXDS] channel, plus the copies of the security policies.
 func AgentObjects(snap *snapshot.Snapshot) ([]map[string]any, error) {
 	cluster := snap.Summary()
 	return manifestsOf(snap, func(o *resource.Resource) bool {
@@ -19,8 +19,8 @@ func AgentVersion(cluster *snapshot.Summary) string {
 	if !cluster.HasPolicyCopies() {
 		return cluster.Version(cluster.NeedsBundle)
 	}
-	// A summary has one hash for all EnvoyFilters, of which the agent applies only some. The prefix
-	// distinguishes this version from that of a bundle with all of them.
+	// A summary has a single hash for all EnvoyFilters, but the agent applies only some of them. The prefix
+	// distinguishes this version from the version of a bundle that contains them all.
 	return "agent-" + cluster.Version(func(t *resource.Type) bool {
 		return cluster.NeedsBundle(t) || t.IsSecurityPolicy() || t.ID == resource.EnvoyFilter
 	})

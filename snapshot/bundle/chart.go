@@ -16,11 +16,11 @@ import (
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
-// chartMediaType is that of a packed Helm chart.
+// chartMediaType is the media type of a packaged Helm chart.
 const chartMediaType = "application/vnd.cncf.helm.chart.content.v1.tar+gzip"
 
-// chart is a Helm chart with the objects of a cluster. The same objects always make the
-// same bytes, whichever node packs them.
+// chart is a Helm chart that contains a cluster's objects. The same objects always produce the same bytes, on
+// any node.
 type chart struct {
 	metadata chartMetadata
 	archive  []byte
@@ -36,10 +36,10 @@ type chartMetadata struct {
 	Type        string `json:"type"`
 }
 
-// newChart packs a chart that is called like the cluster. It has one template for each
-// object, because Helm versions limit the size of a file.
+// newChart packages objects as a chart named after the cluster. Each object has its own template, because some
+// Helm versions limit the size of a file.
 func newChart(cluster intent.Path, objects []map[string]any) (*chart, error) {
-	files := make([]packedFile, 1, len(objects)+1) // the first one is Chart.yaml
+	files := make([]packedFile, 1, len(objects)+1) // files[0] is reserved for Chart.yaml
 	sum := sha256.New()
 	for _, object := range objects {
 		text, err := yaml.Marshal(object)
@@ -63,10 +63,9 @@ func newChart(cluster intent.Path, objects []map[string]any) (*chart, error) {
 	return c, err
 }
 
-// chartVersion makes a semantic version of the hash of a chart's objects. The store's
-// revision would not do: it rises with every write, so that a write for one cluster
-// would upgrade the releases of all others. A hash as build metadata, behind a plus
-// sign, would not do either: registries can't have it in a tag.
+// chartVersion converts the hash of a chart's objects to a semantic version. The store revision is unsuitable
+// because it increases with every write, so a write for one cluster would upgrade every other cluster's
+// release. The hash can't be build metadata either, because registry tags can't contain a plus sign.
 func chartVersion(sum []byte) string {
 	return "1.0." + strconv.FormatUint(uint64(binary.BigEndian.Uint32(sum)), 10)
 }
@@ -82,7 +81,7 @@ type packedFile struct {
 	content []byte
 }
 
-// packFiles returns a compressed tar archive, without times and owners.
+// packFiles returns a compressed tar archive without timestamps or file owners.
 func packFiles(files []packedFile) ([]byte, error) {
 	var b bytes.Buffer
 	compressed := gzip.NewWriter(&b)

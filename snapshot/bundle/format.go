@@ -7,7 +7,7 @@ import (
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
-// Encode writes objects in one of the Formats.
+// Encode encodes objects in format, which must be one of the Formats.
 func Encode(format string, cluster intent.Path, objects []map[string]any) ([]byte, error) {
 	switch format {
 	case "application/json":

@@ -1,5 +1,5 @@
-// Package bundle writes the objects of a cluster in the formats that installers take: JSON,
-// YAML, a Helm chart, and the artifacts of an OCI registry.
+// Package bundle encodes a cluster's objects in the formats that installers accept: JSON, YAML, a Helm chart,
+// and OCI artifacts.
 package bundle
 
 import (
@@ -13,20 +13,20 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Formats are the media types of a bundle. The first one is the default. Helm asks
-// for a chart as application/gzip.
+// Formats lists the media types in which a bundle is available. The first is the default. Helm requests a chart
+// as application/gzip.
 var Formats = []string{"application/json", "application/yaml", chartMediaType, "application/gzip"}
 
-// etagSuffixes tell the formats of one bundle apart. JSON has none.
+// etagSuffixes distinguishes the ETags of a bundle's formats. JSON has no suffix.
 var etagSuffixes = map[string]string{"application/yaml": ".yaml", chartMediaType: ".tgz", "application/gzip": ".tgz"}
 
-// Query says which objects of a bundle are requested, and in which format.
+// Query specifies which of a bundle's objects are requested, and in which format.
 type Query struct {
 	Format  string
-	Kinds   []string // those to include, or with a minus those to leave out
+	Kinds   []string // kinds to include; a leading minus sign excludes the kind
 	Channel intent.Delivery
 
-	Withheld []*resource.Resource // [Query.Objects] leaves these out
+	Withheld []*resource.Resource // objects that [Query.Objects] omits
 }
 
 // ETag returns the entity tag of a bundle in the requested format.
@@ -42,8 +42,8 @@ func (q *Query) ETag(snap *snapshot.Snapshot) string {
 	return version + etagSuffixes[q.Format]
 }
 
-// WithholdOldSecrets leaves out the requested Secrets of an earlier snapshot that the current one, which may be nil,
-// lacks or has with other content.
+// WithholdOldSecrets adds to q.Withheld each requested Secret in earlier that is missing from current or has
+// different content there. current may be nil.
 func (q *Query) WithholdOldSecrets(earlier, current *snapshot.Snapshot) {
 	for o := range earlier.Objects() {
 		if o.Type.ID != resource.Secret || !q.Includes(earlier.Summary(), o.Type) {
@@ -59,7 +59,7 @@ func (q *Query) WithholdOldSecrets(earlier, current *snapshot.Snapshot) {
 	}
 }
 
-// Includes reports whether objects of a type are requested for a cluster.
+// Includes reports whether the query requests the cluster's objects of type t.
 func (q *Query) Includes(cluster *snapshot.Summary, t *resource.Type) bool {
 	if !q.includesKind(t.Kind) {
 		return false
@@ -73,7 +73,7 @@ func (q *Query) Version(snap *snapshot.Snapshot) string {
 	return summary.Version(func(t *resource.Type) bool { return q.Includes(summary, t) })
 }
 
-// Count counts the requested objects.
+// Count returns the number of requested objects.
 func (q *Query) Count(snap *snapshot.Snapshot) int {
 	n, summary := 0, snap.Summary()
 	for o := range snap.Objects() {
@@ -87,9 +87,8 @@ func (q *Query) Count(snap *snapshot.Snapshot) int {
 // WithoutXDS is the channel of the objects that xDS does not deliver, or that must also be in the API server.
 const WithoutXDS intent.Delivery = "bundle-only"
 
-// IsDeliveredBy reports whether a channel delivers a type to a cluster.
-// Without a channel, all of them together do. Kinds that istiod does not take over xDS
-// are always delivered in bundles.
+// IsDeliveredBy reports whether channel delivers objects of type t to the cluster. An empty channel means any
+// channel. Kinds that istiod does not accept over xDS are always delivered in bundles.
 func IsDeliveredBy(channel intent.Delivery, cluster *snapshot.Summary, t *resource.Type) bool {
 	switch channel {
 	case WithoutXDS:
@@ -102,8 +101,8 @@ func IsDeliveredBy(channel intent.Delivery, cluster *snapshot.Summary, t *resour
 	return true
 }
 
-// includesKind reports whether objects of a kind are requested. If the query only leaves
-// out kinds, all others are.
+// includesKind reports whether the query requests objects of the given kind. If the query lists only
+// exclusions, all other kinds are requested.
 func (q *Query) includesKind(kind string) bool {
 	isRequested := true
 	for _, k := range q.Kinds {
@@ -132,7 +131,7 @@ func manifestsOf(snap *snapshot.Snapshot, isIncluded func(*resource.Resource) bo
 		if isIncluded(o) {
 			object, err := o.Manifest()
 			if err != nil {
-				return nil, fmt.Errorf("write the bundle of cluster %s: %w", snap.Cluster.ClusterName(), err)
+				return nil, fmt.Errorf("write the bundle of cluster %s: %w", snap.Cluster.ShortClusterName(), err)
 			}
 			objects = append(objects, object)
 		}
@@ -140,7 +139,7 @@ func manifestsOf(snap *snapshot.Snapshot, isIncluded func(*resource.Resource) bo
 	return objects, nil
 }
 
-// PrivateKeys identifies the private keys in the requested objects.
+// PrivateKeys returns references to the private keys in the requested objects.
 func (q *Query) PrivateKeys(snap *snapshot.Snapshot) ([]intent.KeyRef, error) {
 	if !q.Includes(snap.Summary(), resource.Types[resource.Secret]) {
 		return nil, nil

@@ -16,19 +16,19 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// The tags of a repository that always exist. Another one is the version of the chart.
+// Tags that every repository has. The chart is also tagged with its version.
 const (
 	latestTag    = "latest"    // the Helm chart
 	manifestsTag = "manifests" // the objects as plain YAML, for Flux and others
 )
 
-// Media types that the image specification does not have.
+// Media types that the OCI image specification does not define.
 const (
 	chartConfigMediaType = "application/vnd.cncf.helm.config.v1+json"
 	fluxConfigMediaType  = "application/vnd.cncf.flux.config.v1+json"
 )
 
-// The format of cosign's signatures. They sign a text that names the digest of an artifact.
+// Constants for cosign's signature format, in which the signed payload contains the artifact's digest.
 const (
 	signatureArtifactType = "application/vnd.dev.cosign.artifact.sig.v1+json"
 	signedTextMediaType   = "application/vnd.dev.cosign.simplesigning.v1+json"
@@ -38,21 +38,21 @@ const (
 
 // Repository is the registry's content for one cluster. It is immutable.
 type Repository struct {
-	Version        string                   // changes with the objects
-	SecretsVersion string                   // changes with the Secrets among them
-	tags           map[string]digest.Digest // of manifests
-	blobs          map[digest.Digest]Blob   // manifests, too
+	Version        string                   // changes whenever the objects change
+	SecretsVersion string                   // changes whenever the Secrets change
+	tags           map[string]digest.Digest // maps each tag to a manifest digest
+	blobs          map[digest.Digest]Blob   // includes the manifests
 	signatures     map[digest.Digest]oci.Descriptor
-	previous       *Repository // for clients that had begun to pull when the bundle changed; it has no previous one
+	previous       *Repository // for clients that began a pull before the bundle changed; previous.previous is nil
 }
 
-// Blob is a file of a repository.
+// Blob is a file in a repository.
 type Blob struct {
 	Digest    digest.Digest
 	MediaType string
 	Content   []byte
 
-	PrivateKeys []intent.KeyRef // in the content
+	PrivateKeys []intent.KeyRef // the private keys that Content contains
 }
 
 // Tags returns all tags, in order.
@@ -88,14 +88,15 @@ func (repo *Repository) Signature(manifest digest.Digest) (signature oci.Descrip
 	return signature, false
 }
 
-// Keep keeps the version of the repository from before the bundle changed.
+// Keep retains previous, the version of the repository from before the bundle changed, so that pulls in
+// progress can finish.
 func (repo *Repository) Keep(previous *Repository) {
 	kept := *previous
 	kept.previous = nil
 	repo.previous = &kept
 }
 
-// versions returns the repository, and its version from before the bundle last changed.
+// versions returns repo and, if there is one, its previous version.
 func (repo *Repository) versions() []*Repository {
 	if repo.previous == nil {
 		return []*Repository{repo}
@@ -103,8 +104,8 @@ func (repo *Repository) versions() []*Repository {
 	return []*Repository{repo, repo.previous}
 }
 
-// NewRepository packs the objects of a cluster, which have some private keys. Its artifacts are signed
-// if there is a key.
+// NewRepository packages a cluster's objects as OCI artifacts. privateKeys identifies the private keys that the
+// objects contain. If key is not nil, the artifacts are signed with it.
 func NewRepository(cluster intent.Path, objects []map[string]any, privateKeys []intent.KeyRef, key ed25519.PrivateKey) (*Repository, error) {
 	repo := &Repository{tags: map[string]digest.Digest{}, blobs: map[digest.Digest]Blob{}, signatures: map[digest.Digest]oci.Descriptor{}}
 	c, err := newChart(cluster, objects)
@@ -159,8 +160,8 @@ func (repo *Repository) addManifest(m oci.Manifest, tags ...string) (oci.Descrip
 	return d, nil
 }
 
-// sign adds the signature of an artifact. Clients find it by its tag, or ask for the
-// referrers of the artifact.
+// sign adds a signature for artifact. Clients find the signature by its tag or by listing the artifact's
+// referrers.
 func (repo *Repository) sign(artifact oci.Descriptor, name string, key ed25519.PrivateKey) error {
 	text, err := json.Marshal(map[string]any{
 		"critical": map[string]any{

@@ -1,3 +1,3 @@
-// Package check judges objects before anybody stores the intents that make them:
-// by Istio's own validation, by the Istio release of a cluster, and by their size.
+// Package check validates objects before the intents that generate them are stored. It applies Istio's own
+// validation, checks that the cluster's Istio release supports the objects, and enforces size limits.
 package check

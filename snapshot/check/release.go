@@ -12,9 +12,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// firstRelease is the minor release, 1.x, in which Istio's API got a field, an
-// enum value or a kind. It holds the additions after Istio 1.29. After an update of
-// istio.io/api, TestFirstReleases prints the lines to add.
+// firstRelease maps each field, enum value and kind added to Istio's API after Istio 1.29 to the minor release
+// (the x in 1.x) that introduced it. After istio.io/api is updated, TestFirstReleases prints the lines to add.
 var firstRelease = map[protoreflect.FullName]int{
 	"istio.extensions.v1alpha1.TrafficExtension":                   30,
 	"istio.security.v1beta1.Source.not_trust_domains":              30,
@@ -38,9 +37,8 @@ var firstRelease = map[protoreflect.FullName]int{
 	"istio.security.v1beta1.JWTRule.presence":                                               32,
 }
 
-// ValidateRelease refuses a spec that has a field that the Istio of a cluster does not
-// know. Its istiod would ignore that part and keep the rest, which may then mean
-// something else.
+// ValidateRelease returns an error if spec uses a field that the cluster's Istio release does not support.
+// istiod would ignore that field and apply the rest of the spec, which could change its meaning.
 func ValidateRelease(t *resource.Type, spec proto.Message, cluster *intent.Object) error {
 	release := plan.ReleaseOf(cluster)
 	m := spec.ProtoReflect()
@@ -51,11 +49,11 @@ func ValidateRelease(t *resource.Type, spec proto.Message, cluster *intent.Objec
 	if path == "" {
 		return nil
 	}
-	return fmt.Errorf("%s needs Istio 1.%d or later, and the cluster runs %s", path, since, cluster.ClusterSpec().Istio.Version)
+	return fmt.Errorf("%s requires Istio 1.%d or later, but the cluster runs %s", path, since, cluster.ClusterSpec().Istio.Version)
 }
 
-// firstUnknown finds the first field or enum value in a message that an Istio
-// release does not know: its path, and the release that knows it.
+// firstUnknown finds the first field or enum value in m that the given Istio release does not support. It
+// returns the field's path and the release that introduced it.
 func firstUnknown(m protoreflect.Message, release int, at string) (path string, since int) {
 	if since := firstRelease[m.Descriptor().FullName()]; since > release {
 		return at, since
@@ -77,7 +75,7 @@ func firstUnknown(m protoreflect.Message, release int, at string) (path string, 
 	return "", 0
 }
 
-// firstUnknownIn is firstUnknown for the value of a field.
+// firstUnknownIn is like firstUnknown, but searches a field's value.
 func firstUnknownIn(field protoreflect.FieldDescriptor, value protoreflect.Value, release int, at string) (path string, since int) {
 	switch {
 	case field.Enum() != nil && !field.IsList():
@@ -105,15 +103,14 @@ func firstUnknownIn(field protoreflect.FieldDescriptor, value protoreflect.Value
 	return path, since
 }
 
-// newestWithin returns the newest release that a spec of each message type may need, 0 if
-// every release knows the whole type. Most objects need no search then, because few types
-// have changed.
+// newestWithin returns, for each message type, the newest release that a spec of that type can require, or 0 if
+// every release supports the whole type. Few types have changed, so this lets most objects skip the search.
 var newestWithin = sync.OnceValue(func() map[protoreflect.FullName]int {
 	newest := map[protoreflect.FullName]int{}
 	var visit func(m protoreflect.MessageDescriptor) int
 	visit = func(m protoreflect.MessageDescriptor) int {
 		if known, ok := newest[m.FullName()]; ok {
-			return known // 0 within itself
+			return known // 0 for a recursive reference
 		}
 		newest[m.FullName()] = 0
 		most := firstRelease[m.FullName()]

@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestFirstReleases checks that the first release of every field in the pinned Istio API
-// is known. After an update of istio.io/api it prints the lines that firstRelease lacks.
+// TestFirstReleases checks that the release that introduced each field in the pinned Istio API is known. After
+// istio.io/api is updated, it prints the lines that must be added to firstRelease.
 func TestFirstReleases(t *testing.T) {
 	text := testfile.Read(t, "testdata/istio-fields.txt")
 	known := map[protoreflect.FullName]bool{}

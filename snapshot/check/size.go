@@ -10,27 +10,28 @@ import (
 )
 
 const (
-	// maxObject is the largest object in bytes. Kubernetes takes no larger one, and
-	// every proxy gets it whole. A small intent can make a large object.
+	// maxObject is the maximum size of an object, in bytes. Kubernetes rejects larger objects, and every proxy
+	// receives the whole object. Even a small intent can generate a large object.
 	maxObject = 1 << 20
 
-	// maxMatches is the largest number of matches in a VirtualService. Istio's
-	// validation compares each with all others.
+	// maxMatches is the maximum number of matches in a VirtualService. Istio's validation compares each match
+	// with every other match.
 	maxMatches = 1000
 
-	// maxExcludedPaths is the longest regular expression, in bytes, with which a route excludes the path prefixes of
-	// other services. Envoy needs an instruction for each byte, and rejects all routes if there are more than 32768.
+	// maxExcludedPaths is the maximum length, in bytes, of the regular expression that a route uses to exclude
+	// other services' path prefixes. Envoy compiles each byte to one instruction, and rejects all routes if an
+	// expression has more than 32768 instructions.
 	maxExcludedPaths = 16384
 
-	// maxServerName is the longest server name for mutual TLS in bytes. Envoy refuses
-	// a cluster with a longer one.
+	// maxServerName is the maximum length, in bytes, of a server name (SNI) for mutual TLS. Envoy rejects a
+	// cluster with a longer name.
 	maxServerName = 255
 )
 
-// ValidateSize refuses an object that is too large for Kubernetes, or too slow to validate.
+// ValidateSize returns an error if an object is too large for Kubernetes or would be too slow to validate.
 func ValidateSize(r *resource.Config) error {
 	if size := proto.Size(r.Spec); size > maxObject {
-		return fmt.Errorf("would generate an object of %d bytes, the limit is %d: split it into several services", size, maxObject)
+		return fmt.Errorf("would generate an object of %d bytes, but the limit is %d; split it into several services", size, maxObject)
 	}
 	if spec, ok := r.Spec.(*networking.VirtualService); ok {
 		matches := 0
@@ -38,29 +39,29 @@ func ValidateSize(r *resource.Config) error {
 			matches += len(route.Match)
 			for _, m := range route.Match {
 				if size := len(m.GetWithoutHeaders()[":path"].GetRegex()); size > maxExcludedPaths {
-					return fmt.Errorf("would exclude %d bytes of other services' path prefixes, the limit is %d: use shorter prefixes, or several hosts", size, maxExcludedPaths)
+					return fmt.Errorf("would generate a route that excludes %d bytes of other services' path prefixes, but the limit is %d; use shorter prefixes or several hosts", size, maxExcludedPaths)
 				}
 			}
 		}
 		if matches > maxMatches {
-			return fmt.Errorf("would generate a VirtualService with %d matches, the limit is %d: each match of a route counts once for every HTTP port", matches, maxMatches)
+			return fmt.Errorf("would generate a VirtualService with %d matches, but the limit is %d; each match in a route counts once per HTTP port", matches, maxMatches)
 		}
 	}
 	return nil
 }
 
-// validateServerName refuses a DestinationRule whose server names are too long for Envoy.
+// validateServerName returns an error if a DestinationRule results in server names that are too long for Envoy.
 func validateServerName(r *resource.Config) error {
 	if spec, ok := r.Spec.(*networking.DestinationRule); ok {
 		if n := longestServerName(spec); n > maxServerName {
-			return fmt.Errorf("would have proxies ask for a server name of %d bytes, %d at most can be: choose a host name that is shorter by %d", n, maxServerName, n-maxServerName)
+			return fmt.Errorf("would generate a TLS server name (SNI) of %d bytes, but the limit is %d; shorten the host name by at least %d characters", n, maxServerName, n-maxServerName)
 		}
 	}
 	return nil
 }
 
-// longestServerName returns the length of the longest server name that Istio forms of a
-// rule's host and subsets, for a port of five digits.
+// longestServerName returns the length of the longest server name that Istio builds from the rule's host and
+// subsets, assuming a five-digit port.
 func longestServerName(rule *networking.DestinationRule) int {
 	if tls := rule.GetTrafficPolicy().GetTls(); tls.GetMode() != networking.ClientTLSSettings_ISTIO_MUTUAL || tls.GetSni() != "" {
 		return 0

@@ -17,7 +17,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// validators holds Istio's own validation for each type that istiod takes.
+// validators holds Istio's own validation function for each type that istiod accepts over xDS.
 var validators = [resource.TypeCount]validation.ValidateFunc{
 	resource.ServiceEntry:          validation.ValidateServiceEntry,
 	resource.WorkloadEntry:         validation.ValidateWorkloadEntry,
@@ -36,8 +36,8 @@ var validators = [resource.TypeCount]validation.ValidateFunc{
 	resource.TrafficExtension:      validation.ValidateTrafficExtension,
 }
 
-// Validate runs Istio's own validation on an object. An object of another API is only
-// checked for unknown fields and wrong types. The error has one line.
+// Validate runs Istio's own validation on an object. Objects from other APIs are checked only for unknown
+// fields and wrong types. The error message is a single line.
 func Validate(r *resource.Config) error {
 	_, err := ValidateWithWarning(r)
 	return err
@@ -55,12 +55,12 @@ func ValidateWithWarning(r *resource.Config) (warning string, err error) {
 	return warning, nil
 }
 
-// RunValidator returns the warning and the rejection of Istio's own validation as Istio has
-// written them: each may join several errors. If a validator panics, the object is refused.
+// RunValidator returns the warning and the error from Istio's own validation, unmodified. Each may wrap several
+// errors. If the validator panics, the object is rejected.
 func RunValidator(r *resource.Config) (warning, rejection error) {
 	defer func() {
 		if p := recover(); p != nil {
-			rejection = fmt.Errorf("the validation of this %s failed: %s", r.Type.Kind, resource.OneLine(fmt.Sprint(p)))
+			rejection = fmt.Errorf("validation of this %s failed: %s", r.Type.Kind, resource.OneLine(fmt.Sprint(p)))
 		}
 	}()
 	if !r.Type.IsXDS() {
@@ -78,13 +78,13 @@ func RunValidator(r *resource.Config) (warning, rejection error) {
 	})
 }
 
-// ValidateDeliverable refuses an object that is too large, or that Istio's validation refuses.
+// ValidateDeliverable returns an error if an object is too large or fails Istio's validation.
 func ValidateDeliverable(r *resource.Config) error {
 	if err := cmp.Or(ValidateSize(r), validateServerName(r)); err != nil {
 		return err
 	}
 	if err := Validate(r); err != nil {
-		return fmt.Errorf("is refused by Istio: %w", err)
+		return fmt.Errorf("is rejected by Istio: %w", err)
 	}
 	return nil
 }
@@ -92,15 +92,14 @@ func ValidateDeliverable(r *resource.Config) error {
 // maxValidated is how many hashes of valid specs are kept, at 32 bytes each.
 const maxValidated = 100_000
 
-// validated holds the hashes of specs that are known to be valid. Istio's validation is
-// slow, most objects do not change in a write, and clusters often get equal ones.
+// validated caches the hashes of specs that are known to be valid. Istio's validation is slow, a write leaves
+// most objects unchanged, and many clusters receive identical objects.
 var validated struct {
 	mu    sync.Mutex
 	specs map[[sha256.Size]byte]struct{}
 }
 
-// ValidateForCluster refuses a generated object that is too large, or that Istio's
-// validation refuses.
+// ValidateForCluster returns an error if a generated object is too large or fails Istio's validation.
 func ValidateForCluster(r *resource.Config, unit *intent.Object, cluster intent.Path) error {
 	key := sha256.Sum256([]byte(r.Type.Kind + "\x00" + resource.MustMarshal(r.Spec)))
 	validated.mu.Lock()
@@ -121,8 +120,7 @@ func ValidateForCluster(r *resource.Config, unit *intent.Object, cluster intent.
 	return nil
 }
 
-// NewRejection returns the error for an intent with an object that can't be delivered to a
-// cluster.
+// NewRejection returns the error that rejects unit because its object r can't be delivered to cluster.
 func NewRejection(r *resource.Config, unit *intent.Object, cluster intent.Path, reason error) error {
 	place := "/spec"
 	if unit.Kind() == intent.KindIstioResource {
@@ -130,7 +128,7 @@ func NewRejection(r *resource.Config, unit *intent.Object, cluster intent.Path, 
 	}
 	return &intent.Error{
 		Kind: intent.Invalid, Path: unit.Path,
-		Detail:     fmt.Sprintf("the %s %s/%s can't be delivered to cluster %s", r.Type.Kind, r.Namespace, r.Name, cluster.ClusterName()),
+		Detail:     fmt.Sprintf("the %s %s/%s can't be delivered to cluster %s", r.Type.Kind, r.Namespace, r.Name, cluster.ShortClusterName()),
 		Violations: []field.Violation{{Field: place, Message: reason.Error()}},
 	}
 }

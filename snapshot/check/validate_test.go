@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestEveryTypeHasAValidator also proves that each refuses a message that is no spec of
-// its type.
+// TestEveryTypeHasAValidator checks that every type has a validator, and that each validator rejects another
+// type's spec.
 func TestEveryTypeHasAValidator(t *testing.T) {
 	for i, typ := range resource.XDSTypes {
 		other := resource.XDSTypes[(i+1)%len(resource.XDSTypes)]

@@ -21,14 +21,14 @@ import (
 // Terms are the parts of a checkpoint that can change while the cluster's resources stay the same.
 type Terms struct {
 	Timeline      string          // the ID of the store's timeline
-	TimelineStart intent.Revision // snapshots of earlier revisions are not of that timeline
+	TimelineStart intent.Revision // snapshots of earlier revisions do not belong to this timeline
 	Accepted      time.Time       // see agentpb.Checkpoint
-	Authority     *intent.Object  // that signs the checkpoints
+	Authority     *intent.Object  // the CA that signs the checkpoints
 	MeshCAVersion string          // see agentpb.Checkpoint
 }
 
-// New returns the checkpoint of a snapshot, for an agent that knows some types. revision is the
-// one of the store that the snapshot is built from.
+// New returns the checkpoint of snap for an agent that supports the given types. revision is the store revision
+// that snap was built from.
 func New(snap *snapshot.Snapshot, types resource.TypeMask, line timeline.Timeline, revision intent.Revision, terms Terms, now time.Time) *agentpb.Checkpoint {
 	c := &agentpb.Checkpoint{
 		Cluster: snap.Cluster.ClusterName(), Revision: uint64(revision), IssuedAt: timestamppb.New(now),
@@ -54,21 +54,21 @@ func New(snap *snapshot.Snapshot, types resource.TypeMask, line timeline.Timelin
 	return c
 }
 
-// hashLine returns the line of a type for the hash of a checkpoint.
+// hashLine returns the line that type t contributes to a checkpoint's hash.
 func hashLine(snap *snapshot.Snapshot, t *resource.Type) []byte {
 	return []byte(t.GroupKind() + " " + snap.TypeVersion(t.ID) + "\n")
 }
 
-// DescriptionOf returns the description of the snapshot that a checkpoint was made of.
+// DescriptionOf returns the description of the snapshot that c was created from.
 func DescriptionOf(c *agentpb.Checkpoint) snapshot.Description {
 	return snapshot.Description{Delivery: intent.Delivery(c.Delivery), HasAmbientPods: c.HasAmbientPods, SecretsVersion: c.SecretsVersion}
 }
 
-// ErrReplaced says that there is a newer snapshot already, and no checkpoint of this one.
-var ErrReplaced = errors.New("there is a newer configuration already")
+// ErrReplaced is returned instead of a checkpoint if the snapshot has been superseded by a newer one.
+var ErrReplaced = errors.New("a newer configuration already exists")
 
-// Match returns an error unless a snapshot has exactly the resources that a checkpoint
-// describes. It may lack all Secrets, see [snapshot.Snapshot.LacksSecrets].
+// Match returns an error unless snap contains exactly the resources that c describes. As an exception, snap may
+// omit all Secrets; see [snapshot.Snapshot.LacksSecrets].
 func Match(c *agentpb.Checkpoint, snap *snapshot.Snapshot) error {
 	if name := snap.Cluster.ClusterName(); c.Cluster != name {
 		return fmt.Errorf("the configuration is for cluster %s, not for %s", c.Cluster, name)
@@ -78,7 +78,7 @@ func Match(c *agentpb.Checkpoint, snap *snapshot.Snapshot) error {
 		group, kind, _ := strings.Cut(name, "/")
 		t, known := resource.TypeByGroupKind(group, kind)
 		if !known {
-			return fmt.Errorf("this release of the agent does not know the type %s: upgrade the agent", name)
+			return fmt.Errorf("this agent release does not support type %s; upgrade the agent", name)
 		}
 		hash.Write(hashLine(snap, t))
 	}
@@ -86,7 +86,7 @@ func Match(c *agentpb.Checkpoint, snap *snapshot.Snapshot) error {
 		return snap.Resources(t.ID).Len() > 0 && !slices.Contains(c.Types, t.GroupKind())
 	}
 	if !bytes.Equal(hash.Sum(nil), c.Hash) || slices.ContainsFunc(resource.Types[:], isExtraneous) {
-		return errors.New("the resources are not those that the checkpoint describes")
+		return errors.New("the resources do not match the checkpoint")
 	}
 	return nil
 }

@@ -1,26 +1,26 @@
-// Package checkpoint makes and checks the checkpoints of agents. A checkpoint says which
-// resources a cluster should have at a revision of the store, by their hashes. With it, an
-// agent knows that it has all of an update and nothing else, also after hours on its disk.
+// Package checkpoint creates and verifies agent checkpoints. A checkpoint contains a hash of the resources that
+// a cluster should have at a store revision. It lets an agent verify that it has a complete update and nothing
+// else, even after the update has been on disk for hours.
 //
-// It also holds the constants that both ends of the link between an agent and its hub share.
-// agent.proto describes that link.
+// The package also defines the constants of the protocol between an agent and its hub, which agent.proto
+// describes.
 package checkpoint
 
-// TypeURL is the type to which an agent subscribes.
+// TypeURL is the xDS type URL that an agent subscribes to.
 const TypeURL = "checkpoint"
 
-// ListTypeURL is the type of the response by which a hub asks an agent to list its resources of
-// some types.
+// ListTypeURL is the type URL of the response that the hub sends to ask an agent to list its resources of
+// certain types.
 const ListTypeURL = "list"
 
-// ShortVersion returns the version of a type as an agent names it in its subscription. A prefix is
-// enough, because the hash in the checkpoint covers the whole version:
-// after a collision the agent asks for everything.
+// ShortVersion returns the abbreviated form of a type's version that an agent sends in its subscription. A
+// prefix is sufficient because the checkpoint's hash covers the full version. If prefixes collide, the agent
+// requests all resources.
 func ShortVersion(version string) string { return version[:min(len(version), 8)] }
 
-// VersionKey is the gRPC metadata that marks the stream of an agent. An agent sends the versions of the
-// link that it speaks, separated by commas. The hub answers with the one that they use.
+// VersionKey is the gRPC metadata key that identifies an agent's stream. The agent sends a comma-separated list
+// of the protocol versions that it supports, and the hub responds with the version to use.
 const VersionKey = "meshwright-agent-version"
 
-// Version is the version of the link that this release speaks.
+// Version is the agent protocol version that this release supports.
 const Version = "1"

@@ -16,14 +16,14 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Issuer makes the checkpoints of a hub.
+// Issuer creates and signs the hub's checkpoints.
 type Issuer struct {
 	Store       interface{ State() *state.State }
 	Authorities *access.CACache
 	Now         func() time.Time
 }
 
-// Terms returns the stored settings for the agents of a snapshot's cluster.
+// Terms returns the current terms for the agents in snap's cluster.
 func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
 	st := i.Store.State()
 	return Terms{
@@ -35,8 +35,9 @@ func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
 	}
 }
 
-// Checkpoint returns the signed checkpoint of a snapshot, which is built from a revision of
-// the store, for an agent that knows some types. It returns [ErrReplaced] if the store has started another timeline.
+// Checkpoint returns the signed checkpoint of snap for an agent that supports the given types. revision is the
+// store revision that snap was built from. It returns [ErrReplaced] if the store has since started a new
+// timeline.
 func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, revision intent.Revision, terms Terms) (*agentpb.SignedCheckpoint, error) {
 	st := i.Store.State()
 	if st.Timeline().ID != terms.Timeline {
@@ -47,7 +48,7 @@ func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, re
 		return nil, fmt.Errorf("sign a checkpoint: %w", err)
 	}
 	if authority == nil {
-		return nil, errors.New("the store has no agent authority any more")
+		return nil, errors.New("the store no longer has an agent CA")
 	}
 	text, err := proto.Marshal(New(snap, types, st.Timeline(), revision, terms, i.Now()))
 	if err != nil {

@@ -16,7 +16,7 @@ func PositionOf(c *agentpb.Checkpoint) timeline.Position {
 	if c.AcceptedAt != nil {
 		p.Accepted = c.AcceptedAt.AsTime()
 	}
-	if p.At.Before(p.Accepted) { // the two may be from the clocks of different nodes
+	if p.At.Before(p.Accepted) { // the two timestamps may come from different nodes' clocks
 		p.At = p.Accepted
 	}
 	for _, a := range c.GetTimeline().GetAncestors() {

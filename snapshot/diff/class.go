@@ -12,11 +12,11 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// maxKeptBytes limits the encoded size of the outputs that a Diff keeps. Further outputs are generated again
-// for each reader.
+// maxKeptBytes limits the total encoded size of the outputs that a Diff caches. Outputs beyond the limit are
+// regenerated each time they are read.
 const maxKeptBytes = 16 << 20
 
-// classes contains the classes of a Diff and of its stages.
+// classes holds the cluster classes shared by a Diff and its stages.
 type classes struct {
 	byUnit    map[unitKey]*Classifier
 	count     int
@@ -36,11 +36,11 @@ type Classifier struct {
 	keyOf plan.ClassFunc
 	byKey map[plan.ClusterClass]*Class
 
-	lastKey plan.ClusterClass // most clusters are like the one before
+	lastKey plan.ClusterClass // consecutive clusters are usually in the same class
 	last    *Class
 }
 
-// Classifier returns the classifier for some parts of any unit of a State.
+// Classifier returns the classifier for the given parts of unit, which may be any unit in st.
 func (d *Diff) Classifier(st *state.State, unit *intent.Object, parts plan.Parts) *Classifier {
 	key := unitKey{st, unit, parts}
 	c := d.classes.byUnit[key]
@@ -54,7 +54,8 @@ func (d *Diff) Classifier(st *state.State, unit *intent.Object, parts plan.Parts
 	return c
 }
 
-// ClassOf returns the class of a cluster that receives the unit. cluster is its record in the classifier's State.
+// ClassOf returns the class of a cluster that the unit applies to. cluster must be the cluster record from the
+// classifier's State.
 func (c *Classifier) ClassOf(cluster *intent.Object) *Class {
 	key := c.keyOf(cluster)
 	if c.last != nil && key == c.lastKey {
@@ -70,8 +71,8 @@ func (c *Classifier) ClassOf(cluster *intent.Object) *Class {
 	return class
 }
 
-// InOrder returns a function that returns the class of a cluster, or nil if the cluster is not in clusters. Both
-// clusters and the calls of the function must be in path order.
+// InOrder returns a function that returns a cluster's class, or nil if the cluster is not in clusters. clusters
+// must be sorted by path, and the function must be called in path order.
 func (c *Classifier) InOrder(clusters []intent.Path) func(intent.Path) *Class {
 	records := c.state.RecordsOf(clusters)
 	return func(cluster intent.Path) *Class {
@@ -85,7 +86,8 @@ func (c *Classifier) InOrder(clusters []intent.Path) func(intent.Path) *Class {
 	}
 }
 
-// Partition yields each class among some clusters with its members. The clusters and the members are in path order.
+// Partition divides clusters into classes, and yields each class with its members. clusters must be in path
+// order, and the members are too.
 func (c *Classifier) Partition(clusters []intent.Path) iter.Seq2[*Class, []intent.Path] {
 	return func(yield func(*Class, []intent.Path) bool) {
 		for _, members := range c.keyOf.Partition(c.state, clusters) {
@@ -96,17 +98,17 @@ func (c *Classifier) Partition(clusters []intent.Path) iter.Seq2[*Class, []inten
 	}
 }
 
-// A Class stands for the clusters that receive the same objects for the parts of a [Classifier].
+// A Class represents the clusters that receive the same objects for a [Classifier]'s unit and parts.
 type Class struct {
 	ID int // unique within a Diff, and never 0
 
 	classifier *Classifier
-	sample     *intent.Object // one of the clusters
+	sample     *intent.Object // a representative cluster
 	output     *Output
 	resources  []*resource.Resource
 }
 
-// Output is what a unit generates for a cluster. Its readers must not modify it.
+// Output is what a unit generates for a cluster. Callers must not modify it.
 type Output struct {
 	Plan     *plan.Unit
 	Configs  []resource.Config
@@ -118,14 +120,14 @@ func Generate(st *state.State, unit, cluster *intent.Object) *Output {
 	return GenerateParts(st, unit, cluster, plan.AllParts)
 }
 
-// GenerateParts is like [Generate] for some parts of the unit.
+// GenerateParts is like [Generate], but generates only the given parts of the unit.
 func GenerateParts(st *state.State, unit, cluster *intent.Object, parts plan.Parts) *Output {
 	out := &Output{Plan: plan.BuildParts(st, unit, cluster, parts)}
 	out.Configs, out.Problems = generate.Configs(out.Plan)
 	return out
 }
 
-// Output returns the output of the unit for the clusters of the class.
+// Output returns the unit's output for the clusters in the class.
 func (c *Class) Output() *Output {
 	if c.output != nil {
 		return c.output
@@ -134,13 +136,13 @@ func (c *Class) Output() *Output {
 	if all.keptBytes < maxKeptBytes {
 		c.output = out
 		for i := range out.Configs {
-			all.keptBytes += proto.MarshalOptions{UseCachedSize: true}.Size(out.Configs[i].Spec) // generation has checked the size
+			all.keptBytes += proto.MarshalOptions{UseCachedSize: true}.Size(out.Configs[i].Spec) // the size was cached when generation checked it
 		}
 	}
 	return out
 }
 
-// encoded returns the objects that the clusters receive. For a nil class there are none.
+// encoded returns the objects that the clusters in the class receive, or nil if c is nil.
 func (c *Class) encoded() []*resource.Resource {
 	if c == nil {
 		return nil

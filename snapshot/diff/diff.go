@@ -16,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// A Diff compares two States. It computes its results on demand and keeps them. It is not safe for concurrent use,
-// except for [Diff.Units], [Diff.Parts], [Diff.Clusters] and [Diff.Includes].
+// A Diff compares two States. It computes its results on demand and caches them. It is not safe for concurrent
+// use, except for [Diff.Units], [Diff.Parts], [Diff.Clusters] and [Diff.Includes].
 type Diff struct {
 	Old, New *state.State
 	Changes  []state.Change // the objects that differ between the States
@@ -35,7 +35,7 @@ type scope struct {
 	partsOf    func(unit intent.Path) plan.Parts
 }
 
-// New returns the comparison of two States that differ by some changes. It ignores their rollouts.
+// New returns a Diff of old and next, which differ by changes. It ignores rollouts in both States.
 func New(old, next *state.State, changes []state.Change) *Diff {
 	return &Diff{Old: old, New: next, Changes: changes, classes: &classes{}, scope: sync.OnceValue(func() (s scope) {
 		s.units, s.written, s.clustersOf = affected.ChangedClusters(old, next, changes)
@@ -44,7 +44,7 @@ func New(old, next *state.State, changes []state.Change) *Diff {
 	})}
 }
 
-// OfRollout returns the comparison of a State without and with the change of an active rollout.
+// OfRollout returns a Diff that compares st without and with the change staged by an active rollout.
 func OfRollout(st *state.State, rollout *intent.Object) *Diff {
 	staged := st.WithRollout(rollout)
 	return New(st, staged, st.ChangesTo(staged, st.RolloutPathsApart(staged)))
@@ -53,14 +53,14 @@ func OfRollout(st *state.State, rollout *intent.Object) *Diff {
 // Units returns the units whose objects may differ, in path order. The caller may modify the list.
 func (d *Diff) Units() []intent.Path { return slices.Clone(d.scope().units) }
 
-// Parts returns the parts of one of the [Diff.Units] that may differ.
+// Parts returns the parts of unit that may differ. unit must be one of the [Diff.Units].
 func (d *Diff) Parts(unit intent.Path) plan.Parts { return d.scope().partsOf(unit) }
 
 // WrittenClusters yields the clusters whose records were created, changed or deleted.
 func (d *Diff) WrittenClusters() iter.Seq[intent.Path] { return maps.Keys(d.scope().written) }
 
-// Clusters returns the clusters on which the objects of a unit may differ, in path order. set is the Old or the New
-// State, and unit is its version of one of the [Diff.Units], or nil. The caller must not modify the list.
+// Clusters returns the clusters on which a unit's objects may differ, in path order. st must be d.Old or d.New,
+// and unit must be st's version of one of the [Diff.Units], or nil. The caller must not modify the result.
 func (d *Diff) Clusters(st *state.State, unit *intent.Object) []intent.Path {
 	if unit == nil {
 		return nil

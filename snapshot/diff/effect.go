@@ -13,17 +13,17 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// An Effect is the change that some clusters have in common.
+// An Effect is a configuration change that is identical for a set of clusters.
 type Effect struct {
 	Clusters []intent.Path // in path order
 	Objects  []resource.Change
 
-	// Delivery is set if the clusters receive their objects through another channel from now on.
+	// Delivery is set if the clusters' delivery mode changes.
 	Delivery response.DeliveryChange
 }
 
-// Effects returns the effects on all clusters that receive anything different, in no particular order.
-// It fails only if ctx ends.
+// Effects returns the effects on all clusters whose configuration changes, in no particular order. It fails
+// only if ctx is done.
 func (d *Diff) Effects(ctx context.Context) ([]Effect, error) {
 	root, byCluster := &unitChanges{}, map[intent.Path]*unitChanges{}
 	for _, unit := range d.scope().units {
@@ -82,11 +82,12 @@ func (d *Diff) changedDeliveries() map[intent.Path]response.DeliveryChange {
 	return out
 }
 
-// A classPair contains the classes of a cluster for one unit. A class is nil if the cluster doesn't receive the unit.
+// A classPair holds a cluster's old and new class for one unit. A class is nil if the unit does not apply to
+// the cluster in that State.
 type classPair struct{ old, next *Class }
 
-// changedClasses yields the clusters on which the objects of a unit differ. Pairs with the same
-// difference are yielded as the same pair. It stops early if ctx ends.
+// changedClasses yields the clusters on which the unit's objects differ. Clusters with the same difference are
+// yielded with the same pair. It stops early if ctx is done.
 func (d *Diff) changedClasses(ctx context.Context, unit intent.Path) iter.Seq2[intent.Path, classPair] {
 	return func(yield func(intent.Path, classPair) bool) {
 		before, oldClassOf := d.classesInOrder(d.Old, unit)
@@ -107,19 +108,21 @@ func (d *Diff) changedClasses(ctx context.Context, unit intent.Path) iter.Seq2[i
 				}
 				canonical[pair] = byDifference[difference]
 			}
-			if pair = canonical[pair]; pair != (classPair{}) && !yield(cluster, pair) {
+			pair = canonical[pair]
+			if pair != (classPair{}) && !yield(cluster, pair) {
 				return
 			}
 		}
 	}
 }
 
-// difference identifies the objects that differ, with their origins. It is "" if there are none.
+// difference returns a key that identifies the differing objects and their origins, or "" if no objects differ.
 func (p classPair) difference() string {
 	var key []byte
 	for _, c := range resource.Compare(p.old.encoded(), p.next.encoded()) {
 		for _, o := range []*resource.Resource{c.Old, c.New} {
-			if key = append(key, '|'); o != nil {
+			key = append(key, '|')
+			if o != nil {
 				key = fmt.Append(append(key, o.Hash[:]...), o.Origins)
 			}
 		}

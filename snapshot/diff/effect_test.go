@@ -21,9 +21,9 @@ func TestEffects(t *testing.T) {
 		want []string
 	}{
 		"an unrelated app": {fleettest.PutOp(t, fleettest.GroupPath(0), withApp), nil},
-		"an access point":  {fleettest.PutOp(t, service+"/clients/c/access-points/ap", fleettest.AccessPointSpec("PUT")), []string{"edge/c0: AuthorizationPolicy"}},
-		"a second client":  {fleettest.PutOp(t, service+"/clients/d", fleettest.ClientSpec()), []string{"edge/c0: AuthorizationPolicy"}},
-		"another channel":  {fleettest.PutOp(t, fleettest.ClusterPath(1), shop), []string{"edge/c1: both to bundle"}},
+		"an access point":  {fleettest.PutOp(t, service+"/clients/c/access-points/ap", fleettest.AccessPointSpec("PUT")), []string{"c0: AuthorizationPolicy"}},
+		"a second client":  {fleettest.PutOp(t, service+"/clients/d", fleettest.ClientSpec()), []string{"c0: AuthorizationPolicy"}},
+		"another channel":  {fleettest.PutOp(t, fleettest.ClusterPath(1), shop), []string{"c1: both to bundle"}},
 	} {
 		store := fleettest.Fleet(t, 3)
 		effects, err := New(store.MustChange(t, test.op)).Effects(t.Context())

@@ -20,15 +20,16 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// maxPreviewBytes limits the content of objects in a preview. If each cluster lists all others as
-// endpoints, that content grows with the square of the fleet.
+// maxPreviewBytes limits the total size of object content in a preview. If each cluster lists all other
+// clusters as endpoints, the content grows quadratically with the size of the fleet.
 const maxPreviewBytes = 512 << 10
 
-// Preview returns the effect of a change on each cluster. More than three clusters with the same effect are one
-// group.
-// It leaves out an object unless canShow returns true for the intents that it comes from and
-// for its cluster, or for the cluster "", which stands for all. A nil canShow means all objects.
-// Once it has [maxPreviewBytes], it only names the objects of further clusters, and warns of that.
+// Preview returns the effect of the change on each cluster. If more than three clusters have the same effect,
+// they are reported as one group.
+//
+// An object is included only if canShow returns true for the object's origins and either its cluster or "",
+// which means all clusters. A nil canShow includes all objects. Once the preview reaches [maxPreviewBytes], the
+// remaining clusters' objects are listed without content, and a warning is added.
 func (d *Diff) Preview(ctx context.Context, canShow func(cluster intent.Path, made ...intent.Path) bool) (*response.Preview, error) {
 	type entry struct {
 		diff     response.ClusterDiff
@@ -59,7 +60,7 @@ func (d *Diff) Preview(ctx context.Context, canShow func(cluster intent.Path, ma
 		}
 		key, err := json.Marshal(diff)
 		if err != nil {
-			return nil, fmt.Errorf("compare the changes of %s: %w", part.Clusters[0].ClusterName(), err)
+			return nil, fmt.Errorf("compare the changes of %s: %w", part.Clusters[0].ShortClusterName(), err)
 		}
 		if entries[string(key)] == nil {
 			entries[string(key)], size = &entry{diff: diff}, size+len(key)
@@ -68,7 +69,8 @@ func (d *Diff) Preview(ctx context.Context, canShow func(cluster intent.Path, ma
 	}
 	byFirstCluster := map[intent.Path]*entry{}
 	for _, e := range entries {
-		if slices.Sort(e.clusters); len(e.clusters) > response.MaxNamedClusters {
+		slices.Sort(e.clusters)
+		if len(e.clusters) > response.MaxNamedClusters {
 			byFirstCluster[e.clusters[0]] = e
 			continue
 		}
@@ -78,7 +80,7 @@ func (d *Diff) Preview(ctx context.Context, canShow func(cluster intent.Path, ma
 	}
 	p := &response.Preview{Revision: d.Old.Revision(), Clusters: []response.ClusterDiff{}, Warnings: []string{}}
 	if abridged > 0 {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("so many objects differ that those of %d clusters are listed without their content", abridged))
+		p.Warnings = append(p.Warnings, fmt.Sprintf("the change is too large to show in full; the objects of %d clusters are listed without their content", abridged))
 	}
 	for _, first := range slices.SortedFunc(maps.Keys(byFirstCluster), natural.Compare) {
 		e, st := byFirstCluster[first], d.New
@@ -91,7 +93,7 @@ func (d *Diff) Preview(ctx context.Context, canShow func(cluster intent.Path, ma
 	return p, nil
 }
 
-// size returns the bytes of the objects whose content a preview converts.
+// size returns the total size in bytes of the objects whose content a preview would include.
 func (c Effect) size() (n int) {
 	for _, o := range c.Objects {
 		if o.New != nil {
@@ -101,7 +103,8 @@ func (c Effect) size() (n int) {
 	return n
 }
 
-// visibleParts divides the clusters by the objects that canShow accepts there. See [Diff.Preview].
+// visibleParts splits the effect into groups of clusters for which canShow allows the same objects. See
+// [Diff.Preview].
 func (c Effect) visibleParts(canShow func(intent.Path, ...intent.Path) bool) []*Effect {
 	if canShow == nil {
 		return []*Effect{&c}
@@ -133,7 +136,7 @@ func (c Effect) visibleParts(canShow func(intent.Path, ...intent.Path) bool) []*
 	return slices.DeleteFunc(slices.Collect(maps.Values(parts)), func(part *Effect) bool { return len(part.Objects) == 0 && part.Delivery.To == "" })
 }
 
-// withoutObjects returns the changes as they would be if some objects did not exist.
+// withoutObjects returns the changes as they would be if the hidden objects did not exist.
 func withoutObjects(changes []resource.Change, hidden map[*resource.Resource]bool) (out []resource.Change) {
 	for _, c := range changes {
 		if hidden[c.Old] {
@@ -149,8 +152,8 @@ func withoutObjects(changes []resource.Change, hidden map[*resource.Resource]boo
 	return out
 }
 
-// compareObjects describes changes in the order of the objects' kinds, namespaces and names. Without
-// content, a manifest only names its object, and there are no patches.
+// compareObjects describes changes, sorted by kind, namespace and name. If hasContent is false, each manifest
+// only identifies its object, and patches are omitted.
 func compareObjects(changes []resource.Change, hasContent bool) (response.ClusterDiff, error) {
 	diff := response.ClusterDiff{Added: []map[string]any{}, Changed: []response.ObjectPatch{}, Removed: []response.ObjectRef{}}
 	slices.SortFunc(changes, func(x, y resource.Change) int {
@@ -183,14 +186,14 @@ func compareObjects(changes []resource.Change, hasContent bool) (response.Cluste
 	return diff, nil
 }
 
-// RefOf identifies the object of a change.
+// RefOf returns a reference to the object that c changes.
 func RefOf(c resource.Change) response.ObjectRef {
 	o := cmp.Or(c.New, c.Old)
 	return response.ObjectRef{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name}
 }
 
-// redactedManifest returns an object's manifest with hashes instead of a Secret's values,
-// so that a preview shows that they change, but not their content.
+// redactedManifest returns o's manifest. A Secret's values are replaced by their hashes, so that a preview
+// shows that they change without revealing them.
 func redactedManifest(o *resource.Resource) (map[string]any, error) {
 	manifest, err := o.Manifest()
 	if err != nil || o.Type.ID != resource.Secret {
@@ -206,7 +209,7 @@ func redactedManifest(o *resource.Resource) (map[string]any, error) {
 	return manifest, nil
 }
 
-// mergePatch returns the difference between two states of an object.
+// mergePatch returns a JSON merge patch from was to now.
 func mergePatch(was, now *resource.Resource) (json.RawMessage, error) {
 	var sides [2][]byte
 	for i, o := range []*resource.Resource{was, now} {

@@ -9,13 +9,14 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Includes reports whether the Diff applies to a cluster. It does for all clusters, unless it is from [Diff.Stages].
+// Includes reports whether the Diff applies to cluster. A Diff applies to all clusters unless it was returned
+// by [Diff.Stages].
 func (d *Diff) Includes(cluster intent.Path) bool {
 	return d.stages == nil || d.stages.of(cluster) == [2]*state.State{d.Old, d.New}
 }
 
-// stages finds the States that clusters get before and after a change of the store. It looks only at
-// the clusters that it is asked for, so that a small write stays cheap during a large rollout.
+// stages finds the States that each cluster is served from before and after a store change. It resolves
+// clusters on demand, so that a small write stays cheap during a large rollout.
 type stages struct {
 	old, next *state.State
 	byCluster sync.Map
@@ -30,8 +31,9 @@ func (s *stages) of(cluster intent.Path) [2]*state.State {
 	return sets.([2]*state.State)
 }
 
-// Stages returns what the clusters really receive, given the rollouts of both States: one Diff for the clusters that
-// no rollout has reached, and one for each combination of rollouts. Exactly one of them includes each cluster.
+// Stages splits d according to the rollouts in both States, so that the results describe what clusters actually
+// receive. It returns one Diff for the clusters that no rollout has reached, and one for each combination of
+// rollouts. Each cluster is included in exactly one of them.
 func (d *Diff) Stages() []*Diff {
 	steps := reachedSteps(d.Old, d.New)
 	if len(steps) == 0 {
@@ -51,7 +53,7 @@ func (d *Diff) Stages() []*Diff {
 	return out
 }
 
-// reachedSteps returns, for each rollout, the steps that get its change in one of two States.
+// reachedSteps returns, for each rollout, the steps that it has reached in either State.
 func reachedSteps(old, next *state.State) map[intent.Path][]waves.Step {
 	out := map[intent.Path][]waves.Step{}
 	for _, o := range slices.Concat(old.ActiveRollouts(), next.ActiveRollouts()) {
@@ -62,18 +64,19 @@ func reachedSteps(old, next *state.State) map[intent.Path][]waves.Step {
 	return out
 }
 
-// representatives returns one cluster for each combination of steps that a cluster is in.
+// representatives returns one cluster for each distinct combination of rollout steps that contains a cluster.
 func representatives(byRollout map[intent.Path][]waves.Step) (out []string) {
-	var classes [][]string // sorted lists without a common cluster
+	var classes [][]string // disjoint, sorted lists of clusters
 	for _, steps := range byRollout {
 		for _, step := range steps {
 			rest := step.Clusters
 			for i := range len(classes) {
 				if len(byRollout) == 1 {
-					break // the steps of one rollout have no common cluster
+					break // the steps of a single rollout are already disjoint
 				}
 				var both []string
-				if classes[i], both, rest = splitSorted(classes[i], rest); len(both) > 0 {
+				classes[i], both, rest = splitSorted(classes[i], rest)
+				if len(both) > 0 {
 					classes = append(classes, both)
 				}
 			}
@@ -104,14 +107,15 @@ func splitSorted(a, b []string) (onlyA, both, onlyB []string) {
 	return append(onlyA, a...), both, append(onlyB, b...)
 }
 
-// ForCluster returns the Diff between the results of [state.State.ForCluster]. A rollout that has reached the cluster
-// in both States changes nothing, unless a write has amended it.
+// ForCluster returns the Diff between the two States as cluster sees them; see [state.State.ForCluster]. A
+// rollout that has reached the cluster in both States causes no difference, unless a write has amended the
+// rollout.
 func (d *Diff) ForCluster(cluster intent.Path) *Diff {
 	was, is := d.Old.ForCluster(cluster), d.New.ForCluster(cluster)
 	staged := was.ChangesTo(is, was.RolloutPathsApart(is))
 	for i, c := range staged {
 		if c.Path.Kind() == intent.KindGroup {
-			staged[i].Old = nil // even with the same spec, its hosts may have other addresses
+			staged[i].Old = nil // its hosts' addresses may differ even if the spec is unchanged
 		}
 	}
 	return New(was, is, append(staged, d.Changes...))

@@ -8,16 +8,18 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// auditLine returns the format of the audit log, which `meshwright init` parses. A caller without mutual TLS has the identity "-".
+// auditLine returns the format of an audit log line, which `meshwright init` parses. A caller without mutual
+// TLS is logged with the identity "-".
 func auditLine(in *plan.Inbound) string {
 	return "[%START_TIME%] meshwright audit: would refuse %DOWNSTREAM_PEER_URI_SAN% from %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%" +
 		" to " + in.Pods.Namespace + "/" + in.AuditedApp + " at port %DOWNSTREAM_LOCAL_PORT%"
 }
 
-// addAuditLog gives the sidecars of the pods an access log for the calls that dry-run policies would
-// refuse. By itself Envoy only counts these calls, and its debug log has every other call, too.
+// addAuditLog configures the pods' sidecars to log the calls that dry-run policies would refuse. By default
+// Envoy only counts these calls, and its debug log also includes all other calls.
 //
-// A Telemetry can't do this: a workload has only one, and its format is a setting of the mesh.
+// A Telemetry can't be used for this, because only one applies to a workload and its log format is a mesh-wide
+// setting.
 func addAuditLog(in *plan.Inbound, out output) {
 	if in.AuditedApp == "" {
 		return
@@ -31,8 +33,9 @@ func addAuditLog(in *plan.Inbound, out output) {
 	})
 }
 
-// auditLogPatch adds the log to a network filter with a configuration message. The RBAC filter
-// leaves its verdicts in the metadata under its own name.
+// auditLogPatch returns a patch that adds the access log to the network filter whose configuration has the
+// given message type. The log matches on the results that the RBAC filter stores in the dynamic metadata under
+// its own name, rbacFilter.
 func auditLogPatch(filter, message, rbacFilter, line string) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
 	type object = map[string]any
 	var rejections []any
@@ -57,7 +60,7 @@ func auditLogPatch(filter, message, rbacFilter, line string) *networking.EnvoyFi
 			},
 		}},
 	}
-	if filter == "tcp_proxy" { // By default a connection is logged when it ends, which a pooled connection may never do.
+	if filter == "tcp_proxy" { // By default a connection is logged when it closes, but a pooled connection may never close.
 		fields["access_log_options"] = object{"access_log_flush_interval": "30s"}
 	}
 	return inboundPatch(filter, message, fields)
@@ -68,7 +71,7 @@ func inboundPatch(filter, message string, fields map[string]any) *networking.Env
 	fields["@type"] = "type.googleapis.com/envoy.extensions.filters.network." + filter + ".v3." + message
 	value, err := structpb.NewStruct(map[string]any{"typed_config": fields})
 	if err != nil {
-		panic(err) // it takes all these types
+		panic(err) // unreachable: structpb supports all these types
 	}
 	chain := &networking.EnvoyFilter_ListenerMatch_FilterChainMatch{Filter: &networking.EnvoyFilter_ListenerMatch_FilterMatch{Name: "envoy.filters.network." + filter}}
 	return &networking.EnvoyFilter_EnvoyConfigObjectPatch{

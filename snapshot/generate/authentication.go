@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addPeerAuthentication adds the policy that says whether the pods require mutual TLS.
+// addPeerAuthentication adds the policy that sets whether the pods require mutual TLS.
 func addPeerAuthentication(in *plan.Inbound, out output) {
 	permissive := &security.PeerAuthentication_MutualTLS{Mode: security.PeerAuthentication_MutualTLS_PERMISSIVE}
 	spec := &security.PeerAuthentication{Selector: workloadSelector(in.Pods.Labels), Mtls: permissive}
@@ -25,9 +25,9 @@ func addPeerAuthentication(in *plan.Inbound, out output) {
 	out.add(resource.PeerAuthentication, in.Pods.Namespace, roleMain, spec, in.MutualTLS.Origins...)
 }
 
-// addRequestAuthentication adds the policy that says whose end-user tokens the pods
-// accept. It refuses a call with any other token. A call without a token passes: only
-// AuthorizationPolicies require one.
+// addRequestAuthentication adds the policy that lists the issuers whose end-user tokens the pods accept. The
+// policy refuses calls with any other token. It allows calls without a token, because only an
+// AuthorizationPolicy can require one.
 func addRequestAuthentication(in *plan.Inbound, out output) {
 	if len(in.Access.JWT) > 0 {
 		spec := &security.RequestAuthentication{Selector: workloadSelector(in.Pods.Labels), JwtRules: jwtRules(in.Access.JWT)}

@@ -12,15 +12,15 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// SidecarPolicies returns the authentication and authorization policies of the plan that
-// [plan.SidecarAccess] returns.
+// SidecarPolicies returns the authentication and authorization policies for u, which is a result of
+// [plan.SidecarAccess].
 func SidecarPolicies(u *plan.Unit) []resource.Config {
 	out := newOutput(u)
 	addInbound(u.Inbound, out)
 	return out.configs
 }
 
-// addAuthorizationPolicies adds the policies that say who may call the pods.
+// addAuthorizationPolicies adds the policies that control who may call the pods.
 func addAuthorizationPolicies(in *plan.Inbound, out output) {
 	if in.HasZtunnel {
 		addZtunnelPolicies(in, out)
@@ -36,8 +36,9 @@ func addAuthorizationPolicies(in *plan.Inbound, out output) {
 	}
 }
 
-// addZtunnelPolicies merges the policies of the pods into one ALLOW and one DENY policy with constant names. ztunnel
-// rechecks an open connection only against the policies that existed when the connection began, and admits it if none of these is left.
+// addZtunnelPolicies merges the pods' policies into one ALLOW and one DENY policy with stable names. ztunnel
+// rechecks an open connection only against the policies that existed when the connection was opened, and allows
+// it if none of those policies remain.
 func addZtunnelPolicies(in *plan.Inbound, out output) {
 	if len(in.Access.Policies) == 0 {
 		return
@@ -81,8 +82,8 @@ func policyName(policy *plan.Policy) string {
 	return naming.Object(policy.Owner, role)
 }
 
-// authorizationPolicy returns a policy without a selector or targets, for a cluster in a trust
-// domain. It has one rule for each pair of a source and a scope.
+// authorizationPolicy returns a policy, without a selector or targets, for a cluster in trustDomain. The policy
+// has one rule for each combination of source and scope.
 func authorizationPolicy(policy *plan.Policy, trustDomain string) *security.AuthorizationPolicy {
 	spec := &security.AuthorizationPolicy{}
 	if policy.Action == intent.Deny {
@@ -124,7 +125,7 @@ func authorizationRule(s source, except []plan.Identity, scope *plan.Scope) *sec
 	return rule
 }
 
-// A source is one way in which Istio recognizes callers. All its fields must match.
+// A source is one way for Istio to identify callers. A caller must match all its fields.
 type source struct {
 	isEverybody               bool
 	principals, notPrincipals []string
@@ -133,7 +134,7 @@ type source struct {
 	when                      []intent.Condition
 }
 
-// sources returns the ways to recognize callers on a cluster in a trust domain.
+// sources returns the sources that identify callers on a cluster in trustDomain.
 func sources(callers *plan.Callers, trustDomain string) (out []source) {
 	if callers.IsEverybody {
 		return []source{{isEverybody: true}}
@@ -152,8 +153,8 @@ func sources(callers *plan.Callers, trustDomain string) (out []source) {
 	if len(exact) > 0 {
 		out = append(out, source{principals: principals(exact)})
 	}
-	// A principal has only one wildcard, so a condition matches the beginning of the identity.
-	// The exclusions may contain this cluster, whose own callers are among the exact ones.
+	// A principal can contain only one wildcard, so a separate condition matches the identity's prefix. The
+	// exclusions may include this cluster, because its own callers are already listed as exact identities.
 	for _, pattern := range callers.Patterns {
 		if len(patterns) > 0 {
 			prefix := intent.Condition{Key: "source.principal", Values: []string{pattern.Prefix + "*"}}
@@ -173,8 +174,8 @@ func sources(callers *plan.Callers, trustDomain string) (out []source) {
 	return out
 }
 
-// principals writes identities as Istio matches them. [plan.AnyAccount] is at the end of a
-// principal, where it is a wildcard.
+// principals formats identities as Istio principals. [plan.AnyAccount] appears at the end of a principal, where
+// it acts as a wildcard.
 func principals(identities []plan.Identity) []string {
 	var out []string
 	for _, id := range identities {
@@ -186,16 +187,15 @@ func principals(identities []plan.Identity) []string {
 	return out
 }
 
-// localTrustDomain is Istio's default trust domain. In a principal it stands for the
-// trust domain of the istiod that reads it, whatever that is.
+// localTrustDomain is Istio's default trust domain. In a principal, it is an alias for the trust domain of
+// whichever istiod reads the policy.
 const localTrustDomain = intent.IstioTrustDomain
 
-// localTrustDomainSource recognizes a client in trust domain
-// cluster.local for a server in another trust domain. There, a full principal would
-// mean the server's own trust domain: it would refuse the client, and accept a
-// workload of the same name next to the server. Istio does not replace the name in a
-// pattern that covers only a part of the identity. So the beginning and the end of
-// the identity are matched separately, and both must match.
+// localTrustDomainSource returns a source that identifies clients in the trust domain cluster.local to a server
+// in a different trust domain. On that server, a full principal would refer to the server's own trust domain,
+// so it would refuse the client and allow a workload with the same name in the server's domain. Istio does not
+// substitute the trust domain in a pattern that covers only part of the identity, so the source matches the
+// identity's prefix and suffix separately and requires both.
 func localTrustDomainSource(identities []plan.Identity) source {
 	s := source{when: []intent.Condition{{Key: "source.principal", Values: []string{localTrustDomain + "/*"}}}}
 	for _, id := range identities {
@@ -209,8 +209,8 @@ func localTrustDomainSource(identities []plan.Identity) source {
 	return s
 }
 
-// addressSource compares CIDRs with the address of the connection (ipBlocks), not with
-// X-Forwarded-For (remoteIpBlocks), which a caller can forge and TCP does not have.
+// addressSource returns a source that matches CIDRs against the connection's address (ipBlocks). It does not
+// use X-Forwarded-For (remoteIpBlocks), which callers can forge and which does not exist for TCP.
 func addressSource(a *plan.Addresses) source {
 	s := source{cidrs: a.CIDRs, notNamespaces: a.ExceptNamespaces}
 	switch { // the principal * matches every caller that has an identity
@@ -225,7 +225,7 @@ func addressSource(a *plan.Addresses) source {
 	return s
 }
 
-// gatewaySNIs returns patterns for the SNI of calls to some hosts, such as outbound_.8080_._.HOST.
+// gatewaySNIs returns patterns that match the SNI of calls to hosts, such as outbound_.8080_._.HOST.
 func gatewaySNIs(hosts []string) (patterns []string) {
 	for _, host := range hosts {
 		patterns = append(patterns, "*_."+host)

@@ -20,7 +20,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// Objects of the fleet that TestDeletions changes.
+// Paths of the objects that TestDeletions changes.
 const (
 	bank    = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/bank"
 	branch  = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/branch"
@@ -29,18 +29,18 @@ const (
 	clerk   = ledger + "/clients/clerk"
 	auditor = ledger + "/clients/auditor"
 	office  = ledger + "/clients/office"
-	vault   = ledger + "-vault" // describes the same service
+	vault   = ledger + "-vault" // describes the same Kubernetes Service as ledger
 )
 
-// A write returns an operation for the current content of a store.
+// A write builds an operation from a store's current content.
 type write func(*testing.T, *fleettest.MemoryStore) intent.Op
 
-// TestDeletions checks for every deletion, and for every list of the intent language that
-// can become empty, that nobody may call a service who could not before. A write that
-// would admit more callers is refused, or needs confirmation. The few exceptions are marked as wider.
+// TestDeletions checks that deleting an object, or emptying any list in an intent, does not allow new callers.
+// A write that would allow more callers must be rejected or require confirmation. The few exceptions are marked
+// with the constant wider.
 func TestDeletions(t *testing.T) {
 	const (
-		narrower = "" // it is accepted, and admits no new caller
+		narrower = "" // the write is accepted and allows no new callers
 		wider    = "it admits new callers"
 		guarded  = "it needs confirmation"
 	)
@@ -83,8 +83,8 @@ func TestDeletions(t *testing.T) {
 	same := func(*intent.ServiceSpec) {}
 	for _, c := range []struct {
 		name  string
-		steps []write // one write each
-		want  string  // or a part of the error message
+		steps []write // each step is a separate write
+		want  string  // one of the constants above, or a substring of the error message
 	}{
 		{"a client", remove(teller), narrower},
 		{"the last client", remove(teller, clerk, auditor, office), narrower},
@@ -125,13 +125,13 @@ func TestDeletions(t *testing.T) {
 		{"the placement of a client's app", one(group(func(s *intent.GroupSpec) { s.Placements = s.Placements[:1] })), narrower},
 		{"all placements: the service runs nowhere", one(group(func(s *intent.GroupSpec) { s.Placements = nil })), wider},
 		{"the service account of a client's app", one(group(func(s *intent.GroupSpec) { s.ServiceAccounts = nil })), guarded},
-		{"the client's group", remove(branch), "has an app of this group as its client"},
+		{"the client's group", remove(branch), "refers to an app in this group"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := bankFleet(t)
 			before := admittedCalls(t, m.State())
 			var err error
-			var losses []string // of the last step
+			var losses []string // the losses that the last step causes
 			for _, step := range c.steps {
 				op, old := step(t, m), m.State()
 				if op.Object != nil {
@@ -167,10 +167,10 @@ func TestDeletions(t *testing.T) {
 	}
 }
 
-// TestOwnTrustDomain gives other trust domains to the cluster of each golden case that has only one. Its
-// objects stay the same, except those for ztunnel, which would take cluster.local literally.
+// TestOwnTrustDomain changes the trust domain in each single-cluster golden case. The cluster's objects must
+// stay the same, except for ztunnel's objects, because ztunnel interprets cluster.local literally.
 func TestOwnTrustDomain(t *testing.T) {
-	cases, _ := filepath.Glob("testdata/*/in.yaml") // TestGolden fails without any
+	cases, _ := filepath.Glob("testdata/*/in.yaml") // TestGolden fails if there are no cases
 	withAlias, withName := 0, 0
 	for _, in := range cases {
 		st := fleettest.ReadFleet(t, in)
@@ -194,7 +194,7 @@ func TestOwnTrustDomain(t *testing.T) {
 		}
 		withAlias += strings.Count(one, "cluster.local/ns/")
 		if st.Len(intent.KindExternalService)+st.Len(intent.KindIstioResource) > 0 {
-			continue // ztunnel does not enforce the policies of gateways, and raw policies stay as they are
+			continue // ztunnel does not enforce gateway policies, and IstioResource policies are not rewritten
 		}
 		mixed := manifests("one.example", intent.Mixed, true)
 		if withName += strings.Count(mixed, "one.example/ns/"); strings.Contains(mixed, "cluster.local/ns/") {
@@ -206,9 +206,9 @@ func TestOwnTrustDomain(t *testing.T) {
 	}
 }
 
-// bankFleet returns a fleet with a service whose clients are recognized in different ways:
-// tellers by their service account, clerks by their namespace, auditors by namespaces and
-// addresses, an office by addresses, and external callers by a token.
+// bankFleet returns a fleet with a service whose clients are identified in different ways: tellers by service
+// account, clerks by namespace, auditors by namespaces and addresses, an office by addresses, and external
+// callers by a token.
 func bankFleet(t *testing.T) *fleettest.MemoryStore {
 	t.Helper()
 	m := fleettest.NewMemoryStore()
@@ -260,8 +260,8 @@ func bankFleet(t *testing.T) *fleettest.MemoryStore {
 // call is a request to the ledger, as its proxy sees it.
 type call struct{ domain, namespace, account, address, token, method, path string }
 
-// admittedCalls lists the calls that the policies of the ledger's cluster admit. It tries
-// every combination of callers, tokens and requests.
+// admittedCalls lists the calls that the policies in the ledger's cluster allow. It tries every combination of
+// caller, token and request.
 func admittedCalls(t *testing.T, st *state.State) []string {
 	t.Helper()
 	resources, _ := clusterObjects(st, st.Get(fleettest.ClusterPath(0)))
@@ -290,8 +290,8 @@ func admittedCalls(t *testing.T, st *state.State) []string {
 	return out
 }
 
-// admits decides about a call as Istio does: no DENY policy may match it, and if there are
-// ALLOW policies, one must.
+// admits reports whether policies allow c, using Istio's rules: no DENY policy may match, and if there are any
+// ALLOW policies, at least one must match.
 func admits(t *testing.T, policies []*security.AuthorizationPolicy, c call) bool {
 	allowed, limited := false, false
 	for _, p := range policies {
@@ -319,15 +319,15 @@ func (c call) matches(t *testing.T, r *security.Rule) bool {
 	return from && to && !slices.ContainsFunc(r.When, func(w *security.Condition) bool { return !c.meets(t, w) })
 }
 
-// meets reports whether a call meets a condition. Calls have each header and claim that a
-// condition asks for.
+// meets reports whether c satisfies the condition w. The call is assumed to carry every header and claim that a
+// condition requires.
 func (c call) meets(t *testing.T, w *security.Condition) bool {
 	switch {
 	case w.Key == "source.principal":
 		return oneOf(w.Values, c.principal())
-	case w.Key == "remote.ip": // the gateway's calls are from callers at its address
+	case w.Key == "remote.ip": // for calls through the gateway, the original caller is assumed to have the gateway's address
 		return slices.ContainsFunc(w.Values, func(block string) bool { return netip.MustParsePrefix(block).Contains(netip.MustParseAddr(c.address)) })
-	case w.Key == "connection.sni": // of a call inside the cluster
+	case w.Key == "connection.sni": // the calls originate inside the cluster
 		return len(w.Values) == 0
 	case strings.HasPrefix(w.Key, "request."):
 		return strings.HasPrefix(c.token, "staff/")
@@ -336,7 +336,8 @@ func (c call) meets(t *testing.T, w *security.Condition) bool {
 	return false
 }
 
-// atLedger replaces cluster.local in principals, as the istiod of the ledger's cluster does.
+// atLedger replaces cluster.local in principals with the ledger cluster's trust domain, as that cluster's
+// istiod does.
 func atLedger(principals []string) (out []string) {
 	for _, p := range principals {
 		out = append(out, strings.Replace(p, "cluster.local/ns/", "one.example/ns/", 1))
@@ -346,8 +347,7 @@ func atLedger(principals []string) (out []string) {
 
 func (c call) principal() string { return c.domain + "/ns/" + c.namespace + "/sa/" + c.account }
 
-// oneOf reports whether a value matches one of Istio's patterns. Without patterns, every
-// value matches.
+// oneOf reports whether value matches any of the Istio patterns. If patterns is empty, every value matches.
 func oneOf(patterns []string, value string) bool {
 	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(p string) bool {
 		prefix, isPrefix := strings.CutSuffix(p, "*")

@@ -19,8 +19,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// checkClasses checks that a class has all that generators read of a cluster. Few clusters of a fleet are
-// alike, so it gives each a twin, and each record the fields of another one, one at a time.
+// checkClasses checks that a cluster class captures every cluster field that the generators read. Few clusters
+// in a test fleet share a class, so it adds a twin for each cluster, and also copies fields between cluster
+// records, one field at a time.
 func checkClasses(t testing.TB, st *state.State) {
 	t.Helper()
 	st = withTwins(t, st)
@@ -29,7 +30,7 @@ func checkClasses(t testing.TB, st *state.State) {
 	checkClassesOf(t, st, plan.AccessPart)
 }
 
-// checkParts checks that each object and each problem of a unit is in exactly one of its parts.
+// checkParts checks that each of a unit's objects and problems belongs to exactly one of the unit's parts.
 func checkParts(t testing.TB, st *state.State) {
 	t.Helper()
 	for cluster := range st.List(intent.KindCluster, "") {
@@ -90,8 +91,8 @@ func checkClassesOf(t testing.TB, st *state.State, parts plan.Parts) {
 
 const twinSuffix = "-twin"
 
-// withTwins adds a cluster for each that has the same apps, but its own name, network and addresses, and
-// its own trust domain unless that is the default. A twin lacks the apps that would conflict there.
+// withTwins adds a twin for each cluster. A twin runs the same apps, except those that would conflict there. It
+// has its own name, network and addresses, and its own trust domain unless the original uses the default.
 func withTwins(t testing.TB, st *state.State) *state.State {
 	for i, cluster := range slices.Collect(st.List(intent.KindCluster, "")) {
 		spec := fleettest.CopySpec(cluster.Path, cluster.ClusterSpec())
@@ -123,7 +124,8 @@ func withTwins(t testing.TB, st *state.State) *state.State {
 	return st
 }
 
-// TestShopsShareClasses checks that two shops share all units, and rightly so.
+// TestShopsShareClasses checks that two shops are in the same cluster class for every unit, and that this
+// classification is correct.
 func TestShopsShareClasses(t *testing.T) {
 	for _, chain := range []fleettest.Chain{{Shops: 2}, {Shops: 2, HasGateways: true, HasTrustDomains: true}} {
 		st := fleettest.Shops(t, chain).State()
@@ -137,7 +139,8 @@ func TestShopsShareClasses(t *testing.T) {
 	}
 }
 
-// crossedRecords returns a record, and a copy for each field in which another one differs, with that value.
+// crossedRecords returns the record cluster, plus one copy for each field in which other differs. Each copy has
+// other's value for that field.
 func crossedRecords(cluster, other *intent.Object) []*intent.Object {
 	records := []*intent.Object{cluster}
 	for field, value := range reflect.ValueOf(other.Spec).Elem().Fields() {

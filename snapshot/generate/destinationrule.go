@@ -19,29 +19,28 @@ import (
 )
 
 const (
-	// defaultConsecutiveErrors is how many error responses in a row eject an endpoint.
+	// defaultConsecutiveErrors is the number of consecutive error responses after which an endpoint is ejected.
 	defaultConsecutiveErrors = 5
 
-	// failoverConnectFailures is how many failed connections in a row eject an
-	// endpoint. Istio tries a call three times, so the call that finds
-	// the endpoint dead still succeeds.
+	// failoverConnectFailures is the number of consecutive connection failures after which an endpoint is
+	// ejected. Istio attempts a call three times, so the call that discovers the dead endpoint still succeeds.
 	failoverConnectFailures = 2
 
-	// failoverConnectTimeout is long enough for a TLS handshake across the world after a lost SYN.
+	// failoverConnectTimeout is long enough for an intercontinental TLS handshake after one lost SYN.
 	failoverConnectTimeout = 2 * time.Second
 
-	// maxConnectionAge makes HTTP callers reconnect. A gateway assigns each connection to one pod, and keeps it there
-	// even if the pod is no longer ready. A new connection costs about 12 kB.
+	// maxConnectionAge forces HTTP callers to reconnect periodically. A gateway pins each connection to one
+	// pod, even after the pod is no longer ready. A new connection costs about 12 kB.
 	maxConnectionAge = 30 * time.Second
-	// defaultConnectTimeout is Istio's.
+	// defaultConnectTimeout is Istio's default connect timeout.
 	defaultConnectTimeout = 10 * time.Second
 	// DefaultIdleTimeout is the time after which Envoy closes an idle connection.
 	DefaultIdleTimeout = time.Hour
 )
 
-// addDestinationRules adds the rules that say how callers connect: one for the service's
-// Kubernetes name where the service runs, and one for the global name in every namespace
-// that has an entry for the global name.
+// addDestinationRules adds the rules that configure how callers connect. There is one rule for the service's
+// Kubernetes name if the service runs on this cluster, and one rule for the global name in each namespace that
+// has an entry for that name.
 func addDestinationRules(s *plan.Service, out output) {
 	if s.IsLocal {
 		addRule(s, s.Namespace, roleService, serviceRule(s), nil, out)
@@ -59,7 +58,7 @@ func addDestinationRules(s *plan.Service, out output) {
 	addEntryRules(s, slices.Concat(s.Entries, s.IngressEntries, s.MemberEntries, s.GatewayEntries), out)
 }
 
-// addEntryRules adds the rules for the hosts of some entries.
+// addEntryRules adds a DestinationRule for each entry's host.
 func addEntryRules(s *plan.Service, entries []plan.Entry, out output) {
 	for _, e := range entries {
 		spec := &networking.DestinationRule{Host: e.Host, TrafficPolicy: entryTrafficPolicy(s, &e, intent.OtherClusters), Subsets: entrySubsets(s, &e), ExportTo: []string{"."}}
@@ -67,7 +66,8 @@ func addEntryRules(s *plan.Service, entries []plan.Entry, out output) {
 	}
 }
 
-// addRule adds a rule. Its subsets come from the routing rules.
+// addRule adds a DestinationRule. If it has subsets, the routing rules that define them are added to its
+// origins.
 func addRule(s *plan.Service, namespace string, role naming.Role, spec *networking.DestinationRule, origins []intent.Path, out output) {
 	if len(spec.Subsets) > 0 {
 		origins = slices.Concat(origins, s.RoutingRules)
@@ -95,18 +95,23 @@ func subsetLabels(subset plan.Subset) map[string]string {
 	return subset.Labels
 }
 
-// serviceRule returns the rule for the Kubernetes name. The east-west gateway makes a filter chain of each subset.
+// serviceRule returns the rule for the service's Kubernetes name. The east-west gateway creates a filter chain
+// for each of its subsets.
 func serviceRule(s *plan.Service) *networking.DestinationRule {
 	policy := podPolicy(s, s.HasServiceInAggregate())
-	// Policies for addresses refuse Istio's default server name, because the east-west gateway accepts it too.
+	// Policies that allow callers by address refuse Istio's default server name, because the east-west gateway
+	// also accepts that name.
 	if s.AdmitsAddresses && s.TLSMode == intent.TLSMutual {
 		policy.Tls.Sni = s.KubernetesHost
 	}
-	// The gateway reads the TCP idle timeout of the whole host. It can't see requests, so it would cut off slow responses.
-	if pool := policy.ConnectionPool; s.EastWestGateway != nil && s.IsHTTP && s.IdleTimeout != "" && pool.Tcp.IdleTimeout.AsDuration() < DefaultIdleTimeout {
+	// The gateway also applies the host's TCP idle timeout. It can't see individual requests, so it would cut
+	// off slow responses.
+	isHTTPBehindGateway := s.EastWestGateway != nil && s.IsHTTP
+	if pool := policy.ConnectionPool; isHTTPBehindGateway && s.IdleTimeout != "" && pool.Tcp.IdleTimeout.AsDuration() < DefaultIdleTimeout {
 		httpSettings(pool).IdleTimeout, pool.Tcp.IdleTimeout = pool.Tcp.IdleTimeout, nil
 	}
-	// An audit must not break calls to pods that have no sidecar yet, so Istio's auto mTLS keeps deciding for each pod.
+	// Audit mode must not break calls to pods that have no sidecar yet, so let Istio's auto mTLS decide for
+	// each pod.
 	if s.IsAudited && s.TLSMode == intent.TLSMutual {
 		policy.Tls = nil
 	}
@@ -132,7 +137,8 @@ func mutualTLSPolicy() *networking.TrafficPolicy {
 	return &networking.TrafficPolicy{Tls: &networking.ClientTLSSettings{Mode: networking.ClientTLSSettings_ISTIO_MUTUAL}}
 }
 
-// resetPolicy returns the policy that gives a subset mutual TLS and Istio's defaults, whatever its host's policy says.
+// resetPolicy returns a subset policy that enables mutual TLS and overrides the host's inherited policy with
+// Istio's defaults.
 func resetPolicy(inherited *networking.TrafficPolicy) *networking.TrafficPolicy {
 	policy := mutualTLSPolicy()
 	if inherited.ConnectionPool != nil {
@@ -148,7 +154,7 @@ func resetPolicy(inherited *networking.TrafficPolicy) *networking.TrafficPolicy 
 	return policy
 }
 
-// podRule returns the rule for another host of the pods on this cluster.
+// podRule returns the rule for an additional host name that leads to the service's pods on this cluster.
 func podRule(s *plan.Service, host string) *networking.DestinationRule {
 	return &networking.DestinationRule{Host: host, TrafficPolicy: podPolicy(s, false)}
 }
@@ -169,13 +175,13 @@ func podPolicy(s *plan.Service, failsOver bool) *networking.TrafficPolicy {
 	}
 	if failsOver {
 		detectFailures(policy)
-		setLocality(policy, false) // with outlier detection, Istio would prefer the pods in the caller's zone
+		setLocality(policy, false) // with outlier detection, Istio would otherwise prefer pods in the caller's zone
 	}
 	passThroughTLS(s, policy)
 	return policy
 }
 
-// clientTLSMode returns the TLS mode for a mode of [intent.Management].
+// clientTLSMode converts a TLS mode from [intent.Management] to Istio's client TLS mode.
 func clientTLSMode(mode string) networking.ClientTLSSettings_TLSmode {
 	switch mode {
 	case intent.TLSSimple:
@@ -186,7 +192,8 @@ func clientTLSMode(mode string) networking.ClientTLSSettings_TLSmode {
 	return networking.ClientTLSSettings_ISTIO_MUTUAL
 }
 
-// entryTrafficPolicy returns the traffic policy of an entry's host. Callers ask gateways for gatewaySubset.
+// entryTrafficPolicy returns the traffic policy for an entry's host. gatewaySubset is the subset that callers
+// request from remote gateways in the SNI.
 func entryTrafficPolicy(s *plan.Service, e *plan.Entry, gatewaySubset string) *networking.TrafficPolicy {
 	if e.IsMember {
 		own := *s
@@ -195,8 +202,8 @@ func entryTrafficPolicy(s *plan.Service, e *plan.Entry, gatewaySubset string) *n
 	}
 	mode := clientTLSMode(e.TLSMode)
 	if e.IsForGateway {
-		// Callers have the limits and the outlier detection, not the gateway. It sees no calls, so
-		// a short idle timeout would cut off slow answers.
+		// Limits and outlier detection are applied by callers, not by the gateway. The gateway can't see
+		// individual calls, so a short idle timeout would cut off slow responses.
 		policy := &networking.TrafficPolicy{Tls: &networking.ClientTLSSettings{Mode: mode}}
 		if idle := protoDuration(s.IdleTimeout); idle.AsDuration() > DefaultIdleTimeout {
 			tcpSettings(policy).IdleTimeout = idle
@@ -232,8 +239,8 @@ func entryTrafficPolicy(s *plan.Service, e *plan.Entry, gatewaySubset string) *n
 	return policy
 }
 
-// setPortTLS gives a port other TLS settings. Port settings replace the whole policy, so the
-// rest of it is repeated there.
+// setPortTLS overrides the TLS settings for one port. Port-level settings replace the whole policy, so it
+// copies the rest of the policy into them.
 func setPortTLS(policy *networking.TrafficPolicy, port intent.ServicePort, tls *networking.ClientTLSSettings) *networking.TrafficPolicy_PortTrafficPolicy {
 	settings := &networking.TrafficPolicy_PortTrafficPolicy{
 		Port: &networking.PortSelector{Number: uint32(port.Port)}, Tls: tls,
@@ -243,8 +250,8 @@ func setPortTLS(policy *networking.TrafficPolicy, port intent.ServicePort, tls *
 	return settings
 }
 
-// passThroughTLS turns off TLS of the proxies on ports where the apps themselves use TLS:
-// it would wrap one TLS connection in another.
+// passThroughTLS disables proxy TLS on ports where the apps use TLS themselves, to avoid wrapping one TLS
+// connection in another.
 func passThroughTLS(s *plan.Service, policy *networking.TrafficPolicy) {
 	none := &networking.ClientTLSSettings{Mode: networking.ClientTLSSettings_DISABLE}
 	switch {
@@ -261,11 +268,11 @@ func passThroughTLS(s *plan.Service, policy *networking.TrafficPolicy) {
 	}
 }
 
-// detectFailures makes proxies leave an endpoint that fails, also if its link only drops packets.
-// Keepalive and [userTimeoutPatch] end the connections that are open.
+// detectFailures makes proxies eject a failing endpoint, even if its network link silently drops packets.
+// Keepalive and [userTimeoutPatch] close the connections that are already open.
 //
-// Every gateway of a cluster may be ejected: Envoy's default limit of 10 % would keep the only one
-// forever. If all endpoints are ejected, proxies use all, so that an ejection never causes an outage.
+// All of a cluster's gateways may be ejected, because Envoy's default limit of 10% would never eject a sole
+// gateway. If all endpoints are ejected, proxies use all of them, so an ejection never causes an outage.
 func detectFailures(policy *networking.TrafficPolicy) {
 	if tcp := tcpSettings(policy); tcp.ConnectTimeout == nil {
 		tcp.ConnectTimeout = durationpb.New(failoverConnectTimeout)
@@ -278,7 +285,7 @@ func detectFailures(policy *networking.TrafficPolicy) {
 	d.SplitExternalLocalOriginErrors, d.ConsecutiveLocalOriginFailures = true, wrapperspb.UInt32(failoverConnectFailures)
 }
 
-// setLocality says whether proxies prefer the nearest endpoints.
+// setLocality sets whether proxies prefer the nearest endpoints.
 func setLocality(policy *networking.TrafficPolicy, isOrdered bool, failover ...routing.Failover) {
 	setting := &networking.LocalityLoadBalancerSetting{Enabled: wrapperspb.Bool(isOrdered)}
 	for _, f := range failover {
@@ -290,12 +297,13 @@ func setLocality(policy *networking.TrafficPolicy, isOrdered bool, failover ...r
 	policy.LoadBalancer.LocalityLbSetting = setting
 }
 
-// trafficPolicy returns a policy with a TLS mode, a keepalive that may be nil, and the intent's
-// circuit breaking and idle timeout.
+// trafficPolicy returns a policy with the given TLS mode and keepalive settings (k may be nil), and the
+// intent's circuit breaking and idle timeout.
 func trafficPolicy(s *plan.Service, mode networking.ClientTLSSettings_TLSmode, k *plan.Keepalive, endpointsArePods bool) *networking.TrafficPolicy {
 	policy := &networking.TrafficPolicy{Tls: &networking.ClientTLSSettings{Mode: mode}}
 	if mode == networking.ClientTLSSettings_SIMPLE {
-		// Without them Istio expects a SPIFFE identity for the global name, and accepts any name on a TCP port.
+		// Without these names, Istio expects a SPIFFE identity for the global name, and accepts any name on a
+		// TCP port.
 		policy.Tls.SubjectAltNames = sorted.Unique([]string{s.Host, s.KubernetesHost})
 	}
 	if s.CircuitBreaking != nil {
@@ -313,7 +321,7 @@ func trafficPolicy(s *plan.Service, mode networking.ClientTLSSettings_TLSmode, k
 	return policy
 }
 
-// tcpSettings returns the TCP settings of a policy, and adds them if it has none.
+// tcpSettings returns the policy's TCP settings, creating them if necessary.
 func tcpSettings(policy *networking.TrafficPolicy) *networking.ConnectionPoolSettings_TCPSettings {
 	if policy.ConnectionPool == nil {
 		policy.ConnectionPool = &networking.ConnectionPoolSettings{}
@@ -324,7 +332,7 @@ func tcpSettings(policy *networking.TrafficPolicy) *networking.ConnectionPoolSet
 	return policy.ConnectionPool.Tcp
 }
 
-// httpSettings returns the HTTP settings of a pool, and adds them if it has none.
+// httpSettings returns the pool's HTTP settings, creating them if necessary.
 func httpSettings(pool *networking.ConnectionPoolSettings) *networking.ConnectionPoolSettings_HTTPSettings {
 	if pool.Http == nil {
 		pool.Http = &networking.ConnectionPoolSettings_HTTPSettings{}
@@ -343,7 +351,7 @@ func loadBalancerSettings(lb *routing.LoadBalancing) *networking.LoadBalancerSet
 		out.LbPolicy = &networking.LoadBalancerSettings_ConsistentHash{ConsistentHash: consistentHash(lb.ConsistentHash)}
 	}
 	if lb.WarmupSeconds > 0 {
-		// Every supported release reads this field. Releases before 1.25 don't know
+		// Every supported release reads this field. Releases before 1.25 don't support
 		// its successor.
 		//nolint:staticcheck // Older releases have only the deprecated field.
 		out.WarmupDurationSecs = durationpb.New(time.Duration(lb.WarmupSeconds) * time.Second)
@@ -373,8 +381,8 @@ func consistentHash(h *routing.ConsistentHash) *networking.LoadBalancerSettings_
 	return out
 }
 
-// cookieTTL returns how long a cookie lives. Envoy makes a session cookie for 0,
-// and no cookie when the field is not set.
+// cookieTTL returns the cookie's lifetime, or 0 if ttl is empty. Envoy creates a session cookie if the field is
+// 0, and no cookie at all if it is unset.
 func cookieTTL(ttl string) *durationpb.Duration {
 	if ttl == "" {
 		return durationpb.New(0)
@@ -389,7 +397,8 @@ func connectionPool(c *routing.CircuitBreaking, http bool) *networking.Connectio
 			MaxConnections: int32(c.MaxConnections), ConnectTimeout: protoDuration(c.ConnectTimeout),
 		}
 	}
-	if http && (c.HTTP1MaxPendingRequests > 0 || c.HTTP2MaxRequests > 0 || c.MaxRequestsPerConnection > 0) {
+	hasHTTPLimits := c.HTTP1MaxPendingRequests > 0 || c.HTTP2MaxRequests > 0 || c.MaxRequestsPerConnection > 0
+	if http && hasHTTPLimits {
 		out.Http = &networking.ConnectionPoolSettings_HTTPSettings{
 			Http1MaxPendingRequests:  int32(c.HTTP1MaxPendingRequests),
 			Http2MaxRequests:         int32(c.HTTP2MaxRequests),
@@ -397,16 +406,16 @@ func connectionPool(c *routing.CircuitBreaking, http bool) *networking.Connectio
 		}
 	}
 	if out.Tcp == nil && out.Http == nil {
-		return nil // Istio refuses an empty one
+		return nil // Istio rejects an empty connection pool
 	}
 	return out
 }
 
-// outlierDetection ejects endpoints that keep failing. A pod is ejected for any
-// 5xx. Any other endpoint, a gateway or a Service address, stands for all
-// instances of a cluster. The application's own 500s say nothing about that
-// cluster, so only gateway errors eject the endpoint: 502, 503, 504 and failed
-// connections. An intent that sets consecutive5xxErrors gets exactly that.
+// outlierDetection returns settings that eject endpoints that fail repeatedly. For a pod, any 5xx response
+// counts as a failure. Any other endpoint (a gateway or a Service address) represents all instances in a
+// cluster. The application's own 500 responses don't indicate that the cluster is unhealthy, so only gateway
+// errors count: 502, 503, 504 and connection failures. If the intent sets consecutive5xxErrors, that setting is
+// used instead.
 func outlierDetection(c *routing.CircuitBreaking, endpointsArePods bool) *networking.OutlierDetection {
 	out := &networking.OutlierDetection{
 		Consecutive_5XxErrors: wrapperspb.UInt32(defaultConsecutiveErrors),
@@ -419,7 +428,7 @@ func outlierDetection(c *routing.CircuitBreaking, endpointsArePods bool) *networ
 		out.Consecutive_5XxErrors = wrapperspb.UInt32(uint32(*c.Consecutive5xxErrors))
 	case !endpointsArePods:
 		out.ConsecutiveGatewayErrors = wrapperspb.UInt32(defaultConsecutiveErrors)
-		out.Consecutive_5XxErrors = wrapperspb.UInt32(0) // left out, Envoy would count 5
+		out.Consecutive_5XxErrors = wrapperspb.UInt32(0) // if unset, Envoy would default to 5
 	}
 	return out
 }

@@ -8,12 +8,11 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addDNSEndpoint adds a DNSEndpoint, with which the cluster's external-dns publishes the
-// external name.
+// addDNSEndpoint adds a DNSEndpoint, which the cluster's external-dns uses to publish the external name.
 //
-// Each cluster on which the service runs publishes its own records. If several do so
-// in one zone, each record has a set identifier, so that the name resolves to all of
-// them. The zone's DNS provider must support such record sets.
+// Each cluster that runs the service publishes its own records. If several clusters publish to the same zone,
+// each record has a set identifier, so that the name resolves to all of those clusters. The zone's DNS provider
+// must support such record sets.
 func addDNSEndpoint(x *plan.Ingress, out output) {
 	var spec kubernetes.DNSEndpointSpec
 	for _, r := range x.DNSRecords {

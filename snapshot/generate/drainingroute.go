@@ -2,8 +2,8 @@ package generate
 
 import "github.com/meshwright/meshwright/snapshot/plan"
 
-// addRetainedInbound adds the policies of a service on a cluster that its app has left, and the routes of the
-// east-west gateway. They keep their names, so the cluster sees no change in them.
+// addRetainedInbound adds a service's policies and east-west gateway routes on a cluster where its app is no
+// longer placed. The objects keep their names, so they are unchanged from the cluster's point of view.
 func addRetainedInbound(in plan.RetainedInbound, out output) {
 	addInbound(in.Inbound, out.of(in.Source))
 	if s := in.Service; s != nil {

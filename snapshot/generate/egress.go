@@ -15,22 +15,20 @@ import (
 
 // How calls leave through the egress gateway:
 //
-// Each external service has an alias, which is a unique host name. Sidecars use it as the
-// server name of their mutual TLS to the gateway. It is the host of the external service's
-// Gateway and VirtualService, and of the ServiceEntry and DestinationRule with which
-// the gateway calls the service. istiod gives a gateway one Envoy cluster for each
-// host and port, and one filter chain for each server name. With the service's own
-// host name, two namespaces that call the same service would share them, and one
-// would use the client certificate of the other.
+// Each external service has an alias, which is a unique host name. Sidecars send the alias as the server name
+// in their mutual TLS connection to the gateway. The alias is also the host in the external service's Gateway
+// and VirtualService, and in the ServiceEntry and DestinationRule that the gateway uses to call the service.
+// The alias is needed because istiod gives a gateway one Envoy cluster per host and port, and one filter chain
+// per server name. If the service's own host name were used, two namespaces that call the same service would
+// share those, and one namespace would use the other's client certificate.
 //
-// Only the external service's app may use its alias. If the app has a label, only sidecars with that label
-// route calls to the alias. If its service account is known, the gateway refuses all other identities.
+// Only the external service's app may use the alias. If the app has a label, only sidecars with that label
+// route calls to the alias. If the app's service account is known, the gateway refuses all other identities.
 //
-// The mutual TLS connection carries whatever the app sends. The gateway parses HTTP,
-// and changes the alias back to the service's host. It passes on TCP, and TLS that
-// the app opens itself, as bytes.
+// The mutual TLS connection carries whatever the app sends. For HTTP, the gateway rewrites the alias back to
+// the service's host. It forwards TCP, and TLS that the app originates itself, as opaque bytes.
 
-// egressPort returns the port of the gateway's service for TLS.
+// egressPort returns the TLS port of the gateway's Service.
 func egressPort(g *intent.Gateway) uint32 {
 	if g.Ports == nil || g.Ports.HTTPS == 0 {
 		return 443
@@ -43,9 +41,9 @@ const egressDomain = "." + naming.EgressDomain
 
 func egressAlias(o *plan.Outbound) string { return naming.Object(o.Path, roleEgress) + egressDomain }
 
-// routeToGateway adds the rules by which the apps' sidecars open mutual TLS to the
-// gateway, which is the only endpoint of the ServiceEntry, and use the alias as the
-// host of HTTP calls. An external service with a label has a subset for its alias.
+// routeToGateway adds the rules that make the apps' sidecars open mutual TLS to the gateway and use the alias
+// as the host in HTTP calls. The gateway is the ServiceEntry's only endpoint. An external service with an app
+// label gets a subset for its alias.
 func routeToGateway(e *plan.ExternalService, out output) {
 	rule := &networking.DestinationRule{Host: e.Host, TrafficPolicy: &networking.TrafficPolicy{}, ExportTo: []string{"."}}
 	routes := &networking.VirtualService{Hosts: []string{e.Host}, ExportTo: []string{"."}}
@@ -58,7 +56,7 @@ func routeToGateway(e *plan.ExternalService, out output) {
 	}
 	for _, first := range e.Ports() { // for all other pods
 		port := first.Spec.Port
-		alias := "refused" + egressDomain // the gateway has no server of this name
+		alias := "refused" + egressDomain // the gateway has no server with this name
 		route := &networking.HTTPRoute{DirectResponse: &networking.HTTPDirectResponse{Status: 403}}
 		if o := e.ExternalServiceFor(port, ""); o != nil {
 			alias = egressAlias(o)
@@ -80,7 +78,7 @@ func gatewayTLS(alias string) *networking.ClientTLSSettings {
 	return &networking.ClientTLSSettings{Mode: networking.ClientTLSSettings_ISTIO_MUTUAL, Sni: alias}
 }
 
-// addAppRoute routes the calls of the pods with an external service's label.
+// addAppRoute adds a route for calls from the pods that have the external service's app label.
 func addAppRoute(routes *networking.VirtualService, o *plan.Outbound, to plan.Destination) {
 	port, labels := uint32(to.Port), plan.Labels(o.Spec.AppLabel)
 	destinations := []*networking.RouteDestination{{Destination: destination(to)}}
@@ -98,7 +96,7 @@ func addAppRoute(routes *networking.VirtualService, o *plan.Outbound, to plan.De
 	}
 }
 
-// egressRoute routes calls to a destination and changes their authority.
+// egressRoute returns a route that sends calls to the destination and rewrites their :authority header.
 func egressRoute(to plan.Destination, authority string) *networking.HTTPRoute {
 	return &networking.HTTPRoute{
 		Route:   []*networking.HTTPRouteDestination{{Destination: destination(to)}},
@@ -106,8 +104,8 @@ func egressRoute(to plan.Destination, authority string) *networking.HTTPRoute {
 	}
 }
 
-// routeFromGateway adds the objects by which the gateway accepts the calls of one
-// external service and passes them on to the service.
+// routeFromGateway adds the objects that make the gateway accept calls for one external service and forward
+// them to that service.
 func routeFromGateway(e *plan.ExternalService, out output) {
 	o := e.Own
 	add := func(id resource.TypeID, spec proto.Message) {
@@ -160,9 +158,9 @@ func authority(o *plan.Outbound) string {
 	return fmt.Sprintf("%s:%d", o.Spec.ExternalServiceName, o.Spec.TargetPort())
 }
 
-// restrictAlias returns a policy that refuses an alias to other apps. Any workload
-// that can open mutual TLS to the gateway could send the alias as server name, and
-// call with the credentials of this external service.
+// restrictAlias returns a policy that prevents other apps from using alias. Without it, any workload that can
+// open mutual TLS to the gateway could send the alias as its server name and call with this external service's
+// credentials.
 func restrictAlias(e *plan.ExternalService, alias string) *security.AuthorizationPolicy {
 	rule := &security.Rule{When: []*security.Condition{{Key: "connection.sni", Values: []string{alias}}}}
 	if len(e.GatewayCallers) > 0 {

@@ -13,9 +13,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addEndpointSlices adds the endpoints of a Service without pods, on a cluster that has
-// clients but not the service: the ingress gateways of the clusters where it runs.
-// Kubernetes requires a slice for each IP family.
+// addEndpointSlices adds the endpoints of a selectorless Service on a cluster that runs clients but not the
+// service itself. The endpoints are the ingress gateways of the clusters that run the service. Kubernetes
+// requires a separate slice for each IP family.
 func addEndpointSlices(s *plan.Service, out output) {
 	if s.IsLocal || len(s.Endpoints) == 0 || s.Endpoints[0].HasHostName() {
 		return
@@ -47,8 +47,7 @@ func addEndpointSlices(s *plan.Service, out output) {
 	}
 }
 
-// serverAddresses lists the addresses of all endpoints that have one IP family, each
-// once.
+// serverAddresses returns the distinct IPv4 addresses of all endpoints, or the IPv6 addresses if v4 is false.
 func serverAddresses(s *plan.Service, v4 bool) []string {
 	var out []string
 	for _, e := range s.Endpoints {

@@ -37,9 +37,9 @@ func addClusterFilters(s *plan.Service, out output) {
 	}
 }
 
-// userTimeoutPatch makes callers close a connection whose data is not acknowledged in time. Keepalive probes only a
-// connection without such data, so a call into a link that drops packets would wait for a quarter of an hour.
-// A DestinationRule has no field for this socket option.
+// userTimeoutPatch returns a patch that makes callers close a connection if sent data is not acknowledged in
+// time. Keepalive only probes connections that have no unacknowledged data, so a call over a link that drops
+// packets would otherwise hang for 15 minutes. A DestinationRule has no field for this socket option.
 func userTimeoutPatch(e *plan.Entry) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
 	option := map[string]any{
 		"description": "TCP_USER_TIMEOUT", "level": protocolTCP, "name": tcpUserTimeout, "int_value": e.Keepalive.Timeout().Milliseconds(),
@@ -47,8 +47,9 @@ func userTimeoutPatch(e *plan.Entry) *networking.EnvoyFilter_EnvoyConfigObjectPa
 	return clusterPatch(e, "", map[string]any{"upstream_bind_config": map[string]any{"socket_options": []any{option}}})
 }
 
-// aggregatePatch makes a port of a subset fail over between a Kubernetes Service and gateways. Istio's API can only
-// order the endpoints of one host. Without the patch, the subset leads to the gateways.
+// aggregatePatch returns a patch that makes one port of a subset fail over between a Kubernetes Service and
+// remote gateways. Istio's API can only prioritize the endpoints within a single host. Without the patch, the
+// subset routes to the gateways.
 func aggregatePatch(e *plan.Entry, aggregate plan.Aggregate, port int) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
 	name := func(host, subset string) string { return fmt.Sprintf("outbound|%d|%s|%s", port, subset, host) }
 	var members []any
@@ -64,7 +65,8 @@ func aggregatePatch(e *plan.Entry, aggregate plan.Aggregate, port int) *networki
 	})
 }
 
-// clusterPatch merges fields into the Envoy cluster with a name, or for "" into all clusters of an entry's host.
+// clusterPatch returns a patch that merges fields into the named Envoy cluster, or into all Envoy clusters for
+// the entry's host if name is empty.
 func clusterPatch(e *plan.Entry, name string, fields map[string]any) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
 	context := networking.EnvoyFilter_SIDECAR_OUTBOUND
 	if e.IsForIngress {

@@ -13,10 +13,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addExternalService adds the objects by which apps call a service outside the mesh.
+// addExternalService adds the objects that let apps call a service outside the mesh.
 func addExternalService(e *plan.ExternalService, out output) {
 	if e.IsPlain() && e.HasOnlyAmbientApps {
-		return // ztunnel lets such calls out without an entry
+		return // ztunnel allows these calls without a ServiceEntry
 	}
 	if !e.IsBlocked() {
 		addExternalServiceSecret(e, out)
@@ -39,11 +39,10 @@ func addExternalService(e *plan.ExternalService, out output) {
 	}
 }
 
-// addExternalEntry adds the ServiceEntry for the host. With an egress gateway, its only
-// endpoint is the gateway, so that no call can bypass the gateway, whatever else a
-// proxy has received or still misses. If the calls are blocked, it has no
-// endpoints. Without the entry, most meshes would let the calls out as the app sends
-// them: in plain text, where the mesh should have opened TLS.
+// addExternalEntry adds the ServiceEntry for the host. With an egress gateway, the gateway is the only
+// endpoint, so that no call can bypass it, regardless of which other objects a proxy has received so far. If
+// calls are blocked, the entry has no endpoints. It is still needed, because otherwise most meshes would let
+// the calls out as the app sends them, in plaintext where the mesh should have originated TLS.
 func addExternalEntry(e *plan.ExternalService, out output) {
 	first := e.Outbounds[0].Spec
 	spec := &networking.ServiceEntry{
@@ -67,13 +66,14 @@ func addExternalEntry(e *plan.ExternalService, out output) {
 	}
 	entry := out.add(resource.ServiceEntry, e.Namespace, roleMain, spec)
 	if e.IsPlain() && len(e.Addresses) == 0 {
-		// ztunnel ignores exportTo. If the entry had an address, ambient pods of all namespaces could reach only its ports of the host.
+		// ztunnel ignores exportTo. If the entry had an address, ambient pods in every namespace could reach
+		// the host only on the entry's ports.
 		entry.Labels[ambient.AllocateAddressLabel] = "false"
 	}
 }
 
-// externalServicePort returns the port that the app calls, with the port on which the service
-// listens as target port if it differs.
+// externalServicePort returns the port that the app calls. If the service listens on a different port, that
+// port is set as the target port.
 func externalServicePort(o *plan.Outbound) *networking.ServicePort {
 	s := &networking.ServicePort{
 		Number: uint32(o.Spec.Port), Name: intent.PortName(o.Spec.Protocol, o.Spec.Port), Protocol: string(o.Spec.Protocol),
@@ -100,14 +100,13 @@ func externalServiceEndpoints(o *intent.ExternalServiceSpec) []*networking.Workl
 // always set, because releases before 1.24 verify nothing without a CA.
 const systemCAs = "system"
 
-// addTLSOrigination adds the DestinationRules by which sidecars open TLS. Istio gives a
-// Secret only to sidecars that a DestinationRule selects by label, so there is one
-// rule for each label with credentials. A proxy follows only one rule, so each rule
-// has every port.
+// addTLSOrigination adds the DestinationRules that make sidecars originate TLS. Istio provides a Secret only to
+// sidecars that a DestinationRule selects by label, so there is one rule for each label that has credentials. A
+// proxy applies only one rule, so each rule covers every port.
 //
-// If there are rules with labels, the one for all other proxies is exported to the
-// namespace by name, not as ".". istiod merges rules with the same exportTo, even if
-// their selectors differ, and would lose the second.
+// If there are rules with labels, the rule for all other proxies is exported to the namespace by name instead
+// of ".". istiod merges rules that have the same exportTo even if their selectors differ, and would drop the
+// second rule.
 func addTLSOrigination(e *plan.ExternalService, out output) {
 	var labels []string
 	for _, o := range e.Outbounds {
@@ -115,7 +114,7 @@ func addTLSOrigination(e *plan.ExternalService, out output) {
 			labels = append(labels, o.Spec.AppLabel)
 		}
 	}
-	if spec := tlsOriginationRule(e, ""); len(spec.TrafficPolicy.PortLevelSettings) > 0 { // Istio refuses an empty policy
+	if spec := tlsOriginationRule(e, ""); len(spec.TrafficPolicy.PortLevelSettings) > 0 { // Istio rejects an empty policy
 		if e.HasCredentials() {
 			spec.ExportTo = []string{e.Namespace}
 		}
@@ -127,8 +126,8 @@ func addTLSOrigination(e *plan.ExternalService, out output) {
 	}
 }
 
-// tlsOriginationRule returns the DestinationRule for the pods with a label, or for all pods that
-// no other rule selects if the label is "".
+// tlsOriginationRule returns the DestinationRule for the pods with the given label. If label is empty, the rule
+// applies to all pods that no other rule selects.
 func tlsOriginationRule(e *plan.ExternalService, label string) *networking.DestinationRule {
 	spec := &networking.DestinationRule{Host: e.Host, TrafficPolicy: &networking.TrafficPolicy{}, ExportTo: []string{"."}}
 	if label != "" {
@@ -141,8 +140,8 @@ func tlsOriginationRule(e *plan.ExternalService, label string) *networking.Desti
 			continue
 		}
 		if o.Spec.HasCredentials() && o.Spec.AppLabel != label {
-			// Pods without the credentials open TLS too, and the service will likely
-			// refuse them. They must not send the calls in plain text.
+			// Pods without the credentials also originate TLS, even though the service will probably refuse
+			// them. They must not send their calls in plaintext.
 			tls.Mode, tls.CredentialName, tls.CaCertificates = networking.ClientTLSSettings_SIMPLE, "", systemCAs
 		}
 		spec.TrafficPolicy.PortLevelSettings = append(spec.TrafficPolicy.PortLevelSettings, portTLS(o.Spec.Port, tls))
@@ -154,8 +153,8 @@ func portTLS(port int, tls *networking.ClientTLSSettings) *networking.TrafficPol
 	return &networking.TrafficPolicy_PortTrafficPolicy{Port: &networking.PortSelector{Number: uint32(port)}, Tls: tls}
 }
 
-// clientTLS returns how the mesh connects to the service, or nil if the app does it
-// by itself. The service's certificate must have the name that is used as SNI.
+// clientTLS returns the TLS settings that the mesh uses to connect to the service, or nil if TLS is left to the
+// app. The service's certificate must contain the name that is sent as SNI.
 func clientTLS(o *plan.Outbound) *networking.ClientTLSSettings {
 	t := o.Spec.TLS
 	if t == nil {

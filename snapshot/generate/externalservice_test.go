@@ -14,13 +14,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// checkExternalService checks the ServiceEntry of an external host. Proxies must open TLS
-// on each port for which an external service asks for it, whichever DestinationRule applies to
-// them. With an egress gateway, all calls must go to the gateway.
+// checkExternalService checks the ServiceEntry for an external host. Proxies must originate TLS on each port
+// for which an external service requests it, whichever DestinationRule applies to them. If an egress gateway is
+// used, all calls must go to the gateway.
 func checkExternalService(t testing.TB, st *state.State, resources []resource.Config, entry *resource.Config, spec *networking.ServiceEntry) {
 	t.Helper()
 	if strings.HasSuffix(spec.Hosts[0], ".egress.meshwright") {
-		return // the entry with which the gateway calls the host
+		return // the entry that the gateway uses to call the host
 	}
 	if generate.HasNoEndpoints(spec) {
 		return // the calls are blocked
@@ -70,7 +70,8 @@ func tlsAtPort(rule *networking.DestinationRule, port uint32) *networking.Client
 	return nil
 }
 
-// tlsOfApp returns the TLS settings of the subset to which the calls of an external service's pods are routed, or nil.
+// tlsOfApp returns the TLS settings of the subset that calls from the external service's app are routed to, or
+// nil.
 func tlsOfApp(resources []resource.Config, namespace string, rule *networking.DestinationRule, o *intent.ExternalServiceSpec) *networking.ClientTLSSettings {
 	var tls *networking.ClientTLSSettings
 	follow := func(port uint32, labels map[string]string, to *networking.Destination) {

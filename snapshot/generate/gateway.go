@@ -11,10 +11,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addEastWestGateway adds the Gateway through which clients on other clusters call, on the
-// east-west gateway. With AUTO_PASSTHROUGH the gateway routes a connection by its SNI,
-// outbound_.{port}_.{subset}_.{host}, to the endpoints of the Kubernetes Service, and does not terminate its TLS.
-// Each service has a Gateway of its own, so that a change does not affect other services.
+// addEastWestGateway adds the Gateway that lets clients on other clusters call the service through the
+// east-west gateway. With AUTO_PASSTHROUGH, the gateway routes a connection to the Kubernetes Service's
+// endpoints by its SNI, outbound_.{port}_.{subset}_.{host}, without terminating TLS. Each service has its own
+// Gateway, so that a change does not affect other services.
 func addEastWestGateway(s *plan.Service, out output) {
 	if s.EastWestGateway == nil {
 		return
@@ -34,8 +34,7 @@ func addEastWestGateway(s *plan.Service, out output) {
 	out.add(resource.Gateway, s.EastWestGateway.Namespace, roleMain, spec)
 }
 
-// serverPortName returns the name of the i-th port on which a Gateway offers the same
-// thing.
+// serverPortName returns a unique name for the i-th port on which a Gateway exposes the same server.
 func serverPortName(name string, i int) string {
 	if i == 0 {
 		return name

@@ -15,23 +15,23 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// A gatewayRoute is the route of the Kubernetes Gateway API for one listener of a gateway.
+// A gatewayRoute is a Kubernetes Gateway API route for one gateway listener.
 type gatewayRoute struct {
 	gateway  *intent.Gateway
 	listener *plan.Listener
 	spec     proto.Message
-	mirrored []string // the services that get copies of its calls
+	mirrored []string // the services that the route mirrors calls to
 }
 
-// gatewayAPIRoutes returns the routes of all listeners. It is false, and the service gets Istio's
-// objects for all of its ports, in these cases:
+// gatewayAPIRoutes returns the Gateway API routes for all listeners. In the following cases ok is false, and
+// Istio's own objects are used for all of the service's ports:
 //
-//   - The plan does not allow the API.
-//   - The cluster's Istio does not support one of the routes, or its release is unknown.
-//   - The API can't express the routing rules.
+//   - The plan does not allow the Gateway API.
+//   - The cluster's Istio release is unknown or does not support one of the routes.
+//   - The Gateway API can't express the routing rules.
 //
-// Calls inside the mesh always use Istio's objects, because the Gateway API has no
-// east-west gateways and no localities.
+// Calls inside the mesh always use Istio's objects, because the Gateway API has no east-west gateways or
+// localities.
 func gatewayAPIRoutes(x *plan.Ingress, out output) (routes []gatewayRoute, ok bool) {
 	if !x.AllowsGatewayAPI {
 		return nil, false
@@ -61,7 +61,7 @@ func canUseGatewayAPI(x *plan.Ingress, out output) bool {
 	return ok
 }
 
-// listenerOwner returns the service whose Gateway has a listener.
+// listenerOwner returns the service whose Gateway contains the listener l.
 func listenerOwner(x *plan.Ingress, l *plan.Listener) intent.Path {
 	if l.Port.Protocol.IsHTTP() {
 		return x.VirtualHost.Server.Owner
@@ -69,21 +69,20 @@ func listenerOwner(x *plan.Ingress, l *plan.Listener) intent.Path {
 	return x.Path
 }
 
-// supportsRoute reports whether an Istio release reads a kind of route by default, in the
-// version that is generated: TLSRoute from 1.30 on, TCPRoute from 1.31 on, and the HTTP
-// routes in every release that knows the API.
+// supportsRoute reports whether an Istio release supports a route kind by default, in the API version that is
+// generated. TLSRoute requires 1.30 and TCPRoute requires 1.31. The HTTP routes work in every release that
+// supports the Gateway API.
 func supportsRoute(install *intent.IstioInstall, id resource.TypeID) bool {
 	since := map[resource.TypeID]int{resource.TLSRoute: 30, resource.TCPRoute: 31}[id]
 	release, isStated := install.MinorRelease()
 	return since == 0 || isStated && release >= since
 }
 
-// addGatewayAPIIngress adds a Gateway and routes of the Kubernetes Gateway API for each ingress
-// gateway, and the ReferenceGrants that let the routes refer to services in other
-// namespaces.
+// addGatewayAPIIngress adds a Kubernetes Gateway API Gateway and routes for each ingress gateway, and the
+// ReferenceGrants that let the routes refer to services in other namespaces.
 //
-// The Gateway's address is the Service of the ingress gateway, whose name is in the
-// cluster's record. Without an address, Istio would deploy another gateway.
+// The Gateway's address is the ingress gateway's Service, which is named in the cluster record. Without an
+// address, Istio would deploy another gateway.
 func addGatewayAPIIngress(x *plan.Ingress, routes []gatewayRoute, out output) {
 	for _, g := range x.Gateways {
 		spec := gatewayv1.GatewaySpec{
@@ -113,21 +112,21 @@ func addGatewayAPIIngress(x *plan.Ingress, routes []gatewayRoute, out output) {
 	addMirrorGrant(x, mirrored, out)
 }
 
-// gatewayListener returns the listener of a gateway for an exposure. Only routes of the
-// gateway's namespace may use it.
+// gatewayListener returns the Gateway API listener for e on gateway g. Only routes in the gateway's namespace
+// may attach to it.
 func gatewayListener(x *plan.Ingress, g *intent.Gateway, e *plan.Listener) gatewayv1.Listener {
 	id, protocol := routeType(e)
 	at := e.GatewayPorts(g)
 	l := gatewayv1.Listener{
 		Name:     gatewayv1.SectionName(listenerName(e)),
-		Port:     gatewayv1.PortNumber(at[len(at)-1]), // the port of the gateway's Service, which is all that the API supports
+		Port:     gatewayv1.PortNumber(at[len(at)-1]), // the API supports only the port of the gateway's Service
 		Protocol: protocol,
 		AllowedRoutes: &gatewayv1.AllowedRoutes{
 			Namespaces: &gatewayv1.RouteNamespaces{From: new(gatewayv1.NamespacesFromSame)},
 			Kinds:      []gatewayv1.RouteGroupKind{{Group: new(gatewayv1.Group(resource.GatewayAPI)), Kind: gatewayv1.Kind(resource.Types[id].Kind)}},
 		},
 	}
-	if e.IngressPort != intent.IngressServicePort { // the API allows no host name there
+	if e.IngressPort != intent.IngressServicePort { // the API allows no host name on a TCP listener
 		l.Hostname = new(gatewayv1.Hostname(x.Host))
 	}
 	switch {
@@ -142,8 +141,7 @@ func gatewayListener(x *plan.Ingress, g *intent.Gateway, e *plan.Listener) gatew
 	return l
 }
 
-// routeType returns the kind of route for an exposure, and the protocol of its
-// listener.
+// routeType returns the route kind and the listener protocol for e.
 func routeType(e *plan.Listener) (resource.TypeID, gatewayv1.ProtocolType) {
 	http := gatewayv1.HTTPProtocolType
 	if e.IsTerminated() {
@@ -189,7 +187,7 @@ func redirectRoute(x *plan.Ingress, g *intent.Gateway) proto.Message {
 	}})
 }
 
-// routeParents attaches a route to a listener of a gateway.
+// routeParents returns the parent reference that attaches a route to listener l of gateway g.
 func routeParents(x *plan.Ingress, g *intent.Gateway, l *plan.Listener) gatewayv1.CommonRouteSpec {
 	return gatewayv1.CommonRouteSpec{ParentRefs: []gatewayv1.ParentReference{{
 		Name:        gatewayv1.ObjectName(naming.Object(listenerOwner(x, l), externalRole(g))),
@@ -197,8 +195,8 @@ func routeParents(x *plan.Ingress, g *intent.Gateway, l *plan.Listener) gatewayv
 	}}}
 }
 
-// addReferenceGrant lets the routes of the gateways refer to the service in its
-// namespace.
+// addReferenceGrant adds a ReferenceGrant that lets the gateways' routes refer to the service across
+// namespaces.
 func addReferenceGrant(x *plan.Ingress, out output) {
 	var from []gatewayv1.ReferenceGrantFrom
 	for _, namespace := range plan.GatewayNamespaces(x.Gateways) {
@@ -218,8 +216,8 @@ func addReferenceGrant(x *plan.Ingress, out output) {
 	out.add(resource.ReferenceGrant, x.Namespace, roleExternal, spec)
 }
 
-// addMirrorGrant lets the HTTP routes of the gateways mirror calls to other services of
-// the namespace. Other routes can't mirror.
+// addMirrorGrant adds a ReferenceGrant that lets the gateways' HTTP routes mirror calls to other services in
+// the namespace. Other route kinds can't mirror.
 func addMirrorGrant(x *plan.Ingress, mirrored []string, out output) {
 	var spec gatewayv1.ReferenceGrantSpec
 	for _, namespace := range plan.GatewayNamespaces(x.Gateways) {

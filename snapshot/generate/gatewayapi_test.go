@@ -14,15 +14,14 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestGatewayAPIRoutes checks which routing rules become routes of the Gateway API,
-// depending on the Istio release. If one rule can't, all routes of the service are in a
-// VirtualService.
+// TestGatewayAPIRoutes checks which routing rules become Gateway API routes, depending on the Istio release. If
+// any rule can't be expressed, all of the service's routes go into a VirtualService.
 func TestGatewayAPIRoutes(t *testing.T) {
 	const blocks9 = `{"path":{"exact":"/1"}},{"path":{"exact":"/2"}},{"path":{"exact":"/3"}},{"path":{"exact":"/4"}},{"path":{"exact":"/5"}},{"path":{"exact":"/6"}},{"path":{"exact":"/7"}},{"path":{"exact":"/8"}},{"path":{"exact":"/9"}}`
 	for _, test := range []struct {
 		name  string
 		want  resource.TypeID
-		rules []string // the first before the second
+		rules []string // in order of precedence
 	}{
 		{"no rules", resource.HTTPRoute, nil},
 		{"nothing", resource.HTTPRoute, []string{`{}`}},
@@ -118,8 +117,8 @@ func TestGatewayAPIRoutes(t *testing.T) {
 	}
 }
 
-// ingressRouteTypes returns the types of the routes at the ingress gateway for a service
-// with routing rules, on a cluster with an Istio release.
+// ingressRouteTypes returns the route types that are generated at the ingress gateway for a service with the
+// given routing rules, on a cluster with the given Istio release.
 func ingressRouteTypes(t *testing.T, release, protocol string, rules []string) []resource.TypeID {
 	t.Helper()
 	const (

@@ -9,18 +9,18 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Configs returns the objects of a plan, sorted by type, namespace and name, and the problems
-// that kept some from being generated.
+// Configs returns the objects for a plan, sorted by type, namespace and name, and any problems that prevented
+// objects from being generated.
 func Configs(u *plan.Unit) ([]resource.Config, []plan.Problem) {
 	out := newOutput(u)
 	addUnit(u, out)
 	for i := range out.configs {
 		r := &out.configs[i]
 		if err := check.ValidateRelease(r.Type, r.Spec, u.Cluster.Record); err != nil {
-			out.problem(u.Path, "%s: it has no effect there", err)
+			out.problem(u.Path, "%s, so the setting has no effect on this cluster", err)
 		}
 		if err := check.ValidateSize(r); err != nil {
-			out.problem(u.Path, "this cluster may reject its %s, because the intent %s", r.Type.Kind, err)
+			out.problem(u.Path, "this cluster may reject the generated %s, because the intent %s", r.Type.Kind, err)
 		}
 	}
 	slices.SortFunc(out.configs, func(a, b resource.Config) int {
@@ -51,7 +51,7 @@ func addUnit(u *plan.Unit, out output) {
 	}
 }
 
-// addGroup adds the objects that a group's namespace needs once.
+// addGroup adds the objects that are generated once for a group's namespace.
 func addGroup(g *plan.Group, out output) {
 	if g.OwnsNamespace {
 		addNamespace(g, out)
@@ -64,9 +64,9 @@ func addGroup(g *plan.Group, out output) {
 	}
 }
 
-// addService adds the objects that a service has once, however many service intents describe it.
+// addService adds the objects that are generated once per service, even if several service intents describe it.
 func addService(s *plan.Service, out output) {
-	if !s.IsInMesh { // all objects are of Kubernetes' own kinds
+	if !s.IsInMesh { // without a mesh, only built-in Kubernetes kinds are generated
 		addKubernetesService(s, out)
 		addEndpointSlices(s, out)
 		return

@@ -23,10 +23,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestGolden generates the objects for the fleet of each testdata/CASE/in.yaml. It
-// compares the objects of each cluster with out.PROVIDER.CLUSTER.yaml, the problems of
-// each cluster with out.PROVIDER.CLUSTER.problems, and the warnings about the intents with
-// out.warnings.
+// TestGolden generates the objects for the fleet in each testdata/CASE/in.yaml. It compares each cluster's
+// objects with out.PROVIDER.CLUSTER.yaml, each cluster's problems with out.PROVIDER.CLUSTER.problems, and the
+// intents' warnings with out.warnings.
 func TestGolden(t *testing.T) {
 	cases, err := filepath.Glob("testdata/*/in.yaml")
 	if err != nil || len(cases) == 0 {
@@ -81,7 +80,7 @@ func clusterObjects(st *state.State, cluster *intent.Object) (resources []resour
 	return resources, problems
 }
 
-// clusterGolden returns the objects and problems of a cluster, as its goldens have them.
+// clusterGolden returns a cluster's objects and problems in the format of the golden files.
 func clusterGolden(t testing.TB, st *state.State, cluster *intent.Object) (manifests, problems string) {
 	t.Helper()
 	resources, found := clusterObjects(st, cluster)
@@ -108,7 +107,7 @@ func manifestsOf(t testing.TB, resources []resource.Config) []map[string]any {
 		if err != nil {
 			t.Fatal(err)
 		}
-		// The goldens have the manifest as an agent makes it, from the encoded object.
+		// The golden files contain the manifest that an agent would build from the encoded object.
 		decoded, err := resource.Decode(o.Type, o.Encoded)
 		if err != nil || decoded.Hash != o.Hash {
 			t.Fatalf("%s %s is another object at an agent: %v", o.Type.Kind, o.FullName(), err)
@@ -122,7 +121,7 @@ func manifestsOf(t testing.TB, resources []resource.Config) []map[string]any {
 	return out
 }
 
-// allWarnings returns the warnings about all units, as a golden has them.
+// allWarnings returns the warnings for all units in the format of the golden file.
 func allWarnings(st *state.State) (text string) {
 	for _, unit := range allUnits(st) {
 		for _, w := range lint.UnitWarnings(st, unit) {
@@ -132,7 +131,7 @@ func allWarnings(st *state.State) (text string) {
 	return text
 }
 
-// writeGoldens replaces the goldens of a case.
+// writeGoldens replaces a test case's golden files.
 func writeGoldens(t *testing.T, dir string, files map[string]string) {
 	t.Helper()
 	for name := range readGoldens(t, dir) {
@@ -147,7 +146,7 @@ func writeGoldens(t *testing.T, dir string, files map[string]string) {
 	}
 }
 
-// readGoldens returns the goldens of a case, by file name.
+// readGoldens returns a test case's golden files, keyed by file name.
 func readGoldens(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	names, err := filepath.Glob(filepath.Join(dir, "out.*"))

@@ -15,14 +15,14 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// TestHistories brings three stores to the same documents: one by random writes and deletions, one
-// from nothing, and one by a prune from another fleet. Each cluster must have the same objects and
-// problems in all of them, apart from virtual addresses.
+// TestHistories brings three stores to the same set of documents: the first through random writes and
+// deletions, the second from an empty store, and the third by applying with pruning over a different fleet.
+// Each cluster must have the same objects and problems in all three stores, apart from virtual addresses.
 func TestHistories(t *testing.T) {
 	for _, seed := range fleettest.FleetSeeds() {
 		t.Run(fmt.Sprint("fleet-seed=", seed), func(t *testing.T) {
 			roll := fleettest.SeededDice(seed)
-			newFleet := func() *fleettest.FleetBuilder { // all have the same paths
+			newFleet := func() *fleettest.FleetBuilder { // all of these fleets use the same paths
 				return fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: 4, Groups: 2, PerGroup: 4, Namespaces: 2}, fleettest.NewTally())
 			}
 			for range 10 {
@@ -43,7 +43,8 @@ func TestHistories(t *testing.T) {
 	}
 }
 
-// editAtRandom mixes some writes of another fleet with deletions. The store refuses some of both.
+// editAtRandom applies a random mix of deletions and of writes from another fleet. The store rejects some of
+// each.
 func editAtRandom(store *fleettest.MemoryStore, writes []intent.Op, roll fleettest.Dice) {
 	kinds := []intent.Kind{intent.KindAccessPoint, intent.KindAccessPoint, intent.KindAccessPoint, intent.KindClient, intent.KindClient, intent.KindService, intent.KindCluster}
 	for range 40 {
@@ -58,7 +59,7 @@ func editAtRandom(store *fleettest.MemoryStore, writes []intent.Op, roll fleette
 	}
 }
 
-// needsCleanup reports whether a write of a cluster has left intents that a new store would reject.
+// needsCleanup reports whether writing a cluster record has left behind intents that a new store would reject.
 func needsCleanup(st *state.State) bool {
 	for o := range st.Exported() {
 		if len(st.Conflicts(o))+len(st.MissingClusters(o)) > 0 {
@@ -68,7 +69,7 @@ func needsCleanup(st *state.State) bool {
 	return false
 }
 
-// documentsOf returns a write for each object of a State, with only the content that users can read.
+// documentsOf returns a write for each object in st, containing only the fields that users can read.
 func documentsOf(t *testing.T, st *state.State) (ops []intent.Op) {
 	t.Helper()
 	for o := range st.Exported() {
@@ -85,8 +86,8 @@ func documentsOf(t *testing.T, st *state.State) (ops []intent.Op) {
 	return ops
 }
 
-// applyWithPrune writes documents and deletes all other objects in one transaction. It creates an
-// object anew if the store refuses to change it.
+// applyWithPrune writes documents and deletes all other objects in one transaction. If the store rejects a
+// change to an object, it deletes and recreates that object.
 func applyWithPrune(t *testing.T, store *fleettest.MemoryStore, documents []intent.Op) {
 	t.Helper()
 	ops := slices.Clone(documents)
@@ -97,7 +98,7 @@ func applyWithPrune(t *testing.T, store *fleettest.MemoryStore, documents []inte
 	}
 	var rejection *intent.Error
 	if err := store.Apply(ops...); errors.As(err, &rejection) && store.State().Get(rejection.Path) != nil {
-		if store.Apply(fleettest.RemoveOp(rejection.Path)) != nil { // others refer to it
+		if store.Apply(fleettest.RemoveOp(rejection.Path)) != nil { // other objects refer to it
 			store.MustApply(t, fleettest.RemoveOp(fleettest.GroupPath(0)), fleettest.RemoveOp(fleettest.GroupPath(1)))
 		}
 		applyWithPrune(t, store, documents)

@@ -19,7 +19,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addIngress adds the objects by which clients outside the mesh reach a service.
+// addIngress adds the objects that let clients outside the mesh reach a service.
 func addIngress(x *plan.Ingress, out output) {
 	addIngressSecrets(x, out)
 	addAddressFilters(x, out)
@@ -33,10 +33,10 @@ func addIngress(x *plan.Ingress, out output) {
 
 // addIstioIngress adds an Istio Gateway and VirtualService for each ingress gateway.
 //
-// Both are in the namespace of the gateway's workload. istiod reads the Secret of a
-// credentialName there, and a Gateway of another namespace needs permission to use
-// it. The "./" of the host keeps VirtualServices of other namespaces from taking the
-// host over. With exportTo ".", no other namespace sees our VirtualService.
+// Both are placed in the gateway workload's namespace. istiod reads a credentialName's Secret from that
+// namespace, and a Gateway in another namespace would need permission to use it. The "./" prefix on the host
+// prevents VirtualServices in other namespaces from taking over the host, and exportTo "." hides our
+// VirtualService from other namespaces.
 func addIstioIngress(x *plan.Ingress, out output) {
 	for _, g := range x.Gateways {
 		role, route := externalRole(g), ingressRoutes(x, g)
@@ -47,7 +47,8 @@ func addIstioIngress(x *plan.Ingress, out output) {
 				name, hosts = sharedGatewayName(x, &l, role), x.VirtualHost.Server.Hosts
 				origins[name] = x.VirtualHost.Server.Services
 			}
-			if route.Gateways = append(route.Gateways, g.Namespace+"/"+name); len(hosts) == 0 {
+			route.Gateways = append(route.Gateways, g.Namespace+"/"+name)
+			if len(hosts) == 0 {
 				continue // another service generates the server
 			}
 			if gateways[name] == nil {
@@ -66,9 +67,9 @@ func addIstioIngress(x *plan.Ingress, out output) {
 	}
 }
 
-// sharedGatewayName returns the name of the Gateway with the server of an HTTP listener. Open
-// connections lose their routes when the name of an HTTPS server changes, so it follows the Secret:
-// that of a credentialName outlives the services, and a generated one belongs to the server's owner.
+// sharedGatewayName returns the name of the Gateway that contains an HTTP listener's server. Open connections
+// lose their routes when an HTTPS server is renamed, so the name is tied to the Secret. A Secret referenced by
+// credentialName outlives the services, and a generated Secret belongs to the server's owner.
 func sharedGatewayName(x *plan.Ingress, l *plan.Listener, role naming.Role) string {
 	if l.IsTerminated() && !strings.HasPrefix(x.Credential, naming.Prefix) {
 		return naming.ForSecret(x.Credential, role)
@@ -79,8 +80,8 @@ func sharedGatewayName(x *plan.Ingress, l *plan.Listener, role naming.Role) stri
 // redirectListener is the listener that redirects plain HTTP to HTTPS.
 var redirectListener = plan.Listener{Exposure: intent.Exposure{Port: intent.ServicePort{Protocol: "HTTP"}, IngressPort: intent.IngressHTTP}}
 
-// addIstioRedirect adds a Gateway whose only route is the redirect to HTTPS. A server with Istio's
-// httpsRedirect would have the service's routes, and can't name another port than 443.
+// addIstioRedirect adds a Gateway whose only route redirects to HTTPS. Istio's httpsRedirect is not used,
+// because such a server would also have the service's routes and can only redirect to port 443.
 func addIstioRedirect(x *plan.Ingress, g *intent.Gateway, out output) {
 	role, hosts := redirectRole(g), []string{x.Host}
 	redirect := &networking.HTTPRedirect{Scheme: "https", RedirectPort: &networking.HTTPRedirect_Port{Port: uint32(g.Ports.HTTPS)}}
@@ -91,8 +92,8 @@ func addIstioRedirect(x *plan.Ingress, g *intent.Gateway, out output) {
 	})
 }
 
-// addAddressFilters adds a policy to each gateway that refuses connections from other addresses
-// than those of the listeners' filters. An ALLOW policy would close the gateway for other services.
+// addAddressFilters adds a DENY policy to each gateway that refuses connections from addresses that the
+// listeners' filters do not allow. An ALLOW policy would block the gateway for all other services.
 func addAddressFilters(x *plan.Ingress, out output) {
 	for _, g := range x.Gateways {
 		spec := &security.AuthorizationPolicy{Selector: workloadSelector(g.Selector), Action: security.AuthorizationPolicy_DENY}
@@ -107,7 +108,7 @@ func addAddressFilters(x *plan.Ingress, out output) {
 				when = []*security.Condition{{Key: "destination.port", Values: []string{strconv.Itoa(g.TargetPort(l.Port.Port))}}}
 			}
 			rule := &security.Rule{When: when}
-			if len(f.Allowed) > 0 { // unlike ipBlocks, these take the address from the PROXY protocol
+			if len(f.Allowed) > 0 { // unlike ipBlocks, remoteIpBlocks uses the address from the PROXY protocol
 				rule.From = []*security.Rule_From{{Source: &security.Source{NotRemoteIpBlocks: f.Allowed}}}
 				if len(f.Denied) > 0 {
 					rule.From = append(rule.From, &security.Rule_From{Source: &security.Source{RemoteIpBlocks: f.Denied}})
@@ -121,7 +122,7 @@ func addAddressFilters(x *plan.Ingress, out output) {
 	}
 }
 
-// gatewayServers returns the servers with which a gateway offers a listener for some hosts.
+// gatewayServers returns the servers that expose listener l for hosts on gateway g.
 func gatewayServers(x *plan.Ingress, g *intent.Gateway, l *plan.Listener, hosts []string) (servers []*networking.Server) {
 	for i, port := range l.GatewayPorts(g) {
 		server := gatewayServer(x, l, port, serverPortName(listenerName(l), i))
@@ -133,12 +134,12 @@ func gatewayServers(x *plan.Ingress, g *intent.Gateway, l *plan.Listener, hosts 
 	return servers
 }
 
-// gatewayServer returns the server, without hosts, with which a gateway offers an exposure at a port.
+// gatewayServer returns the server that exposes listener e on the given port. The caller fills in the hosts.
 func gatewayServer(x *plan.Ingress, e *plan.Listener, port int, name string) *networking.Server {
 	server := &networking.Server{Port: &networking.Port{Number: uint32(port), Name: name, Protocol: "TCP"}}
 	switch {
 	case e.IngressPort == intent.IngressHTTP:
-		server.Port.Protocol = "HTTP" // this includes HTTP/2, and so gRPC
+		server.Port.Protocol = "HTTP" // this includes HTTP/2 and therefore gRPC
 	case e.IsPassthrough():
 		server.Port.Protocol = "TLS"
 		server.Tls = &networking.ServerTLSSettings{Mode: networking.ServerTLSSettings_PASSTHROUGH}
@@ -155,7 +156,7 @@ func gatewayServer(x *plan.Ingress, e *plan.Listener, port int, name string) *ne
 	return server
 }
 
-// listenerName returns the name of a gateway's port for an exposure.
+// listenerName returns the name of the gateway port for e.
 func listenerName(e *plan.Listener) string {
 	if e.IngressPort == intent.IngressServicePort {
 		return fmt.Sprint("tcp-", e.Port.Port)
@@ -187,8 +188,8 @@ func ingressRoutes(x *plan.Ingress, g *intent.Gateway) *networking.VirtualServic
 	return spec
 }
 
-// virtualHostRoutes returns the routes of an HTTP listener, limited to the service's paths. The limit
-// is on the header :path, because the routing rules need uri for their own matches and rewrites.
+// virtualHostRoutes returns an HTTP listener's routes, restricted to the service's paths. The restriction
+// matches on the :path header, because the routing rules need the uri field for their own matches and rewrites.
 func virtualHostRoutes(h *plan.VirtualHost, l *plan.Listener) []*networking.HTTPRoute {
 	routes := httpRoutes(l.HTTP)
 	if l.IsClosed {
@@ -221,7 +222,8 @@ func virtualHostRoutes(h *plan.VirtualHost, l *plan.Listener) []*networking.HTTP
 	return routes
 }
 
-// pathHeader matches the requests whose path begins with the segments of one of some prefixes.
+// pathHeader returns a header match for requests whose path starts with one of the prefixes, at a segment
+// boundary.
 func pathHeader(prefixes ...string) map[string]*networking.StringMatch {
 	var quoted []string
 	for _, prefix := range prefixes {

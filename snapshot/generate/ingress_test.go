@@ -22,9 +22,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// checkIngress checks each port that an ingress gateway opens: it has a route, its
-// certificate exists, and no other Gateway opens the same port for the same host or
-// certificate.
+// checkIngress checks that each port that an ingress gateway opens has a route, that its certificate exists,
+// and that no other Gateway opens the same port for the same host or certificate.
 func checkIngress(t testing.TB, resources []resource.Config) {
 	t.Helper()
 	claims := map[string]string{}
@@ -68,15 +67,14 @@ func checkIngress(t testing.TB, resources []resource.Config) {
 	}
 }
 
-// hasRoute reports whether a VirtualService has a route for the connections of a Gateway's
-// server.
+// hasRoute reports whether a VirtualService has a route for the connections that a Gateway's server accepts.
 func hasRoute(spec *networking.VirtualService, server *networking.Server) bool {
 	switch {
 	case strings.HasPrefix(server.Port.Protocol, "HTTP"):
 		last := len(spec.Http) - 1 // the default route
 		return last >= 0 && !slices.ContainsFunc(spec.Http[last].Match, func(m *networking.HTTPMatchRequest) bool {
 			rest := proto.CloneOf(m)
-			delete(rest.Headers, ":path") // the part of a divided host
+			delete(rest.Headers, ":path") // ignore the match that selects this service's share of a host that is split by path
 			delete(rest.WithoutHeaders, ":path")
 			return proto.Size(rest) > 0
 		})
@@ -92,7 +90,7 @@ func hasRoute(spec *networking.VirtualService, server *networking.Server) bool {
 	})
 }
 
-// TestKeyStaysInSecret checks that a private key is only in the Secret, as PEM.
+// TestKeyStaysInSecret checks that a private key appears only in the Secret, in PEM format.
 func TestKeyStaysInSecret(t *testing.T) {
 	st := fleettest.ReadFleet(t, "testdata/external-mutual/in.yaml")
 	cluster := st.Get("/v2/cluster-providers/edge/clusters/a")
@@ -119,9 +117,8 @@ func TestKeyStaysInSecret(t *testing.T) {
 	}
 }
 
-// TestExternalTokens checks that external callers need a token if calls are limited and
-// the service accepts tokens. TCP ports are closed to them then, because TCP has no
-// tokens.
+// TestExternalTokens checks that external callers need a token if the service restricts its callers and accepts
+// tokens. In that case, TCP ports are closed to external callers, because TCP can't carry tokens.
 func TestExternalTokens(t *testing.T) {
 	st := fleettest.ReadFleet(t, "testdata/external-authorization/in.yaml")
 	var service intent.Object

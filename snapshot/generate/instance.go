@@ -5,8 +5,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addInstances adds the objects for per-cluster names. Each name has its own, so that a new cluster
-// changes none of the others.
+// addInstances adds the objects for per-cluster names. Each name has its own objects, so that adding a cluster
+// does not change the existing objects.
 func addInstances(s *plan.Service, out output) {
 	for _, instance := range s.Instances {
 		own := *s

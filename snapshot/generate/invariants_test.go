@@ -15,10 +15,14 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// checkFleet checks the invariants of every fleet: Istio accepts each object, no two
-// objects of a cluster have the same name, the same State gives the same bytes, each object
-// names its intents, every reference leads to something, no call leaves its scope, and east-west gateways accept
-// every SNI that clients send.
+// checkFleet checks the invariants that hold for every fleet:
+//   - Istio accepts each object.
+//   - No two objects in a cluster have the same name.
+//   - The same State always generates the same bytes.
+//   - Each object lists the intents that it came from.
+//   - Every reference resolves.
+//   - No call leaves its scope.
+//   - East-west gateways accept every SNI that clients send.
 func checkFleet(t testing.TB, st *state.State) {
 	t.Helper()
 	f := newGeneratedFleet(st)
@@ -33,12 +37,12 @@ func checkFleet(t testing.TB, st *state.State) {
 	checkClasses(t, st)
 }
 
-// generatedFleet holds the objects of all clusters of a fleet.
+// generatedFleet holds the generated objects for every cluster in a fleet.
 type generatedFleet struct {
 	state    *state.State
 	objects  map[intent.Path][]resource.Config
-	services map[intent.Path][]string // Kubernetes names of the services that run there
-	gateways map[string]remoteGateway // east-west, by address
+	services map[intent.Path][]string // Kubernetes names of the services that run in each cluster
+	gateways map[string]remoteGateway // east-west gateways, by address
 }
 
 // remoteGateway is an east-west gateway and its cluster.
@@ -68,8 +72,8 @@ func newGeneratedFleet(st *state.State) *generatedFleet {
 	return f
 }
 
-// specsOf yields the generated objects of a cluster with one type of spec. It leaves out
-// Istio resources, which users write.
+// specsOf yields a cluster's generated objects whose spec has type S. It skips IstioResources, which are
+// written by users.
 func specsOf[S any](f *generatedFleet, cluster intent.Path) iter.Seq2[*resource.Config, S] {
 	return func(yield func(*resource.Config, S) bool) {
 		for i := range f.objects[cluster] {
@@ -82,7 +86,7 @@ func specsOf[S any](f *generatedFleet, cluster intent.Path) iter.Seq2[*resource.
 	}
 }
 
-// checkObjects checks each object by itself.
+// checkObjects checks each of a cluster's objects in isolation.
 func (f *generatedFleet) checkObjects(t testing.TB, cluster *intent.Object) {
 	t.Helper()
 	again, _ := clusterObjects(f.state, cluster)
@@ -101,7 +105,7 @@ func (f *generatedFleet) checkObjects(t testing.TB, cluster *intent.Object) {
 			t.Errorf("%s on %s: Istio refuses it: %v", key, cluster.Path, err)
 		}
 		hasNamespace := (r.Namespace == "") == (r.Type.ID == resource.Namespace)
-		isOnlyLabels := r.Type.ID == resource.Service && proto.Size(r.Spec) == 0 // of a Service that others manage
+		isOnlyLabels := r.Type.ID == resource.Service && proto.Size(r.Spec) == 0 // only adds labels to a Service that is managed externally
 		if (r.Labels["app.kubernetes.io/managed-by"] == "meshwright") == isOnlyLabels || r.Annotations["meshwright.io/intents"] == "" || len(r.Origins) == 0 || !hasNamespace || r.CreatedAt.IsZero() {
 			t.Errorf("%s on %s lacks a label, an annotation, an origin, a namespace or a time: %+v", key, cluster.Path, r)
 		}
@@ -130,7 +134,7 @@ func encoded(t testing.TB, r *resource.Config) []byte {
 	return o.Encoded
 }
 
-// hasLabels reports whether labels include all wanted ones.
+// hasLabels reports whether labels contains every label in wanted.
 func hasLabels(labels, wanted map[string]string) bool {
 	for k, v := range wanted {
 		if labels[k] != v {
@@ -150,7 +154,7 @@ func portName(entry *networking.ServiceEntry, number uint32) string {
 	return ""
 }
 
-// checkKinds checks the invariants of the objects of each kind.
+// checkKinds checks the invariants that are specific to each kind of object.
 func (f *generatedFleet) checkKinds(t testing.TB, cluster *intent.Object) {
 	t.Helper()
 	resources := f.objects[cluster.Path]
@@ -173,7 +177,7 @@ func (f *generatedFleet) checkKinds(t testing.TB, cluster *intent.Object) {
 	}
 }
 
-// checkService checks that a service without a mesh gets none of Istio's objects.
+// checkService checks that no Istio objects are generated for a service outside the mesh.
 func checkService(t testing.TB, spec *intent.ServiceSpec, r *resource.Config) {
 	t.Helper()
 	if !spec.IsInMesh() && r.Type.IsXDS() {

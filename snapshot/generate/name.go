@@ -8,19 +8,19 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// The roles of objects, see [naming.Role].
+// Roles of generated objects; see [naming.Role].
 const (
-	roleMain            naming.Role = naming.Main // the one object of its kind
-	roleService         naming.Role = "service"   // for the Kubernetes name of the service, where it runs
-	roleKubernetesAlias naming.Role = "alias"     // for the Kubernetes name, where it does not run
+	roleMain            naming.Role = naming.Main // the only object of its kind
+	roleService         naming.Role = "service"   // for the service's Kubernetes name, on clusters that run the service
+	roleKubernetesAlias naming.Role = "alias"     // for the Kubernetes name, on clusters that do not run the service
 	roleGateway         naming.Role = "gateway"   // for the east-west gateway
 	rolePods            naming.Role = "pods"      // for the local member of an aggregate
 	roleFailover        naming.Role = "failover"  // for ingress gateways that reach other clusters
 	roleAllow           naming.Role = "allow"
 	roleDeny            naming.Role = "deny"
-	roleOpen            naming.Role = "open"  // for the open ports of the pods
-	roleAudit           naming.Role = "audit" // for dry runs of policies
-	rolePaths           naming.Role = "paths" // for the filter that rules on paths depend on
+	roleOpen            naming.Role = "open"  // for the pods' open ports
+	roleAudit           naming.Role = "audit" // for dry-run policies
+	rolePaths           naming.Role = "paths" // for the filter that path-based rules depend on
 	roleIPv4            naming.Role = "ipv4"
 	roleIPv6            naming.Role = "ipv6"
 	roleEgress          naming.Role = naming.Egress
@@ -28,20 +28,19 @@ const (
 	roleWaypoint        naming.Role = naming.Waypoint
 
 	roleExternal naming.Role = naming.External // for clients outside the mesh
-	roleMirror   naming.Role = "mirror"        // for copies of their calls
+	roleMirror   naming.Role = "mirror"        // for mirroring calls from outside the mesh
 )
 
 // externalRole returns the role of objects for one ingress gateway.
 func externalRole(g *intent.Gateway) naming.Role { return roleExternal + naming.Role("-"+g.Name) }
 
-// instanceRole returns the role of the objects for the name of the instance on a cluster.
+// instanceRole returns the role of the objects for the per-cluster name of the service's instance on cluster.
 func instanceRole(cluster intent.Path) naming.Role { return naming.Role("on/" + cluster.ClusterName()) }
 
-// redirectRole returns the role of the objects with which one ingress gateway redirects to HTTPS.
+// redirectRole returns the role of the objects that make ingress gateway g redirect to HTTPS.
 func redirectRole(g *intent.Gateway) naming.Role { return naming.Role("redirect-" + g.Name) }
 
-// RetainedPrefix begins the names of copies that keep removed objects, see
-// [RetainedName].
+// RetainedPrefix is the name prefix of temporary copies of removed objects; see [RetainedName].
 const RetainedPrefix = naming.Prefix + "retained-"
 
 // RetainedName returns the name for a copy of an earlier version of an object. It depends

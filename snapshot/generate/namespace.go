@@ -10,12 +10,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addNamespace adds a group's Namespace, so that a bundle can be applied to a
-// cluster that does not have it yet. It does not ask for sidecar injection: the
-// owners of the workloads decide how these join the mesh.
+// addNamespace adds a group's Namespace, so that a bundle can be applied to a cluster on which the namespace
+// does not exist yet. It does not enable sidecar injection, because workload owners decide how their workloads
+// join the mesh.
 //
-// The namespaces that a client lists are not generated. Its apps already run there,
-// and no intent says who owns them.
+// Namespaces that a client lists are not generated. The client's apps already run there, and no intent
+// specifies who owns those namespaces.
 func addNamespace(g *plan.Group, out output) {
 	namespace := out.addNamed(resource.Namespace, "", g.Namespace, kubernetes.NewSpec(&corev1.Namespace{}))
 	maps.Copy(namespace.Annotations, keepAnnotations)

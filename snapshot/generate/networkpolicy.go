@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addNetworkPolicy adds the policy that says who may connect to pods without a sidecar.
+// addNetworkPolicy adds the policy that controls who may connect to pods without a sidecar.
 func addNetworkPolicy(in *plan.Inbound, out output) {
 	spec := networkingv1.NetworkPolicySpec{
 		PodSelector: metav1.LabelSelector{MatchLabels: in.Pods.Labels},

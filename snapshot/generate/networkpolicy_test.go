@@ -50,8 +50,9 @@ func TestNetworkPolicyAdmitsIngressGateway(t *testing.T) {
 	}
 }
 
-// checkNetworkPolicy checks that every rule has peers and ports: a rule without peers
-// would accept everybody, and one without ports would open every port. Only the selected pods themselves get all ports.
+// checkNetworkPolicy checks that every rule specifies peers and ports. A rule without peers would allow every
+// caller, and a rule without ports would open every port. Only the selected pods themselves may reach all
+// ports.
 func checkNetworkPolicy(t testing.TB, r *resource.Config) {
 	t.Helper()
 	spec := r.Spec.(*structpb.Struct).AsMap()["spec"].(map[string]any)

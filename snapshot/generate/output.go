@@ -13,8 +13,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// An output collects the objects and problems of one unit, and gives the objects the metadata of
-// an intent.
+// An output collects one unit's objects and problems, and sets the objects' metadata from their source intent.
 type output struct {
 	*result
 	cluster *plan.Cluster
@@ -30,22 +29,22 @@ func newOutput(u *plan.Unit) output {
 	return output{&result{problems: slices.Clone(u.Problems)}, &u.Cluster, u.Source}
 }
 
-// of returns an output that adds the objects of another intent to the same result.
+// of returns an output that adds objects from a different source intent to the same result.
 func (o output) of(source plan.Source) output {
 	o.source = source
 	return o
 }
 
-// name returns the name of the source's object with a role.
+// name returns the name of the source's object with the given role.
 func (o output) name(role naming.Role) string { return naming.Object(o.source.Path, role) }
 
-// add adds the source's object with a role. Its origins are those of the source and the given
-// ones. The caller may complete the object until it adds the next.
+// add adds an object with the given role. Its origins are the source's intents plus origins. The caller may
+// modify the returned object until the next object is added.
 func (o output) add(id resource.TypeID, namespace string, role naming.Role, spec proto.Message, origins ...intent.Path) *resource.Config {
 	return o.addNamed(id, namespace, o.name(role), spec, origins...)
 }
 
-// addNamed is like add for an object with another name.
+// addNamed is like add, but takes an explicit name instead of a role.
 func (o output) addNamed(id resource.TypeID, namespace, name string, spec proto.Message, origins ...intent.Path) *resource.Config {
 	origins = slices.Concat([]intent.Path{o.source.Path}, o.source.Others, origins)
 	slices.Sort(origins)
@@ -62,8 +61,8 @@ func (o output) addNamed(id resource.TypeID, namespace, name string, spec proto.
 
 // addConfig adds an object and returns the stored copy.
 func (o output) addConfig(c resource.Config) *resource.Config {
-	// The label chooses the istiod that deploys a Gateway. On any other object it would hide
-	// the object from the pods that still use another revision during an upgrade.
+	// The revision label selects the istiod that deploys a Gateway. On any other object, it would hide the
+	// object from pods that still use another revision during an upgrade.
 	if install := o.cluster.Istio; c.Type.ID == resource.KubernetesGateway && install != nil && install.Revision != "" {
 		c.Labels[resource.RevisionLabel] = cmp.Or(c.Labels[resource.RevisionLabel], install.Revision)
 	}
@@ -75,7 +74,7 @@ func (o output) problem(p intent.Path, format string, args ...any) {
 	o.problems = append(o.problems, plan.NewProblem(p, format, args...))
 }
 
-// labelsFor returns an object's labels together with ours.
+// labelsFor returns a copy of labels with Meshwright's managed-by label added.
 func labelsFor(labels map[string]string) map[string]string {
 	out := map[string]string{}
 	maps.Copy(out, labels)
@@ -83,8 +82,9 @@ func labelsFor(labels map[string]string) map[string]string {
 	return out
 }
 
-// annotationsFor returns an object's annotations together with ours. It names only the owner, because a list
-// of all origins would change the object, and cause a push, even when its behavior stays the same.
+// annotationsFor returns a copy of annotations with Meshwright's annotation added. The annotation names only
+// the owner, because a list of all origins would change the object, and cause a push, even when its behavior
+// stays the same.
 func annotationsFor(owner intent.Path, annotations map[string]string) map[string]string {
 	out := map[string]string{}
 	maps.Copy(out, annotations)
@@ -92,8 +92,8 @@ func annotationsFor(owner intent.Path, annotations map[string]string) map[string
 	return out
 }
 
-// keepAnnotations tell Helm, Argo CD and Flux not to delete a namespace that is no
-// longer in the bundle. Everything in it would be deleted, too.
+// keepAnnotations tell Helm, Argo CD and Flux not to delete a namespace that is no longer in the bundle, which
+// would also delete everything in the namespace.
 var keepAnnotations = map[string]string{
 	"helm.sh/resource-policy":           "keep",
 	"argocd.argoproj.io/sync-options":   "Delete=false,Prune=false",

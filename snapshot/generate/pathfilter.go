@@ -13,13 +13,14 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// passthroughChain is Istio's inbound filter chain for HTTP on the ports that no Service leads to.
+// passthroughChain is Istio's inbound filter chain for HTTP on ports that no Service targets.
 const passthroughChain = "virtualInbound-catchall-http"
 
-// addPathFilter adds the EnvoyFilter for a [plan.PathFilter]. Istio's own setting applies to the whole mesh.
+// addPathFilter adds the EnvoyFilter for a [plan.PathFilter]. Istio's own path normalization setting is not
+// used, because it applies to the whole mesh.
 //
-// The name depends on the pods and ports, so a filter is replaced rather than changed. The old filter
-// can then stay as long as the old policies do.
+// The name depends on the pods and ports, so a filter is replaced rather than modified. This lets the old
+// filter remain for as long as the old policies do.
 func addPathFilter(in *plan.Inbound, out output) {
 	if in.PathFilter == nil {
 		return
@@ -27,7 +28,7 @@ func addPathFilter(in *plan.Inbound, out output) {
 	spec := &networking.EnvoyFilter{WorkloadSelector: &networking.WorkloadSelector{Labels: in.Pods.Labels}}
 	otherChains := ""
 	for _, text := range in.PathFilter.Ports {
-		port, _ := strconv.Atoi(text) // the plan has formatted it
+		port, _ := strconv.Atoi(text) // the plan formatted it from an integer
 		spec.ConfigPatches = append(spec.ConfigPatches, pathPatch(port, ""))
 		otherChains = passthroughChain // a port has its own chain only while a Service selects the pod
 	}
@@ -37,7 +38,8 @@ func addPathFilter(in *plan.Inbound, out output) {
 	out.addNamed(resource.EnvoyFilter, in.Pods.Namespace, name, spec).Labels[resource.PolicyFilterLabel] = "true"
 }
 
-// pathPatch patches the inbound HTTP filter chains with a port and a name. Zero values match all chains.
+// pathPatch returns a patch for the inbound HTTP filter chains with the given port and chain name. Zero values
+// match all chains.
 func pathPatch(port int, chain string) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
 	patch := inboundPatch("http_connection_manager", "HttpConnectionManager", map[string]any{
 		"normalize_path": true, "merge_slashes": true, "path_with_escaped_slashes_action": "REJECT_REQUEST",
@@ -47,7 +49,7 @@ func pathPatch(port int, chain string) *networking.EnvoyFilter_EnvoyConfigObject
 	return patch
 }
 
-// FiltersPaths reports whether a generated object is the path filter for a port of its pods.
+// FiltersPaths reports whether c is a generated path filter that covers the given pod port.
 func FiltersPaths(c *resource.Config, port int) bool {
 	spec, _ := c.Spec.(*networking.EnvoyFilter)
 	return c.Labels[resource.PolicyFilterLabel] != "" && slices.ContainsFunc(spec.GetConfigPatches(), func(p *networking.EnvoyFilter_EnvoyConfigObjectPatch) bool {

@@ -14,8 +14,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// generateCatalog returns the objects of a service with further fields, and with a client in namespace office.
-// The map has the specs of more intents, by their paths below the service.
+// generateCatalog returns the objects for a service that has a client in the namespace office. groupFields and
+// serviceFields are added to the group's and the service's spec. below contains the specs of additional
+// intents, keyed by their paths relative to the service.
 func generateCatalog(t *testing.T, groupFields, serviceFields string, below map[string]string) []resource.Config {
 	t.Helper()
 	const (

@@ -14,12 +14,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// promises lists the promises of the intent language, and the cases in testdata that show them
+// promises lists the guarantees that the intent language makes, and the cases in testdata that demonstrate them
 // for each protocol.
 //
-// Each promise names an object that some cluster of every case must have: its kind, after
-// a slash its role where several roles have the kind, then words that its spec must
-// contain. "no" in front means that no cluster may have such an object.
+// Each promise describes an object that at least one cluster must have in every case. A promise consists of the
+// object's kind, then "/" and its role if several roles use that kind, then words that its spec must contain.
+// The prefix "no" means that no cluster may have such an object.
 var promises = []struct {
 	row      string
 	promises []string
@@ -130,7 +130,7 @@ var promises = []struct {
 // notApplicable marks a protocol to which a row does not apply.
 const notApplicable = ""
 
-// sameAs marks a protocol for which the same is generated as for another one.
+// sameAs marks a protocol that generates the same objects as the given protocol.
 func sameAs(protocol string) string { return "as " + protocol }
 
 // sameForAll returns the cases of a row that is the same for all protocols.
@@ -138,8 +138,8 @@ func sameForAll(cases string) map[string]string {
 	return map[string]string{"HTTP": cases, "GRPC": sameAs("HTTP"), "TCP": sameAs("HTTP"), "TLS": sameAs("HTTP")}
 }
 
-// TestPromises checks that each row has a case for each protocol, and that each case keeps
-// the promises of its row.
+// TestPromises checks that each row has a case for each protocol, and that each case satisfies its row's
+// promises.
 func TestPromises(t *testing.T) {
 	for _, m := range promises {
 		t.Run(m.row, func(t *testing.T) {
@@ -163,8 +163,7 @@ func TestPromises(t *testing.T) {
 	}
 }
 
-// checkPromises checks that a case uses a protocol, and that its clusters have the
-// promised objects.
+// checkPromises checks that the named case uses protocol, and that its clusters have the promised objects.
 func checkPromises(t *testing.T, name, protocol string, promises []string) {
 	t.Helper()
 	st := fleettest.ReadFleet(t, "testdata/"+name+"/in.yaml")
@@ -184,8 +183,8 @@ func checkPromises(t *testing.T, name, protocol string, promises []string) {
 	}
 }
 
-// protocolsOf lists the protocols of a fleet's services. Protocols for which the same is
-// generated count as one.
+// protocolsOf lists the protocols that a fleet's services use. Protocols that generate the same objects are
+// treated as one.
 func protocolsOf(st *state.State) []string {
 	var out []string
 	add := func(p intent.Protocol) {
@@ -208,7 +207,7 @@ func protocolsOf(st *state.State) []string {
 	return out
 }
 
-// matchesPromise reports whether an object is the one that a promise names.
+// matchesPromise reports whether r is the object that promise describes.
 func matchesPromise(t *testing.T, r *resource.Config, promise string) bool {
 	t.Helper()
 	words := strings.Fields(promise)

@@ -64,7 +64,7 @@ func TestRandomFleets(t *testing.T) {
 	}
 }
 
-// countIntents counts the intents below traffic groups.
+// countIntents counts the intents that are nested under traffic groups.
 func countIntents(st *state.State) int {
 	n := 0
 	for _, kind := range intent.Kinds {
@@ -75,10 +75,10 @@ func countIntents(st *state.State) int {
 	return n
 }
 
-// checkOrderOfWrites applies the writes of a fleet to another store in another order.
-// Writes of the same object keep their order. A write that is refused because it needs a
-// later one is repeated. In the end, every cluster must have the same objects, apart from
-// virtual addresses, which are allocated in the order of the writes.
+// checkOrderOfWrites applies a fleet's writes to another store in a different order. Writes to the same object
+// keep their relative order. A write that is rejected because it depends on a later write is retried. In the
+// end, every cluster must have the same objects, apart from virtual addresses, which are allocated in write
+// order.
 func checkOrderOfWrites(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.Dice) {
 	t.Helper()
 	other := fleettest.NewMemoryStore()
@@ -104,10 +104,10 @@ func checkOrderOfWrites(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.
 	}
 }
 
-// checkDeletedService deletes one of several service intents that describe a service. Then every
-// cluster must have the objects that it would have if that service intent had never been there. It leaves out
-// service intents that limit the callers outside the mesh, because the others take that over, and returns how many
-// service intents it deleted.
+// checkDeletedService deletes one of several service intents that describe the same Kubernetes Service. Every
+// cluster must then have the same objects as if that intent had never existed. It skips intents that restrict
+// callers outside the mesh, because the remaining intents inherit that restriction. It returns the number of
+// intents that it deleted.
 func checkDeletedService(t *testing.T, d *fleettest.FleetBuilder) int {
 	t.Helper()
 	st := d.Store.State()
@@ -136,8 +136,7 @@ func checkDeletedService(t *testing.T, d *fleettest.FleetBuilder) int {
 	return 0
 }
 
-// withoutVIPs returns the objects and problems of a cluster, with names instead of virtual
-// addresses.
+// withoutVIPs returns a cluster's objects and problems, with virtual addresses replaced by names.
 func withoutVIPs(t *testing.T, st *state.State, cluster *intent.Object) []string {
 	t.Helper()
 	hosts := map[string]string{}

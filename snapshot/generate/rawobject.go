@@ -17,18 +17,19 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addRawObject passes on an object as a user or an external generator wrote it, with our label
-// and annotation added.
+// addRawObject adds an object written by a user or an external generator, with Meshwright's label and
+// annotation added.
 func addRawObject(raw plan.RawObject, out output) {
 	r, violation := Decode(raw)
-	// A write of an invalid object is refused, so a release that took it has stored it.
+	// Writes of invalid objects are rejected, so a violation means that a different release accepted and stored
+	// the object.
 	switch {
 	case violation != nil && raw.Author.Kind() == intent.KindIstioResource:
 		out.problem(raw.Author, "%s %s", violation.Field, violation.Message)
 	case violation != nil:
 		out.problem(raw.Author, "%s", violation.Message)
 	case raw.Owner != "":
-		out.problem(raw.Author, "its %s %s/%s is left out, because that belongs to %s", r.Type.Kind, r.Namespace, r.Name, raw.Owner)
+		out.problem(raw.Author, "%s %s/%s is omitted because an object with that name already belongs to %s", r.Type.Kind, r.Namespace, r.Name, raw.Owner)
 	default:
 		resource.CompleteHosts(r.Spec, r.Namespace, out.cluster.ClusterDomain)
 		r.Labels = labelsFor(r.Labels)
@@ -36,20 +37,20 @@ func addRawObject(raw plan.RawObject, out output) {
 	}
 }
 
-// Decode decodes an object as the kind that it states, or returns its fault.
+// Decode decodes an object as its declared kind. It returns a violation if the object is invalid.
 func Decode(o plan.RawObject) (*resource.Config, *field.Violation) {
 	raw := o.Object
 	t, ok := resource.TypeByGroupKind(raw.Group(), raw.Kind)
 	if !ok || slices.Contains(generatedOnly, t.ID) {
 		return nil, &field.Violation{
 			Field:   "/spec/resource/kind",
-			Message: fmt.Sprintf("%s of %s can't be delivered by this release: it takes %s", raw.Kind, raw.APIVersion, knownKinds()),
+			Message: fmt.Sprintf("%s (%s) is not supported by this release; the supported kinds are %s", raw.Kind, raw.APIVersion, knownKinds()),
 		}
 	}
 	if strings.HasPrefix(raw.Metadata.Name, naming.Prefix) {
 		return nil, &field.Violation{
 			Field:   "/spec/resource/metadata/name",
-			Message: fmt.Sprintf("%q begins with %q, which is kept for generated objects: choose another name", raw.Metadata.Name, naming.Prefix),
+			Message: fmt.Sprintf("%q begins with %q, which is reserved for generated objects; choose another name", raw.Metadata.Name, naming.Prefix),
 		}
 	}
 	spec, err := decodeSpec(t, raw.Spec)
@@ -69,8 +70,8 @@ func Decode(o plan.RawObject) (*resource.Config, *field.Violation) {
 	}, nil
 }
 
-// decodeSpec reads the JSON of a spec strictly, whatever API version it was
-// written for: Istio's versions of a kind share one message.
+// decodeSpec strictly decodes a spec from JSON. The API version does not matter, because all versions of an
+// Istio kind share one protobuf message.
 func decodeSpec(t *resource.Type, text []byte) (proto.Message, error) {
 	spec := t.NewSpec()
 	if len(text) > 0 && !t.IsXDS() {
@@ -81,13 +82,13 @@ func decodeSpec(t *resource.Type, text []byte) (proto.Message, error) {
 	}
 	if err := protojson.Unmarshal(text, spec); err != nil {
 		message := strings.TrimPrefix(resource.OneLine(err.Error()), "proto: ")
-		return nil, fmt.Errorf("can't be read as the spec of kind %s: %s", t.Kind, message)
+		return nil, fmt.Errorf("is not a valid spec for kind %s: %s", t.Kind, message)
 	}
 	return spec, nil
 }
 
-// otherVersions are those that clusters may serve a kind in besides the one in
-// which it is generated.
+// otherVersions lists the API versions in which clusters may serve a kind, in addition to the version that is
+// generated.
 var otherVersions = map[resource.TypeID][]string{
 	resource.KubernetesGateway: {"v1beta1"},
 	resource.HTTPRoute:         {"v1beta1"},
@@ -97,9 +98,9 @@ var otherVersions = map[resource.TypeID][]string{
 	resource.ReferenceGrant:    {"v1", "v1alpha2"},
 }
 
-// keepVersion keeps the API version that the author gave, for kinds that only bundles
-// deliver: a cluster may serve no other version. Istio's kinds are always delivered in the
-// version in which they are generated, because istiod reads all versions alike.
+// keepVersion preserves the API version that the author specified, for kinds that are delivered only in
+// bundles, because the cluster might not serve any other version. Istio's kinds are always delivered in the
+// generated version, because istiod treats all versions the same.
 func keepVersion(t *resource.Type, given string, spec proto.Message) *field.Violation {
 	manifest, ok := spec.(*structpb.Struct)
 	if !ok || given == t.APIVersion() {
@@ -112,15 +113,15 @@ func keepVersion(t *resource.Type, given string, spec proto.Message) *field.Viol
 	if !slices.Contains(served, given) {
 		return &field.Violation{
 			Field:   "/spec/resource/apiVersion",
-			Message: fmt.Sprintf("%s is not a known version of %s: use %s", given, t.Kind, strings.Join(served, " or ")),
+			Message: fmt.Sprintf("%s is not a known API version of %s; use %s", given, t.Kind, strings.Join(served, " or ")),
 		}
 	}
 	proto.Merge(manifest, &structpb.Struct{Fields: map[string]*structpb.Value{"apiVersion": structpb.NewStringValue(given)}})
 	return nil
 }
 
-// generatedOnly are the types that an Istio resource can't have. API responses would show
-// the values of a Secret, and namespaces and services belong to their owners.
+// generatedOnly lists the types that an IstioResource may not contain. API responses would reveal a Secret's
+// values, and Namespaces and Services are managed by their owners.
 var generatedOnly = []resource.TypeID{resource.Namespace, resource.Secret, resource.Service, resource.EndpointSlice}
 
 func knownKinds() string {

@@ -57,7 +57,7 @@ func (f *generatedFleet) checkReferences(t testing.TB, cluster *intent.Object) {
 	}
 }
 
-// reportFunc reports a reference to something that does not exist.
+// reportFunc reports a dangling reference.
 type reportFunc func(r *resource.Config, format string, args ...any)
 
 // checkRoutes checks the hosts, gateways and destinations of a VirtualService.
@@ -92,14 +92,13 @@ func (f *generatedFleet) checkRoutes(cluster intent.Path, r *resource.Config, sp
 	}
 }
 
-// isShortName reports whether a host is a shorter form of the Kubernetes name of a service
-// on the cluster. Callers may use it as TLS server name.
+// isShortName reports whether host is an abbreviation of the Kubernetes name of a service in the cluster.
+// Callers may use such a name as the TLS server name.
 func (f *generatedFleet) isShortName(cluster intent.Path, host string) bool {
 	return slices.ContainsFunc(f.services[cluster], func(name string) bool { return strings.HasPrefix(name, host+".") })
 }
 
-// checkSelector checks that a policy selects the workload of its intent, or a gateway of
-// the cluster.
+// checkSelector checks that a policy selects its intent's workload, or one of the cluster's gateways.
 func (f *generatedFleet) checkSelector(cluster *intent.Object, r *resource.Config, selector *apitype.WorkloadSelector, report reportFunc) {
 	if len(ambient.Targets(r.Spec)) > 0 {
 		return // see checkAmbient
@@ -123,21 +122,21 @@ func (f *generatedFleet) checkSelector(cluster *intent.Object, r *resource.Confi
 	report(r, "its selector %v is not that of its intent's workload", labels)
 }
 
-// isGateway reports whether labels in a namespace select a gateway that the cluster has.
+// isGateway reports whether labels select one of the cluster's gateways in namespace.
 func (f *generatedFleet) isGateway(cluster *intent.Object, namespace string, labels map[string]string) bool {
 	of := func(g intent.Gateway) bool { return g.Namespace == namespace && maps.Equal(g.Selector, labels) }
 	return slices.ContainsFunc(cluster.ClusterSpec().Gateways, of)
 }
 
-// checkSecret checks that a Secret exists if its name is that of a generated one. Users
-// create all others.
+// checkSecret checks that a Secret exists if its name has the prefix of generated objects. All other Secrets
+// are created by users.
 func (f *generatedFleet) checkSecret(cluster intent.Path, r *resource.Config, name string, report reportFunc) {
 	if strings.HasPrefix(name, intent.GeneratedPrefix) && !f.hasObject(cluster, resource.Secret, r.Namespace, name) {
 		report(r, "its namespace has no Secret %s", name)
 	}
 }
 
-// credentialsOf lists the Secrets that a DestinationRule names.
+// credentialsOf lists the Secrets that a DestinationRule references.
 func credentialsOf(rule *networking.DestinationRule) []string {
 	policies := []*networking.TrafficPolicy{rule.TrafficPolicy}
 	for _, s := range rule.Subsets {
@@ -153,8 +152,8 @@ func credentialsOf(rule *networking.DestinationRule) []string {
 	return out
 }
 
-// checkGatewayAPI checks the references in objects of the Gateway API: from routes to
-// gateways, and from gateways to Secrets.
+// checkGatewayAPI checks the references in Gateway API objects: from routes to gateways, and from gateways to
+// Secrets.
 func (f *generatedFleet) checkGatewayAPI(cluster intent.Path, r *resource.Config, spec *structpb.Struct, report reportFunc) {
 	content, _ := spec.AsMap()["spec"].(map[string]any)
 	parents, _ := content["parentRefs"].([]any)
@@ -181,7 +180,7 @@ func (f *generatedFleet) checkGatewayAPI(cluster intent.Path, r *resource.Config
 	}
 }
 
-// namespaceOf returns the namespace of a reference in the Gateway API.
+// namespaceOf returns the namespace that a Gateway API reference points to. It defaults to r's namespace.
 func namespaceOf(r *resource.Config, ref map[string]any) string {
 	if namespace, ok := ref["namespace"].(string); ok {
 		return namespace
@@ -196,22 +195,21 @@ func (f *generatedFleet) hasObject(cluster intent.Path, id resource.TypeID, name
 	})
 }
 
-// knowsHost reports whether proxies in a namespace know a host and, unless it is 0, a
-// port.
+// knowsHost reports whether host and port are visible to the proxies in namespace. A port of 0 is not checked.
 func (f *generatedFleet) knowsHost(cluster intent.Path, namespace, host string, port uint32) bool {
 	if slices.Contains(f.services[cluster], host) {
 		return true
 	}
 	for _, g := range f.state.Get(cluster).ClusterSpec().Gateways {
 		if strings.HasPrefix(host, g.Name+"."+g.Namespace+".svc.") {
-			return true // its own Service
+			return true // the gateway's own Service
 		}
 	}
 	entry := f.findEntry(cluster, namespace, host)
 	return entry != nil && (port == 0 || portName(entry, port) != "")
 }
 
-// findEntry returns the ServiceEntry for a host that a namespace sees, or nil.
+// findEntry returns the ServiceEntry for host that is visible in namespace, or nil.
 func (f *generatedFleet) findEntry(cluster intent.Path, namespace, host string) *networking.ServiceEntry {
 	for r, spec := range specsOf[*networking.ServiceEntry](f, cluster) {
 		if slices.Contains(spec.Hosts, host) && canSee(namespace, r.Namespace, spec.ExportTo) {
@@ -221,8 +219,8 @@ func (f *generatedFleet) findEntry(cluster intent.Path, namespace, host string) 
 	return nil
 }
 
-// findRule returns the DestinationRule for a host that proxies in a namespace follow, or
-// nil. A rule in their own namespace comes first.
+// findRule returns the DestinationRule for host that applies to the proxies in namespace, or nil. A rule in
+// that namespace takes precedence.
 func (f *generatedFleet) findRule(cluster intent.Path, namespace, host string) *networking.DestinationRule {
 	var exported *networking.DestinationRule
 	for r, spec := range specsOf[*networking.DestinationRule](f, cluster) {
@@ -237,12 +235,13 @@ func (f *generatedFleet) findRule(cluster intent.Path, namespace, host string) *
 	return exported
 }
 
-// canSee reports whether a namespace sees an object with an exportTo in another one.
+// canSee reports whether an object in the namespace from, with the given exportTo list, is visible in
+// namespace.
 func canSee(namespace, from string, exportTo []string) bool {
 	visible := resource.VisibleNamespaces(from, exportTo)
 	return slices.Contains(visible, "*") || slices.Contains(visible, namespace)
 }
 
-// isKubernetesName reports whether a host is the Kubernetes name of a service. It may be
-// called without a ServiceEntry, see [kubernetesAliasEntry].
+// isKubernetesName reports whether host is a service's Kubernetes name. Such a host can be called without a
+// ServiceEntry. See [kubernetesAliasEntry].
 func isKubernetesName(host string) bool { return strings.Contains(host, ".svc.") }

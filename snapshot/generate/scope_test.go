@@ -10,8 +10,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// checkScopes checks on every data plane that a cluster has only endpoints in scope, and exposes a service
-// to other clusters only if one of them may call it here.
+// checkScopes checks, for every data plane, that a cluster has only endpoints that are within the service's
+// scope, and that it exposes a service to other clusters only if one of those clusters may call this cluster's
+// instance.
 func (f *generatedFleet) checkScopes(t testing.TB, cluster *intent.Object) {
 	t.Helper()
 	for _, path := range plan.ClusterUnits(f.state, cluster.Path) {
@@ -35,7 +36,8 @@ func (f *generatedFleet) checkScopes(t testing.TB, cluster *intent.Object) {
 	}
 }
 
-// hasRemoteCaller reports whether a client or an ingress gateway on another cluster has an instance in its scope.
+// hasRemoteCaller reports whether the service's instance on server is within the scope of a client or an
+// ingress gateway in another cluster.
 func hasRemoteCaller(st *state.State, service *intent.Object, server intent.Path) bool {
 	var callers []intent.Path
 	for _, in := range st.IntentsOfService(service) {
@@ -49,7 +51,7 @@ func hasRemoteCaller(st *state.State, service *intent.Object, server intent.Path
 	return slices.ContainsFunc(callers, func(c intent.Path) bool { return c != server && st.Visibility(service).CanReach(c, server) })
 }
 
-// TestShopsAreAlike checks that the objects of a shop depend neither on its gateway, nor on its region, nor on the other shops.
+// TestShopsAreAlike checks that a shop's objects don't depend on its gateway, its region, or the other shops.
 func TestShopsAreAlike(t *testing.T) {
 	var want string
 	for _, chain := range []fleettest.Chain{{Shops: 1}, {Shops: 3}, {Shops: 4, HasGateways: true}} {

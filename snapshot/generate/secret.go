@@ -29,9 +29,9 @@ func addIngressSecrets(x *plan.Ingress, out output) {
 	}
 }
 
-// addExternalServiceSecret adds the Secret with an external service's certificates, in the namespace of the
-// proxy that uses them. Its type is always Opaque, because Kubernetes does not let
-// the type change when the certificates do.
+// addExternalServiceSecret adds the Secret that holds an external service's certificates, in the namespace of
+// the proxy that uses them. Its type is always Opaque, because a Secret's type is immutable and could not
+// follow a change in the certificates.
 func addExternalServiceSecret(e *plan.ExternalService, out output) {
 	t := e.Own.Spec.TLS
 	if !e.Own.Spec.HasCredentials() || t.CredentialName != "" {
@@ -50,9 +50,8 @@ func addExternalServiceSecret(e *plan.ExternalService, out output) {
 	out.add(resource.Secret, namespace, roleMain, kubernetes.NewSpec(secret))
 }
 
-// decodePEM decodes the base64 in which an intent has PEM. Encoding a Secret as JSON
-// adds base64 of its own.
+// decodePEM decodes the base64-encoded PEM from an intent. The Secret's JSON encoding applies base64 again.
 func decodePEM(text string) []byte {
-	pem, _ := base64.StdEncoding.DecodeString(text) // the intent's validation has checked it
+	pem, _ := base64.StdEncoding.DecodeString(text) // already checked by the intent's validation
 	return pem
 }

@@ -15,11 +15,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addKubernetesService adds the Kubernetes Service of a service without a mesh. Where the service
-// runs, it selects the pods, and equals the app's own Service as far as possible, so
-// that applying it over that one changes nothing. On other clusters it leads to the
-// ingress gateways: to IP addresses by [addEndpointSlices], or to a host name by
-// ExternalName.
+// addKubernetesService adds the Kubernetes Service for a service that is not in a mesh. On clusters that run
+// the service, the Service selects the pods and matches the app's own Service as closely as possible, so that
+// applying it over that Service changes nothing. On other clusters it points to the ingress gateways, using
+// [addEndpointSlices] for IP addresses or ExternalName for a host name.
 func addKubernetesService(s *plan.Service, out output) {
 	var spec corev1.ServiceSpec
 	switch {
@@ -40,7 +39,7 @@ func addKubernetesService(s *plan.Service, out output) {
 		spec.Ports = kubernetesPorts(s.Ports)
 	default:
 		spec.Ports = kubernetesPorts(s.Ports)
-		for i := range spec.Ports { // EndpointSlices have the ports of the endpoints
+		for i := range spec.Ports { // the EndpointSlices specify the endpoints' ports
 			spec.Ports[i].TargetPort = intstr.FromInt32(spec.Ports[i].Port)
 		}
 		setIPFamilies(s, &spec)
@@ -66,8 +65,7 @@ func setIPFamilies(s *plan.Service, spec *corev1.ServiceSpec) {
 	}
 }
 
-// callingClients returns the clients on this cluster that need a Service there,
-// because the service does not run on it.
+// callingClients returns the clients on this cluster that need a Service because the service does not run here.
 func callingClients(s *plan.Service) []intent.Path {
 	var out []intent.Path
 	for _, c := range s.Callers {
@@ -89,8 +87,8 @@ func kubernetesPorts(ports []intent.ServicePort) []corev1.ServicePort {
 	return out
 }
 
-// addServiceLabels labels the app's own Service, which is the only way to give it a waypoint. The
-// object has no spec, so that server-side apply adds the labels and never creates the Service.
+// addServiceLabels labels the app's own Service, which is the only way to attach it to a waypoint. The object
+// has no spec, so that server-side apply adds the labels but never creates the Service.
 func addServiceLabels(s *plan.Service, out output) {
 	if s.Ambient.Waypoint.Name == "" {
 		return
@@ -99,15 +97,16 @@ func addServiceLabels(s *plan.Service, out output) {
 	if s.Ambient.Waypoint.IsUsedByIngress {
 		labels[ambient.IngressUseWaypointLabel] = "true"
 	}
-	// kubectl refuses an object with this label for an ApplySet, which would own the Service and later prune it.
+	// kubectl refuses to add an object with this label to an ApplySet, which would take ownership of the
+	// Service and later prune it.
 	labels["applyset.kubernetes.io/part-of"] = ""
 	service := out.addNamed(resource.Service, s.Namespace, s.Name, &structpb.Struct{}, waypointRulePaths(s)...)
 	service.Labels = labels
 	maps.Copy(service.Annotations, keepAnnotations)
 }
 
-// waypointRulePaths returns the routing rules and access points of a service with a waypoint. As origins
-// of the Service's labels, they are Pending until the Service is attached.
+// waypointRulePaths returns the routing rules and access points of a service with a waypoint. They become
+// origins of the Service's labels, so they stay Pending until the Service is attached to the waypoint.
 func waypointRulePaths(s *plan.Service) []intent.Path {
 	paths := slices.Clone(s.RoutingRules)
 	for _, access := range s.Ambient.Waypoint.Access {

@@ -18,12 +18,12 @@ import (
 // clusterLabel names the cluster of a gateway endpoint, so that subsets can select it.
 const clusterLabel = "meshwright.io/cluster"
 
-// dummyAddress is the address of a host that no app calls (RFC 7600). Without one, sidecars that
-// see the host would take all connections to its TCP ports.
+// dummyAddress is the address for a host that no app calls (RFC 7600). Without an address, sidecars that see
+// the host would capture all connections to its TCP ports.
 const dummyAddress = "192.0.0.8"
 
-// addServiceEntries adds the ServiceEntries for the global name, and for the Kubernetes
-// name where the service does not run.
+// addServiceEntries adds the ServiceEntries for the global name and, on clusters that do not run the service,
+// for the Kubernetes name.
 func addServiceEntries(s *plan.Service, out output) {
 	addEntries(s, s.GatewayEntries, out)
 	if s.Ambient.IsServed() {
@@ -35,8 +35,8 @@ func addServiceEntries(s *plan.Service, out output) {
 	addEntries(s, s.MemberEntries, out)
 }
 
-// addEntries adds the ServiceEntries of some entries. The entries of callers are alike, so those
-// in one namespace share them.
+// addEntries adds the ServiceEntries for entries. Callers' entries are equivalent, so entries with the same
+// namespace and host share one ServiceEntry.
 func addEntries(s *plan.Service, entries []plan.Entry, out output) {
 	type key struct{ namespace, host string }
 	shared, exportTo := map[key]*plan.Entry{}, map[key][]string{}
@@ -45,7 +45,8 @@ func addEntries(s *plan.Service, entries []plan.Entry, out output) {
 		if visibleTo == e.Namespace {
 			visibleTo = "."
 		}
-		if exportTo[k] = append(exportTo[k], visibleTo); shared[k] == nil {
+		exportTo[k] = append(exportTo[k], visibleTo)
+		if shared[k] == nil {
 			e.Clients, shared[k] = slices.Clip(e.Clients), &e
 		} else {
 			shared[k].Clients = append(shared[k].Clients, e.Clients...)
@@ -59,8 +60,9 @@ func addEntries(s *plan.Service, entries []plan.Entry, out output) {
 // addEntry adds the ServiceEntry for the host of an entry, and another for the alias if there is one.
 func addEntry(s *plan.Service, e *plan.Entry, exportTo []string, out output) {
 	spec, origins := newServiceEntry(s, e.Host), e.Clients
-	if spec.ExportTo = exportTo; e.NeedsDNS() {
-		spec.Resolution = networking.ServiceEntry_DNS // which also takes IP addresses
+	spec.ExportTo = exportTo
+	if e.NeedsDNS() {
+		spec.Resolution = networking.ServiceEntry_DNS // DNS resolution also accepts IP addresses
 	}
 	if e.Host != s.Host && e.Instance == "" {
 		spec.Addresses = []string{dummyAddress}
@@ -80,9 +82,9 @@ func addEntry(s *plan.Service, e *plan.Entry, exportTo []string, out output) {
 	}
 }
 
-// renameGatewayPorts gives the ports of an east-west gateway's entry names that those of callers don't
-// have. istiod joins the endpoints of both entries, but gives a proxy only those for the port names
-// that it knows. So the gateway does not get the gateways of other clusters.
+// renameGatewayPorts gives the ports of an east-west gateway's entry names that differ from the port names in
+// callers' entries. istiod merges the endpoints of both entries, but sends a proxy only the endpoints for the
+// port names in its own entry. This keeps the gateway from receiving other clusters' gateways as endpoints.
 func renameGatewayPorts(s *plan.Service, spec *networking.ServiceEntry) {
 	for _, port := range spec.Ports {
 		port.Name = fmt.Sprint("gateway-", port.Number)
@@ -106,8 +108,9 @@ func entryRole(e *plan.Entry) naming.Role {
 	return roleMain
 }
 
-// addPodEntry makes the global name lead to the pods on this cluster, for ztunnel, sidecars and gateways
-// alike. Behind the ClusterIP that a [plan.Entry] may have, ztunnel would see no pod, and send plain text.
+// addPodEntry makes the global name resolve directly to the pods on this cluster, for ztunnel, sidecars and
+// gateways alike. If the entry pointed to the ClusterIP, as a [plan.Entry] may, ztunnel would not see the
+// destination pod and would send plaintext.
 func addPodEntry(s *plan.Service, out output) {
 	if s.HasKubernetesHost() {
 		return
@@ -150,7 +153,8 @@ func spiffeIDs(identities []plan.Identity) []string {
 	return out
 }
 
-// workloadEntries returns the addresses of an entry's endpoints: the gateways, or else the ClusterIP.
+// workloadEntries returns an entry's endpoints as WorkloadEntries: the remote gateways if there are any, and
+// otherwise the ClusterIP.
 func workloadEntries(s *plan.Service, e *plan.Entry) []*networking.WorkloadEntry {
 	weights := e.AddressWeights()
 	var out []*networking.WorkloadEntry
@@ -175,8 +179,8 @@ func workloadEntries(s *plan.Service, e *plan.Entry) []*networking.WorkloadEntry
 
 // endpointLabels returns the labels by which subsets select an endpoint.
 //
-// The tlsMode label says that an endpoint accepts mutual TLS: without it istiod does not give the
-// endpoint to gateways that pass TLS through.
+// The tlsMode label indicates that the endpoint accepts mutual TLS. Without it, istiod does not send the
+// endpoint to TLS passthrough gateways.
 func endpointLabels(e *plan.Entry, endpoint *plan.Endpoint) map[string]string {
 	labels := map[string]string{}
 	if e.TLSMode == intent.TLSMutual {
@@ -190,15 +194,14 @@ func endpointLabels(e *plan.Entry, endpoint *plan.Endpoint) map[string]string {
 	return labels
 }
 
-// aliasEntry returns the ServiceEntry for the Kubernetes name. With it,
-// proxies listen for the name, and their DNS proxy answers with the address of the global
-// name. It has no endpoints: the VirtualService for the Kubernetes name routes to the
-// global name (see [plan.Entry.Routes]).
+// aliasEntry returns the ServiceEntry for the Kubernetes name. It makes proxies listen for the name, and makes
+// their DNS proxy resolve it to the global name's address. It has no endpoints, because the VirtualService for
+// the Kubernetes name routes to the global name (see [plan.Entry.Routes]).
 //
-// It has only the HTTP ports, because proxies can't distinguish TCP services at the same
-// address and port. Calls to the Kubernetes name still reach the other ports: the address
-// is that of the global name, whose own entry listens there. Istio requires a port, so the
-// entry of a service without HTTP ports has one that nobody calls.
+// The entry lists only the HTTP ports, because proxies can't distinguish TCP services with the same address and
+// port. Calls to the Kubernetes name still reach the other ports, because the global name's own entry listens
+// on the same address. Istio requires at least one port, so a service without HTTP ports gets an unused
+// placeholder port.
 func aliasEntry(s *plan.Service, exportTo []string) *networking.ServiceEntry {
 	ports := slices.DeleteFunc(slices.Clone(s.Ports), func(port intent.ServicePort) bool { return !port.Protocol.IsHTTP() })
 	if len(ports) == 0 {
@@ -223,8 +226,8 @@ func unusedPort(others []intent.ServicePort) intent.ServicePort {
 	return port
 }
 
-// HasNoEndpoints reports whether an entry has no endpoints of its own: that of a Kubernetes name (see
-// [aliasEntry]), or that of an external host whose calls are blocked.
+// HasNoEndpoints reports whether e has no endpoints of its own. This is true of the entry for a Kubernetes name
+// (see [aliasEntry]) and the entry for a blocked external host.
 func HasNoEndpoints(e *networking.ServiceEntry) bool {
 	return e.Resolution == networking.ServiceEntry_STATIC && len(e.Endpoints) == 0 && e.WorkloadSelector == nil
 }

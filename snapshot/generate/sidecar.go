@@ -11,10 +11,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addSidecar adds a Sidecar that limits the configuration of the proxies in a group's
-// namespace to the services that declared clients there may call on this cluster. It
-// has no workloadSelector, and does not set outboundTrafficPolicy: it limits the hosts
-// that proxies know, not those that they may call.
+// addSidecar adds a Sidecar that limits the proxy configuration in a group's namespace to the services that the
+// namespace's declared clients may call on this cluster. It has no workloadSelector and does not set
+// outboundTrafficPolicy, so it limits which hosts proxies are configured with, not which hosts they may call.
 func addSidecar(g *plan.Group, out output) {
 	hosts := slices.Clone(g.SidecarScope.Hosts)
 	for _, raw := range g.SidecarScope.ServiceEntries {
@@ -23,8 +22,8 @@ func addSidecar(g *plan.Group, out output) {
 			continue
 		}
 		for _, host := range entry.Spec.(*networking.ServiceEntry).Hosts {
-			if !strings.Contains(host, ".") { // a Sidecar does not accept it
-				out.problem(raw.Author, "with sidecarScope, proxies in namespace %s don't know host %q: give it a full name such as %s.example", g.Namespace, host, host)
+			if !strings.Contains(host, ".") { // a Sidecar does not accept a short name
+				out.problem(raw.Author, "sidecarScope prevents proxies in namespace %s from seeing host %q; use a fully qualified name such as %s.example", g.Namespace, host, host)
 				continue
 			}
 			hosts = append(hosts, "./"+strings.ToLower(host))

@@ -11,8 +11,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// checkSidecar checks that a generated Sidecar is the only one in its namespace, and has
-// every host that clients there may call.
+// checkSidecar checks that a generated Sidecar is the only one in its namespace, and lists every host that the
+// namespace's clients may call.
 func checkSidecar(t testing.TB, namespace string, spec *networking.Sidecar, resources []resource.Config) {
 	t.Helper()
 	for _, r := range resources {

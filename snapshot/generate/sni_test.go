@@ -14,8 +14,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// An sni is the server name by which a client's proxy asks an east-west gateway for a
-// service.
+// An sni is the TLS server name that a client's proxy sends to an east-west gateway to select a service.
 type sni struct {
 	port   uint32
 	subset string
@@ -38,7 +37,7 @@ func (f *generatedFleet) checkSNIs(t testing.TB, cluster *intent.Object) {
 			for _, ep := range entry.Endpoints {
 				to, known := f.gateways[ep.Address]
 				switch {
-				case isKubernetesName(ep.Address) || len(ep.Ports) == 0: // instances of this cluster
+				case isKubernetesName(ep.Address) || len(ep.Ports) == 0: // endpoints in this cluster
 					continue
 				case !known:
 					t.Errorf("%s on %s: no east-west gateway has address %s", nameOf(r), cluster.Path, ep.Address)
@@ -73,7 +72,8 @@ func (f *generatedFleet) sentSNIs(entry *networking.ServiceEntry, host string, r
 	return out
 }
 
-// statedSNI returns the SNI that a traffic policy sets in place of Istio's, or else Istio's.
+// statedSNI returns the SNI that policy sets explicitly. If it sets none, statedSNI returns sent, which is
+// Istio's default.
 func statedSNI(policy *networking.TrafficPolicy, sent sni) sni {
 	for _, p := range policy.GetPortLevelSettings() {
 		if parts := strings.SplitN(p.GetTls().GetSni(), "_.", 4); p.Port.Number == sent.port && len(parts) == 4 && parts[1] == fmt.Sprint(sent.port) {
@@ -83,8 +83,8 @@ func statedSNI(policy *networking.TrafficPolicy, sent sni) sni {
 	return sent
 }
 
-// findOtherTLS returns why calls by a DestinationRule may not use mutual TLS with an SNI of
-// Istio's form, or "".
+// findOtherTLS checks that calls that follow rule use mutual TLS with an SNI in Istio's format. It returns the
+// reason if they might not, and "" otherwise.
 func findOtherTLS(rule *networking.DestinationRule) string {
 	policies := []*networking.TrafficPolicy{rule.GetTrafficPolicy()}
 	if rule.GetTrafficPolicy().GetTls() == nil {
@@ -107,9 +107,9 @@ func findOtherTLS(rule *networking.DestinationRule) string {
 	return ""
 }
 
-// rejectionReason returns why a gateway refuses an SNI at a port, or "". To accept it, one
-// of the gateway's Gateways must expose the host, and the gateway's namespace must know
-// host, port and subset, and an instance that accepts mutual TLS.
+// rejectionReason returns why a gateway would reject an SNI on a port, or "" if the gateway accepts it. For the
+// SNI to be accepted, one of the gateway's Gateway objects must expose the host. In addition, the host, port
+// and subset must be visible in the gateway's namespace, with an endpoint that accepts mutual TLS.
 func (f *generatedFleet) rejectionReason(to remoteGateway, sent sni, port uint32) string {
 	exposed := false
 	for r, gateway := range specsOf[*networking.Gateway](f, to.cluster.Path) {
@@ -127,7 +127,7 @@ func (f *generatedFleet) rejectionReason(to remoteGateway, sent sni, port uint32
 		return "the DestinationRule in the gateway's namespace has no such subset"
 	}
 	if slices.Contains(f.services[to.cluster.Path], sent.host) {
-		return "" // the Kubernetes service itself, known everywhere
+		return "" // the Kubernetes service itself, which is visible in all namespaces
 	}
 	entry := f.findEntry(to.cluster.Path, to.gateway.Namespace, sent.host)
 	if entry == nil || portName(entry, sent.port) == "" {
@@ -152,9 +152,9 @@ func (f *generatedFleet) rejectionReason(to remoteGateway, sent sni, port uint32
 	return ""
 }
 
-// joinedGateway returns the address of a gateway that istiod adds to the endpoints of an entry's
-// port, or "". It joins the entries for a host in one namespace: by the port's name, or with
-// resolution DNS by its number.
+// joinedGateway returns the address of a gateway that istiod would merge into the endpoints of entry's port, or
+// "". istiod merges the ServiceEntries for the same host in a namespace by port name, or by port number if the
+// resolution is DNS.
 func (f *generatedFleet) joinedGateway(cluster intent.Path, entry *networking.ServiceEntry, port uint32) string {
 	namespace := ""
 	for r, spec := range specsOf[*networking.ServiceEntry](f, cluster) {

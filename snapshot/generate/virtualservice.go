@@ -14,9 +14,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addVirtualServices adds the routes for sidecars. Each caller namespace has a VirtualService for
-// the global name and the alias, which only that namespace sees. Where the service runs, its
-// namespace has one for the Kubernetes name, which all namespaces that may call it see.
+// addVirtualServices adds the routes for sidecars. Each caller namespace gets a VirtualService for the global
+// name and the alias, visible only in that namespace. On clusters that run the service, the service's namespace
+// gets a VirtualService for the Kubernetes name, visible to all namespaces that may call the service.
 func addVirtualServices(s *plan.Service, out output) {
 	role := roleMain
 	if len(s.RoutingRules) == 0 && !s.IsLocal {
@@ -48,7 +48,8 @@ func virtualService(t *plan.RouteTable) *networking.VirtualService {
 	return spec
 }
 
-// routeDestinations leaves out the weight of a single destination.
+// routeDestinations converts to into Istio route destinations. It omits the weight if there is only one
+// destination.
 func routeDestinations(to []plan.Destination) []*networking.RouteDestination {
 	var out []*networking.RouteDestination
 	for _, d := range to {
@@ -94,7 +95,8 @@ func httpRoute(r *plan.HTTPRoute) *networking.HTTPRoute {
 		route.Redirect = &networking.HTTPRedirect{Uri: d.URI, Authority: d.Authority, Scheme: d.Scheme, RedirectCode: uint32(d.Status)}
 	}
 	if r.Mirror != nil {
-		if route.Mirror = destination(*r.Mirror); s.Mirror.Percent > 0 {
+		route.Mirror = destination(*r.Mirror)
+		if s.Mirror.Percent > 0 {
 			route.MirrorPercentage = &networking.Percent{Value: s.Mirror.Percent}
 		}
 	}
@@ -153,7 +155,7 @@ func httpRetries(r *routing.Retries) *networking.HTTPRetry {
 		return nil
 	}
 	out := &networking.HTTPRetry{Attempts: int32(r.Attempts)}
-	if r.Attempts > 0 { // without attempts, Istio refuses the other fields
+	if r.Attempts > 0 { // without attempts, Istio rejects the other fields
 		out.PerTryTimeout, out.RetryOn = protoDuration(r.PerTryTimeout), r.On
 	}
 	return out
@@ -192,8 +194,8 @@ func httpHeaders(h *routing.Headers) *networking.Headers {
 	return &networking.Headers{Request: change(h.Request), Response: change(h.Response)}
 }
 
-// escapeHeaderValues makes header values literal. Envoy reads %NAME% as a variable, and rejects
-// the whole route table if it does not know the name.
+// escapeHeaderValues escapes percent signs so that header values are taken literally. Envoy treats %NAME% as a
+// variable, and rejects the whole route table if the variable is unknown.
 func escapeHeaderValues(headers map[string]string) map[string]string {
 	escaped := maps.Clone(headers)
 	for name, value := range headers {

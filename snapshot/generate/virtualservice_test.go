@@ -11,9 +11,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// checkDestinations checks that proxies know each host and subset to which a
-// VirtualService routes their calls, that some endpoint is in the subset, and that weights
-// sum to 100.
+// checkDestinations checks that every host and subset that a VirtualService routes to is visible to the calling
+// proxies, that each subset has at least one endpoint, and that the weights sum to 100.
 func (f *generatedFleet) checkDestinations(t testing.TB, cluster intent.Path, r *resource.Config, spec *networking.VirtualService) {
 	t.Helper()
 	check := func(namespaces []string, d *networking.Destination) {
@@ -25,7 +24,7 @@ func (f *generatedFleet) checkDestinations(t testing.TB, cluster intent.Path, r 
 			}
 			switch {
 			case entry == nil && slices.Contains(f.services[cluster], d.Host) && d.Subset == "": // a Kubernetes service, in the mesh or not
-			case entry == nil && !slices.Contains(f.services[cluster], d.Host) && (rule == nil || len(rule.ExportTo) > 0): // a rule that all namespaces see is for a Kubernetes service
+			case entry == nil && !slices.Contains(f.services[cluster], d.Host) && (rule == nil || len(rule.ExportTo) > 0): // a rule that is exported to all namespaces belongs to a Kubernetes service
 				t.Errorf("%s on %s routes calls from namespace %s to %s, which is unknown there", r.Name, cluster, ns, d.Host)
 			case d.Subset == "":
 			case subset < 0:
@@ -88,8 +87,8 @@ func matchedNamespaces(sources, all []string) []string {
 	return sources
 }
 
-// hasEndpoint reports whether a subset of a host that a namespace sees has an endpoint. Selected pods
-// may have any label except ours.
+// hasEndpoint reports whether subset contains an endpoint of host that is visible in namespace. Pods that a
+// workload selector matches are assumed to have any label except Meshwright's own labels.
 func (f *generatedFleet) hasEndpoint(cluster intent.Path, namespace, host string, subset *networking.Subset) bool {
 	for r, entry := range specsOf[*networking.ServiceEntry](f, cluster) {
 		if !slices.Contains(entry.Hosts, host) || !canSee(namespace, r.Namespace, entry.ExportTo) {
@@ -103,8 +102,9 @@ func (f *generatedFleet) hasEndpoint(cluster intent.Path, namespace, host string
 	return false
 }
 
-// TestExports checks which namespaces see the routes of the Kubernetes name. All namespaces must see
-// its DestinationRule, which has the TLS mode and the subsets that gateways use.
+// TestExports checks which namespaces the routes for a service's Kubernetes name are exported to. The name's
+// DestinationRule must be exported to all namespaces, because it contains the TLS mode and the subsets that
+// gateways use.
 func TestExports(t *testing.T) {
 	const host = "catalog.shop.svc.cluster.local"
 	for _, c := range []struct {

@@ -20,13 +20,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addWaypointGateway adds the Gateway for which istiod deploys the waypoint of a group.
+// addWaypointGateway adds the Gateway that makes istiod deploy a group's waypoint.
 func addWaypointGateway(g *plan.Group, out output) {
 	gateway := out.addNamed(resource.KubernetesGateway, g.Namespace, g.Waypoint, ambient.Waypoint())
 	gateway.Annotations[ambient.ServiceAccountAnnotation] = g.Waypoint
 }
 
-// waypointTargets returns the Service, and the ServiceEntry of the global name.
+// waypointTargets returns references to the Service and to the global name's ServiceEntry.
 func waypointTargets(s *plan.Service) []*apitype.PolicyTargetReference {
 	out := []*apitype.PolicyTargetReference{ambient.Target(resource.Service, s.Name)}
 	if !s.HasKubernetesHost() {
@@ -35,8 +35,8 @@ func waypointTargets(s *plan.Service) []*apitype.PolicyTargetReference {
 	return out
 }
 
-// addWaypointPolicies renders the access rules of a service's waypoint, see [plan.Waypoint].
-// Several services may have the same pods, so each has its own copies of their policies.
+// addWaypointPolicies renders the access rules for a service's waypoint; see [plan.Waypoint]. Several services
+// may select the same pods, so each service gets its own copies of the pods' policies.
 func addWaypointPolicies(s *plan.Service, out output) {
 	for _, access := range s.Ambient.Waypoint.Access {
 		if len(access.JWT) > 0 {
@@ -52,8 +52,8 @@ func addWaypointPolicies(s *plan.Service, out output) {
 	}
 }
 
-// addWaypointRoutes adds HTTPRoutes or a VirtualService, never both. While some pods have sidecars it is
-// the VirtualService that these have had before.
+// addWaypointRoutes adds either HTTPRoutes or a VirtualService, never both. While some pods still have
+// sidecars, it adds the same VirtualService that those sidecars already use.
 func addWaypointRoutes(s *plan.Service, out output) {
 	w := &s.Ambient.Waypoint
 	rules, ok := waypointRules(s, out.cluster)
@@ -77,7 +77,7 @@ func addWaypointRoutes(s *plan.Service, out output) {
 	}
 }
 
-// HasHTTPRoutes reports whether the waypoint of a plan's service gets its routing rules as HTTPRoutes.
+// HasHTTPRoutes reports whether the routing rules of u's service are delivered to its waypoint as HTTPRoutes.
 func HasHTTPRoutes(u *plan.Unit) bool {
 	if u.Service == nil {
 		return false
@@ -86,8 +86,8 @@ func HasHTTPRoutes(u *plan.Unit) bool {
 	return ok
 }
 
-// waypointRules returns the rules of an HTTPRoute for each of the waypoint's ports. It is false
-// if they would not route as the plan says.
+// waypointRules returns the HTTPRoute rules for each of the waypoint's ports. ok is false if HTTPRoutes can't
+// express the plan's routing exactly.
 func waypointRules(s *plan.Service, cluster *plan.Cluster) (rules [][]gatewayv1.HTTPRouteRule, ok bool) {
 	if !s.Ambient.Waypoint.HasPortRoutes {
 		return nil, false
@@ -107,11 +107,12 @@ func waypointRules(s *plan.Service, cluster *plan.Cluster) (rules [][]gatewayv1.
 
 func versionRole(subset plan.Subset) naming.Role { return naming.Role("to-" + subset.Name) }
 
-// versionService returns a Service for the pods of one version: the Gateway API has no subsets.
+// versionService returns a Service that selects the pods of one version, because the Gateway API has no
+// subsets.
 func versionService(s *plan.Service, subset plan.Subset) proto.Message {
 	spec := corev1.ServiceSpec{Selector: map[string]string{}}
 	maps.Copy(spec.Selector, subset.Labels)
-	maps.Copy(spec.Selector, s.Pods.Labels) // last, so that a version can't lead to other pods
+	maps.Copy(spec.Selector, s.Pods.Labels) // copied last, so that a version can't select another service's pods
 	for _, port := range s.Ports {
 		if port.Protocol.IsHTTP() {
 			spec.Ports = append(spec.Ports, corev1.ServicePort{

@@ -51,8 +51,8 @@ func TestLeftOutServiceHasNoWaypoint(t *testing.T) {
 	checkFleet(t, st)
 }
 
-// checkAmbient checks that every policy is where something enforces it, and that exactly the waypoints
-// exist that are used.
+// checkAmbient checks that every policy is attached to a component that enforces it, and that a waypoint exists
+// if and only if it is used.
 func (f *generatedFleet) checkAmbient(t testing.TB, cluster *intent.Object) {
 	t.Helper()
 	used, existing := map[string]bool{}, map[string]bool{}
@@ -82,7 +82,7 @@ func (f *generatedFleet) checkAmbient(t testing.TB, cluster *intent.Object) {
 func checkZtunnelPolicies(t testing.TB, st *state.State, service, cluster *intent.Object) {
 	t.Helper()
 	configs, _ := generate.Configs(plan.Build(st, service, cluster))
-	isClosed := st.Namespace(service.Path) == plan.RootNamespace(cluster.ClusterSpec()) // which is reported
+	isClosed := st.Namespace(service.Path) == plan.RootNamespace(cluster.ClusterSpec()) // this case is reported as a problem
 	for _, c := range configs {
 		if p, ok := c.Spec.(*security.AuthorizationPolicy); ok && p.Selector != nil && !isGatewayPolicy(p, cluster) {
 			isClosed = isClosed || p.Action == security.AuthorizationPolicy_ALLOW
@@ -99,15 +99,16 @@ func checkZtunnelPolicies(t testing.TB, st *state.State, service, cluster *inten
 	}
 }
 
-// isGatewayPolicy reports whether a policy selects an ingress gateway, which is an Envoy in every data plane.
+// isGatewayPolicy reports whether a policy selects an ingress gateway. Gateways are Envoy proxies in every data
+// plane mode.
 func isGatewayPolicy(p *security.AuthorizationPolicy, cluster *intent.Object) bool {
 	return slices.ContainsFunc(cluster.ClusterSpec().GatewaysOf(intent.Ingress), func(g *intent.Gateway) bool { return maps.Equal(g.Selector, p.Selector.MatchLabels) })
 }
 
-// TestGoldenCasesInAmbientMode checks the rules that always hold, Istio's validation among them, for the
-// intents of every golden case with each data plane.
+// TestGoldenCasesInAmbientMode checks the general invariants, including Istio's validation, for every golden
+// case in the ambient and mixed data plane modes.
 func TestGoldenCasesInAmbientMode(t *testing.T) {
-	cases, _ := filepath.Glob("testdata/*/in.yaml") // TestGolden fails without any
+	cases, _ := filepath.Glob("testdata/*/in.yaml") // TestGolden fails if there are no cases
 	for _, in := range cases {
 		for _, plane := range []intent.DataPlane{intent.Ambient, intent.Mixed} {
 			t.Run(filepath.Base(filepath.Dir(in))+"/"+string(plane), func(t *testing.T) {
@@ -124,8 +125,9 @@ func TestGoldenCasesInAmbientMode(t *testing.T) {
 	}
 }
 
-// TestSidecarPoliciesCloseZtunnel checks pods that should have sidecars on a cluster with ztunnels. If they are ambient
-// by mistake, ztunnel must not admit a client whose denied paths it can't see.
+// TestSidecarPoliciesCloseZtunnel covers pods that should have sidecars in a cluster that also runs ztunnel. If
+// the pods end up in ambient mode by mistake, ztunnel must not allow a client that has denied paths, because
+// ztunnel can't inspect paths.
 func TestSidecarPoliciesCloseZtunnel(t *testing.T) {
 	m, group, service := fleettest.NewMemoryStore(), fleettest.GroupSpec("shop", 0, 0), fleettest.ServicePath(0, 0)
 	group.DataPlane = intent.Sidecar

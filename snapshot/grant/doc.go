@@ -1,11 +1,11 @@
-// Package grant checks a tenant's write against the grants of its project, [intent.ProjectSpec].
-// Anything that the project does not grant is refused.
+// Package grant checks a tenant's write against its project's grants ([intent.ProjectSpec]). Anything that the
+// project does not grant is rejected.
 //
-// [CheckObjects] reads every field of the objects that the write generates. fields.go has a rule for
-// each field, and a field without a rule is refused.
+// [CheckObjects] inspects every field of the objects that the write generates. fields.go defines a rule for
+// each field, and a field without a rule is rejected.
 //
-// An intent may generate nothing today, and a forbidden object when an admin adds a cluster or a
-// gateway. It also holds its names in the store meanwhile. So [CheckIntents] applies the same grants to
-// the claims of intents, without a cluster. TestClaimsCoverObjects fails if an object needs a grant that
-// no claim asks for.
+// An intent may generate nothing today, but generate a forbidden object once an admin adds a cluster or a
+// gateway. In the meantime it also reserves its names in the store. [CheckIntents] therefore applies the same
+// grants to what the intents claim, independently of any cluster. TestClaimsCoverObjects fails if an object
+// needs a grant that no claim requires.
 package grant

@@ -7,21 +7,22 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// A kind has the rules for the objects of one type. A type without rules is refused.
+// A kind holds the rules for objects of one type. A type without rules is rejected.
 type kind struct {
 	fields     fields
 	checkWhole func(*object)
-	// isScoped reports whether a generated object affects only the hosts and ports that it names, so that it
-	// may be in a shared namespace. Without the function, the objects must be in a granted one.
+	// isScoped reports whether a generated object affects only the hosts and ports that it names, in which case
+	// it may be placed in a shared namespace. If isScoped is nil, the object must be in a granted namespace.
 	isScoped func(*object) bool
-	// isGeneratedOnly refuses Istio resources of the kind, because it configures pods in any namespace.
+	// isGeneratedOnly rejects IstioResources of this kind, because the kind can configure pods in any
+	// namespace.
 	isGeneratedOnly bool
 }
 
-// fields has the rules by path, see [object.walk].
+// fields maps field paths to rules; see [object.walk].
 type fields map[string]rule
 
-// free allows all values in some fields, which spaces separate.
+// free returns rules that allow any value in the fields at the space-separated paths.
 func free(paths string) fields { return with(nil, paths) }
 
 func with(r rule, paths string) fields {
@@ -40,7 +41,7 @@ func join(parts ...fields) fields {
 	return out
 }
 
-// below returns the rules for some fields below each of some paths.
+// below returns the rules in parts, nested under each of the space-separated paths.
 func below(paths string, parts ...fields) fields {
 	out := fields{}
 	for prefix := range strings.FieldsSeq(paths) {
@@ -51,7 +52,7 @@ func below(paths string, parts ...fields) fields {
 	return out
 }
 
-// The rules for fields that several kinds have.
+// Rules for fields that are common to several kinds.
 var (
 	targets  = below("targetRef targetRefs", with(local, "group kind name"))
 	policy   = join(targets, with(local, "selector"))

@@ -14,7 +14,7 @@ import (
 // A finder returns the intent at a path, or nil.
 type finder func(intent.Path) *intent.Object
 
-// namespaceOf returns the namespace of the group that a path is in, or "" if it is unknown.
+// namespaceOf returns the namespace of the group that contains p, or "" if it is unknown.
 func (find finder) namespaceOf(p intent.Path) string {
 	if group := find(p.Group()); group != nil {
 		return group.GroupSpec().Namespace
@@ -22,8 +22,8 @@ func (find finder) namespaceOf(p intent.Path) string {
 	return ""
 }
 
-// checkIntent requires the grants that the objects of an intent need on any cluster. It leaves out
-// the default host names, which follow from the namespace of the group.
+// checkIntent checks that the project has the grants that the intent's objects would need on any cluster. It
+// skips the default host names, which are derived from the group's namespace.
 func (p *project) checkIntent(o *intent.Object, find finder) *intent.Error {
 	var all field.Violations
 	v := all.In("spec")
@@ -31,7 +31,7 @@ func (p *project) checkIntent(o *intent.Object, find finder) *intent.Error {
 	case *intent.LogicalCloudSpec:
 		v.In("namespace").Check(p.checkNamespace(spec.Namespace))
 	case *intent.GroupSpec:
-		if spec.Namespace != "" { // the store fills in that of the logical cloud
+		if spec.Namespace != "" { // if empty, the store fills in the logical cloud's namespace
 			v.In("namespace").Check(p.checkNamespace(spec.Namespace))
 		}
 		for i := range spec.Placements {
@@ -56,11 +56,12 @@ func (p *project) checkIntent(o *intent.Object, find finder) *intent.Error {
 			v.In("tls").In("credentialName").Check(p.checkCredential(spec.TLS.CredentialName))
 		}
 	case *intent.IstioResourceSpec:
-		// A refused transaction may have no group, or one without its namespace. Any granted one stands in.
+		// In a rejected transaction, the group may be missing or have no namespace. Fall back to any granted
+		// namespace.
 		namespace := cmp.Or(spec.Resource.Metadata.Namespace, find.namespaceOf(o.Path), cmp.Or(p.Namespaces...))
 		config, violation := generate.Decode(plan.RawObject{Object: &spec.Resource, Namespace: namespace})
 		if violation != nil {
-			return &intent.Error{Kind: intent.Invalid, Path: o.Path, Detail: "the Istio resource can't be delivered", Violations: []field.Violation{*violation}}
+			return &intent.Error{Kind: intent.Invalid, Path: o.Path, Detail: "the IstioResource can't be delivered", Violations: []field.Violation{*violation}}
 		}
 		p.checkClusterSelector(spec.Clusters, v.In("clusters"))
 		resource.CompleteHosts(config.Spec, config.Namespace, defaultClusterDomain)
@@ -110,7 +111,8 @@ func (p *project) checkService(spec *intent.ServiceSpec, v *field.Violations) {
 	}
 }
 
-// checkClient requires that the namespaces of a client are granted, or that of a group whose project consents.
+// checkClient checks that each of the client's namespaces is either granted, or is the namespace of the
+// client's group in another project that has consented.
 func (p *project) checkClient(client *intent.Object, find finder, v *field.Violations) {
 	group := intent.ClientGroup(client)
 	if missing := p.checkConsent(group); missing != "" {
@@ -127,13 +129,13 @@ func (p *project) checkClient(client *intent.Object, find finder, v *field.Viola
 // maxViolations limits the violations in one rejection, and the warnings about one project.
 const maxViolations = 20
 
-// refuse returns the rejection of an intent, or nil if there are no violations.
+// refuse returns the error that rejects the intent at path, or nil if there are no violations.
 func (p *project) refuse(path intent.Path, violations []field.Violation) *intent.Error {
 	if len(violations) == 0 {
 		return nil
 	}
 	return &intent.Error{
 		Kind: intent.Forbidden, Path: path, Violations: slices.Clip(violations[:min(len(violations), maxViolations)]),
-		Detail: "the " + path.Kind().Noun() + " needs more than project " + p.path.Name() + " is granted",
+		Detail: "the " + path.Kind().Noun() + " needs grants that project " + p.path.Name() + " does not have",
 	}
 }

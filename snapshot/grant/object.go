@@ -17,16 +17,16 @@ import (
 type object struct {
 	*resource.Config
 	project *project
-	scope   *unitScope // nil for an Istio resource, whose every field is the tenant's
+	scope   *unitScope // nil for an IstioResource, in which the tenant controls every field
 	kind    kind
-	isGuest bool // it is in a namespace that the project only shares, see [unitScope.sharesNamespace]
+	isGuest bool // whether the object is in a shared namespace that is not granted; see [unitScope.sharesNamespace]
 	faults  []string
 }
 
-// ungrantable ends the faults that no grant removes.
-const ungrantable = ": only an admin, or an editor of all projects, may write this"
+// ungrantable is appended to violations that no grant can resolve.
+const ungrantable = ": only an admin or an editor of all projects may write this"
 
-// checkObject returns the faults of an object, each as a sentence.
+// checkObject returns the object's grant violations, each as a sentence.
 func (p *project) checkObject(config *resource.Config, scope *unitScope) []string {
 	o := &object{Config: config, project: p, scope: scope, kind: kinds[config.Type.ID]}
 	o.check()
@@ -43,12 +43,12 @@ func (o *object) add(fault string) {
 	}
 }
 
-// maxFaults limits the memory for the faults of one object.
+// maxFaults limits the number of violations recorded for one object, to bound memory.
 const maxFaults = 1000
 
 func (o *object) check() {
 	if o.kind.fields == nil || o.kind.isGeneratedOnly && o.scope == nil {
-		o.add("can act on other namespaces than its own" + ungrantable)
+		o.add("can affect namespaces other than its own" + ungrantable)
 		return
 	}
 	namespace := o.Namespace
@@ -56,7 +56,9 @@ func (o *object) check() {
 		namespace = o.Name
 	}
 	if missing := o.project.checkNamespace(namespace); missing != "" {
-		if o.isGuest = o.scope != nil && o.scope.sharesNamespace(namespace) && o.kind.isScoped != nil && o.kind.isScoped(o); !o.isGuest {
+		isShared := o.scope != nil && o.scope.sharesNamespace(namespace)
+		o.isGuest = isShared && o.kind.isScoped != nil && o.kind.isScoped(o)
+		if !o.isGuest {
 			o.add(missing)
 		}
 	}
@@ -70,26 +72,28 @@ func (o *object) check() {
 	o.walk("", o.Spec.ProtoReflect(), nil)
 }
 
-// localKeys are the labels and annotations that have no effect outside the object's namespace, or that generation overwrites.
+// localKeys lists the label and annotation keys that have no effect outside the object's namespace, or that are
+// overwritten during generation.
 var localKeys = []string{
 	resource.RevisionLabel, resource.DryRunAnnotation, "istio.io/use-waypoint", "networking.istio.io/traffic-distribution", resource.IntentsAnnotation,
 }
 
-// checkMetadata refuses the keys of other domains than the project's, because a controller may act on them
-// for the whole cluster: external-dns publishes any host that an annotation names.
+// checkMetadata rejects label and annotation keys from domains that the project does not own, because a
+// controller may act on them cluster-wide. For example, external-dns publishes any host named in an annotation.
 func (o *object) checkMetadata() {
 	for _, pairs := range []map[string]string{o.Labels, o.Annotations} {
 		for key := range pairs {
 			domain, _, hasDomain := strings.Cut(key, "/")
-			if hasDomain && domain != "app.kubernetes.io" && !isBelow(domain, o.project.HostSuffixes) && !slices.Contains(localKeys, key) {
+			isForeign := hasDomain && domain != "app.kubernetes.io" && !isBelow(domain, o.project.HostSuffixes)
+			if isForeign && !slices.Contains(localKeys, key) {
 				o.add(fmt.Sprintf("has the label or annotation %s, which no grant covers%s", key, ungrantable))
 			}
 		}
 	}
 }
 
-// walk applies the rules to all values below a path. A path has the JSON names of fields, without
-// the indexes of lists. The rule of a field also holds for the fields below it.
+// walk applies the rules to all values under path. A path consists of JSON field names and omits list indexes.
+// A field's rule also applies to its nested fields.
 func (o *object) walk(path string, value any, r rule) {
 	member := func(name string, value any) {
 		if r != nil {
@@ -135,7 +139,7 @@ func (o *object) walk(path string, value any, r rule) {
 	}
 }
 
-// unknown is the rule of the fields that have no other.
+// unknown is the rule for fields that have no rule of their own. It rejects every value.
 func unknown(_ *object, path, _ string) string {
 	return "has the field " + field.Clip(path) + ", which no grant covers" + ungrantable
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// TestObjectsInSharedNamespaces checks objects that the generator must never make: those in the namespace
-// of a gateway that would affect more than the project's hosts and ports.
+// TestObjectsInSharedNamespaces checks objects that the generator must never produce: objects in a gateway's
+// namespace that would affect more than the project's own hosts and ports.
 func TestObjectsInSharedNamespaces(t *testing.T) {
 	p := &project{path: "/v2/projects/games", state: state.New(), ProjectSpec: &intent.ProjectSpec{
 		Namespaces: []string{"games"}, HostSuffixes: []string{"games.example"}, ExternalHosts: []string{"example.com"}, IngressPorts: []int{5432},

@@ -15,20 +15,20 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
-// defaultClusterDomain is the one domain in which a project has the Kubernetes names of its
-// services on every cluster. Any other domain could be somebody else's.
+// defaultClusterDomain is the only cluster domain in which a project owns its services' Kubernetes names on
+// every cluster. Any other domain could belong to someone else.
 const defaultClusterDomain = "cluster.local"
 
-// A project compares values with its grants. Each method with the prefix check returns the
-// grant that is missing, as a sentence without its subject, or "".
+// A project checks values against a project's grants. Each check method returns a description of the missing
+// grant, as a sentence without a subject, or "" if the value is granted.
 type project struct {
 	*intent.ProjectSpec
 	path     intent.Path
 	state    *state.State
-	clusters map[string]bool // those of the spec, which may be thousands
+	clusters map[string]bool // the spec's clusters as a set, since there may be thousands
 }
 
-// newProject returns the project that a path is in, or nil if it has no grants.
+// newProject returns the project that contains p, or nil if that project has no grants.
 func newProject(st *state.State, p intent.Path) *project {
 	spec := st.Project(p)
 	if spec == nil {
@@ -41,7 +41,8 @@ func newProject(st *state.State, p intent.Path) *project {
 	return out
 }
 
-// require returns the sentence for a value that a list of the project lacks, unless it is granted.
+// require returns "" if isGranted is true. Otherwise it returns a message that says that value must be added to
+// the given list in the project's spec.
 func (p *project) require(isGranted bool, noun, value, list string) string {
 	if isGranted {
 		return ""
@@ -55,22 +56,25 @@ func (p *project) hasCluster(cluster *intent.Object) bool {
 
 func (p *project) checkCluster(name string) string {
 	record := p.state.Get(intent.ParseClusterName(name))
-	return p.require(p.clusters[intent.AllClusters] || p.clusters[name] || record != nil && p.hasCluster(record), "cluster", name, "clusters")
+	isListed := p.clusters[intent.AllClusters] || p.clusters[name]
+	isGranted := isListed || record != nil && p.hasCluster(record)
+	return p.require(isGranted, "cluster", name, "clusters")
 }
 
-// checkSelector requires that all clusters with some labels are granted, including future ones.
+// checkSelector checks that all clusters with the given labels are granted, including clusters that are added
+// later.
 func (p *project) checkSelector(labels map[string]string) string {
 	if p.clusters[intent.AllClusters] || p.ClusterSelector.Matches(labels) {
 		return ""
 	}
-	return fmt.Sprintf("could choose a cluster that is not granted: it must have all labels in spec.clusterSelector of %s, which an admin sets", document.Name(p.path))
+	return fmt.Sprintf("could select a cluster that is not granted: the selector must include all labels in spec.clusterSelector of %s, which an admin sets", document.Name(p.path))
 }
 
 func (p *project) checkNamespace(namespace string) string {
 	return p.require(slices.Contains(p.Namespaces, namespace), "namespace", namespace, "namespaces")
 }
 
-// isBelow reports whether a host is one of some domains, or below one.
+// isBelow reports whether host equals, or is a subdomain of, one of the domains.
 func isBelow(host string, domains []string) bool {
 	return slices.ContainsFunc(domains, func(domain string) bool { return host == domain || strings.HasSuffix(host, "."+domain) })
 }
@@ -82,7 +86,7 @@ func (p *project) isInNamespace(host, domain string) bool {
 	return ok && dot > 0 && slices.Contains(p.Namespaces, rest[dot+1:])
 }
 
-// namespaceDomains returns the domains in which each namespace has the hosts of its services.
+// namespaceDomains returns the domains under which each namespace owns its services' host names.
 func namespaceDomains(st *state.State) []string {
 	return []string{st.Settings().HostSuffix, "svc." + defaultClusterDomain, naming.IngressDomain, naming.PodsDomain}
 }
@@ -133,17 +137,17 @@ func (p *project) checkCredential(name string) string {
 func (p *project) checkJWKS(uri string) string {
 	u, err := url.Parse(uri)
 	if err != nil {
-		return "has keys at an address that is no URL"
+		return "has a JWKS address that is not a valid URL"
 	}
 	host := strings.ToLower(u.Hostname())
 	return p.require(slices.Contains(p.JWKSHosts, host), "host", host, "jwksHosts")
 }
 
-// checkConsent requires that the project may name a group. The answer does not depend on whether the
+// checkConsent checks that the project is allowed to refer to group. The result does not reveal whether the
 // group or its project exists.
 func (p *project) checkConsent(group intent.Path) string {
 	if other := p.state.Project(group); group.Project() == p.path || other != nil && slices.Contains(other.ClientProjects, p.path.Name()) {
 		return ""
 	}
-	return fmt.Sprintf("needs the consent to %q: an admin must add it to spec.clientProjects of %s", p.path.Name(), document.Name(group.Project()))
+	return fmt.Sprintf("needs the other project's consent: an admin must add %q to spec.clientProjects of %s", p.path.Name(), document.Name(group.Project()))
 }

@@ -14,10 +14,11 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// A rule returns the fault of a value in a field, or "". The nil rule allows every value.
+// A rule checks a field's value and returns a violation message, or "" if the value is allowed. A nil rule
+// allows every value.
 type rule func(o *object, path, value string) string
 
-// local is for fields that choose pods or files, which must be those of a granted namespace.
+// local is the rule for fields that select pods or files. They are allowed only in a granted namespace.
 func local(o *object, _, _ string) string {
 	if o.isGuest {
 		return o.project.checkNamespace(o.Namespace)
@@ -25,7 +26,7 @@ func local(o *object, _, _ string) string {
 	return ""
 }
 
-// generated is for fields that generation fills from the records of clusters.
+// generated is the rule for fields that generation fills in from cluster records. Tenants may not set them.
 func generated(o *object, path, value string) string {
 	if o.scope == nil {
 		return unknown(o, path, value)
@@ -33,31 +34,35 @@ func generated(o *object, path, value string) string {
 	return ""
 }
 
-// hasName reports whether a name is the generated one of one of the object's intents in a role.
+// hasName reports whether name is the generated name, for the given role, of one of the object's source
+// intents.
 func (o *object) hasName(name string, role naming.Role) bool {
 	return o.scope != nil && slices.ContainsFunc(o.Origins, func(p intent.Path) bool { return naming.Object(p, role) == name })
 }
 
-// ownHost is for hosts that others call.
+// ownHost is the rule for hosts that other workloads call, which the project must own.
 func ownHost(o *object, _, value string) string {
 	host := strings.ToLower(value)
-	if alias, ok := strings.CutSuffix(host, "."+naming.EgressDomain); ok && o.hasName(alias, naming.Egress) || o.scope != nil && o.scope.hasHost(host) {
+	alias, ok := strings.CutSuffix(host, "."+naming.EgressDomain)
+	isOwnAlias := ok && o.hasName(alias, naming.Egress)
+	if isOwnAlias || o.scope != nil && o.scope.hasHost(host) {
 		return ""
 	}
 	return o.project.checkHost(host)
 }
 
-// host is for hosts that an object defines or routes. An external service or an Istio resource may also have external
-// hosts, but only in the project's own namespaces.
+// host is the rule for hosts that an object defines or routes. An external service or an IstioResource may also
+// use external hosts, but only in the project's own namespaces.
 func host(o *object, path, value string) string {
 	missing := ownHost(o, path, value)
-	if missing != "" && !o.isGuest && (o.scope == nil || o.scope.unit.Kind() == intent.KindExternalService) {
+	mayUseExternalHosts := o.scope == nil || o.scope.unit.Kind() == intent.KindExternalService
+	if missing != "" && !o.isGuest && mayUseExternalHosts {
 		return o.project.checkCalledHost(strings.ToLower(value))
 	}
 	return missing
 }
 
-// serverHost is for the hosts of a Gateway, which may begin with a namespace.
+// serverHost is the rule for a Gateway's hosts, which may have a namespace prefix.
 func serverHost(o *object, path, value string) string {
 	return ownHost(o, path, strings.TrimPrefix(value, "./"))
 }
@@ -76,7 +81,7 @@ func namespace(o *object, _, value string) string {
 	return o.project.checkNamespace(value)
 }
 
-// export is for the entries of exportTo. [requireExport] refuses the wildcard.
+// export is the rule for exportTo entries. The wildcard is checked separately by [requireExport].
 func export(o *object, path, value string) string {
 	if value == "." || value == "~" || value == "*" {
 		return ""
@@ -84,7 +89,8 @@ func export(o *object, path, value string) string {
 	return namespace(o, path, value)
 }
 
-// gatewayName is for the gateways of a VirtualService. Istio also reads name.namespace as a reference.
+// gatewayName is the rule for a VirtualService's gateways. Istio accepts both namespace/name and name.namespace
+// as references.
 func gatewayName(o *object, path, value string) string {
 	prefix, _, hasPrefix := strings.Cut(value, "/")
 	switch words := strings.Split(value, "."); {
@@ -103,7 +109,8 @@ func credential(o *object, _, value string) string {
 	return o.project.checkCredential(value)
 }
 
-// caFile is for the file with the CAs of a proxy. Istio's name for those of its image is system.
+// caFile is the rule for the file that holds a proxy's CA certificates. Istio uses the name "system" for the
+// CAs in the proxy's image.
 func caFile(o *object, path, value string) string {
 	if value == "system" {
 		return ""
@@ -113,18 +120,18 @@ func caFile(o *object, path, value string) string {
 
 func jwksURI(o *object, _, value string) string { return o.project.checkJWKS(value) }
 
-// The functions below see whole objects, because an absent field can widen the effect of one.
+// The functions below check whole objects, because omitting a field can widen an object's effect.
 
-// requireExport refuses an object that all namespaces see, except the generated ones of a service. Their
-// hosts are the project's own.
+// requireExport rejects an object that is exported to all namespaces. Objects generated for a service are
+// exempt, because the project owns their hosts.
 func requireExport(o *object) {
 	exportTo := o.Spec.(interface{ GetExportTo() []string }).GetExportTo()
 	if (o.scope == nil || o.scope.unit.Kind() != intent.KindService) && slices.Contains(resource.VisibleNamespaces(o.Namespace, exportTo), "*") {
-		o.add(`is exported to all namespaces: give it exportTo: ["."], or list granted namespaces there`)
+		o.add(`is exported to all namespaces: set exportTo to ["."] or to a list of granted namespaces`)
 	}
 }
 
-// checkDiscovery checks the issuers that istiod asks for the address of their keys.
+// checkDiscovery checks the issuers that istiod would contact to discover their JWKS address.
 func checkDiscovery(o *object) {
 	for _, r := range o.Spec.(*security.RequestAuthentication).JwtRules {
 		if r.GetJwksUri() == "" && r.GetJwks() == "" {
@@ -133,7 +140,8 @@ func checkDiscovery(o *object) {
 	}
 }
 
-// checkServerPorts checks the ports of a Gateway that have no host names, and so serve one service alone.
+// checkServerPorts checks a Gateway's TCP ports, which have no host names and can therefore serve only one
+// service.
 func checkServerPorts(o *object) {
 	for _, server := range o.Spec.(*networking.Gateway).Servers {
 		if server.Port.GetProtocol() == "TCP" {
@@ -142,7 +150,8 @@ func checkServerPorts(o *object) {
 	}
 }
 
-// checkListenerPorts is [checkServerPorts] for the Gateway API. HBONE is for waypoints.
+// checkListenerPorts is like [checkServerPorts], but for the Gateway API. It skips HBONE listeners, which
+// belong to waypoints.
 func checkListenerPorts(o *object) {
 	for _, item := range o.specField("listeners").GetListValue().GetValues() {
 		if l := item.GetStructValue().GetFields(); l["hostname"] == nil && l["protocol"].GetStringValue() != "HBONE" {
@@ -151,12 +160,12 @@ func checkListenerPorts(o *object) {
 	}
 }
 
-// specField returns a field in the spec of one of Kubernetes' kinds, or nil.
+// specField returns the named spec field of an object with a Kubernetes kind, or nil.
 func (o *object) specField(name string) *structpb.Value {
 	return o.Spec.(*structpb.Struct).GetFields()["spec"].GetStructValue().GetFields()[name]
 }
 
-// isAlwaysScoped is for kinds whose required fields limit their effect.
+// isAlwaysScoped is the isScoped function for kinds whose required fields already limit their effect.
 func isAlwaysScoped(*object) bool { return true }
 
 func hasHostnames(o *object) bool {
@@ -176,8 +185,8 @@ func patchesServices(o *object) bool {
 	})
 }
 
-// deniesOwnCalls reports whether an AuthorizationPolicy only makes a gateway refuse connections to the
-// project's hosts and ports.
+// deniesOwnCalls reports whether an AuthorizationPolicy's only effect is to make a gateway refuse connections
+// to the project's own hosts and ports.
 func deniesOwnCalls(o *object) bool {
 	spec := o.Spec.(*security.AuthorizationPolicy)
 	gateway := o.scope.gateway(o.Namespace, spec.Selector.GetMatchLabels())
@@ -189,7 +198,9 @@ func deniesOwnCalls(o *object) bool {
 			return false
 		}
 		isOwnPort := func(port int) bool { return strconv.Itoa(gateway.TargetPort(port)) == c.Values[0] }
-		return c.Key == "connection.sni" && ownHost(o, "", c.Values[0]) == "" || c.Key == "destination.port" && slices.ContainsFunc(o.project.IngressPorts, isOwnPort)
+		matchesOwnHost := c.Key == "connection.sni" && ownHost(o, "", c.Values[0]) == ""
+		matchesOwnPort := c.Key == "destination.port" && slices.ContainsFunc(o.project.IngressPorts, isOwnPort)
+		return matchesOwnHost || matchesOwnPort
 	}
 	return !slices.ContainsFunc(spec.Rules, func(r *security.Rule) bool { return !slices.ContainsFunc(r.When, isOwn) })
 }

@@ -10,18 +10,18 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// A unitScope has the namespaces, hosts and addresses that generation itself gives a unit. They need no
-// grant, because they come from the store and from the records of clusters, and not from the tenant.
+// A unitScope holds the namespaces, hosts and addresses that generation assigns to a unit. They need no grant,
+// because they come from the store and from cluster records, not from the tenant.
 type unitScope struct {
 	project *project
 	unit    *intent.Object
-	plan    *plan.Unit // on the cluster that is being checked
+	plan    *plan.Unit // the unit's plan on the cluster being checked
 
-	// The clients in other projects that have consented run here.
+	// The namespaces and clusters of clients that belong to other, consenting projects.
 	callerNamespaces map[string]bool
 	callerClusters   [][]intent.Path
 
-	serverAddresses map[string]bool // of the gateways where the service runs; nil until it is needed
+	serverAddresses map[string]bool // gateway addresses of the clusters that run the service; computed on first use
 }
 
 func newUnitScope(p *project, unit *intent.Object) *unitScope {
@@ -47,14 +47,15 @@ func (s *unitScope) hasConsentingCaller(cluster intent.Path) bool {
 	})
 }
 
-// sharesNamespace reports whether a namespace is Istio's, a gateway's or a consenting caller's.
+// sharesNamespace reports whether namespace is Istio's root namespace, a gateway's namespace or a consenting
+// caller's namespace.
 func (s *unitScope) sharesNamespace(namespace string) bool {
 	cluster := s.plan.Cluster.ClusterSpec
 	return s.callerNamespaces[namespace] || namespace == plan.RootNamespace(cluster) ||
 		slices.ContainsFunc(cluster.Gateways, func(g intent.Gateway) bool { return g.Namespace == namespace })
 }
 
-// gateway returns the gateway whose pods a selector in a namespace chooses, or nil.
+// gateway returns the gateway whose pods selector matches in namespace, or nil.
 func (s *unitScope) gateway(namespace string, selector map[string]string) *intent.Gateway {
 	gateways := s.plan.Cluster.Gateways
 	if i := slices.IndexFunc(gateways, func(g intent.Gateway) bool { return g.Namespace == namespace && maps.Equal(g.Selector, selector) }); i >= 0 {
@@ -63,8 +64,8 @@ func (s *unitScope) gateway(namespace string, selector map[string]string) *inten
 	return nil
 }
 
-// hasHost reports whether a host is a Kubernetes name of the project's services on this cluster, or another
-// host by which the east-west gateway knows the service.
+// hasHost reports whether host is a Kubernetes name of one of the project's services on this cluster, or
+// another host under which the east-west gateway exposes the service.
 func (s *unitScope) hasHost(host string) bool {
 	if s.project.isInNamespace(host, "svc."+s.plan.Cluster.ClusterDomain) {
 		return true
@@ -77,10 +78,10 @@ func (s *unitScope) hasHost(host string) bool {
 	return isShortName || slices.ContainsFunc(service.GatewayEntries, func(e plan.Entry) bool { return e.Host == host })
 }
 
-// placeholders are the addresses that generation uses where nobody dials one.
+// placeholders lists the address ranges that generation uses for addresses that are never dialed.
 var placeholders = []netip.Prefix{netip.MustParsePrefix("192.0.0.8/32"), netip.MustParsePrefix("240.0.0.0/8"), netip.MustParsePrefix("100::/64")}
 
-// hasAddress reports whether an address or host name is virtual, or that of a gateway.
+// hasAddress reports whether address, an IP address or host name, is virtual or belongs to a gateway.
 func (s *unitScope) hasAddress(address string) bool {
 	st, cluster := s.project.state, &s.plan.Cluster
 	if addr, err := netip.ParseAddr(address); err == nil {

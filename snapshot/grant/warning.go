@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// Warnings returns the warnings for an admin who changes projects: about the intents that exceed the
-// new grants and stay in force, and about grants that give a project power over others.
+// Warnings returns warnings for an admin who changes projects. They report intents that exceed the new grants
+// but remain in effect, and grants that let one project affect others.
 func Warnings(next *state.State, changes []state.Change) (out []string) {
 	for _, c := range changes {
 		if c.Path.Kind() != intent.KindProject {
@@ -24,7 +24,7 @@ func Warnings(next *state.State, changes []state.Change) (out []string) {
 		if p := newProject(next, c.Path); p != nil {
 			lines = slices.Concat(p.istioWarnings(), p.overlapWarnings(), p.excessWarnings(), lines)
 		} else if len(plan.UnitsAt(next, c.Path)) > 0 {
-			lines = append(lines, "its intents stay in force, and its editors can only delete them")
+			lines = append(lines, "the project's intents remain in effect, but its editors can now only delete them")
 		}
 		if more := len(lines) - maxViolations; more > 0 {
 			lines = append(lines[:maxViolations], fmt.Sprintf("and %d more", more))
@@ -47,7 +47,7 @@ func (p *project) excessWarnings() (out []string) {
 			checked[path] = true
 			if err := p.checkIntent(o, p.state.Get); err != nil {
 				v := err.Violations[0]
-				out = append(out, fmt.Sprintf("%s exceeds the grants, and stays in force until it is changed or deleted: %s %s", document.Name(path), v.Field, v.Message))
+				out = append(out, fmt.Sprintf("%s exceeds the grants, but remains in effect until it is changed or deleted: %s %s", document.Name(path), v.Field, v.Message))
 			}
 		}
 	}
@@ -59,7 +59,7 @@ func withdrawnConsentWarnings(st *state.State, project intent.Path) (out []strin
 	for group := range st.List(intent.KindGroup, project) {
 		for client := range st.CrossGroupClients(group.Path) {
 			if client.Project() != project && (spec == nil || !slices.Contains(spec.ClientProjects, client.Project().Name())) {
-				out = append(out, fmt.Sprintf("%s names one of its groups without consent, and stays in force until it is changed or deleted", document.Name(client)))
+				out = append(out, fmt.Sprintf("%s refers to one of the project's groups without consent, but remains in effect until it is changed or deleted", document.Name(client)))
 			}
 		}
 	}
@@ -72,7 +72,7 @@ func (p *project) istioWarnings() (out []string) {
 		for _, namespace := range p.Namespaces {
 			hasGateway := slices.ContainsFunc(spec.Gateways, func(g intent.Gateway) bool { return g.Namespace == namespace })
 			if (hasGateway || namespace == plan.RootNamespace(spec)) && p.hasCluster(cluster) {
-				out = append(out, fmt.Sprintf("Istio or a gateway runs in namespace %s, so its editors can change the calls of all projects", namespace))
+				out = append(out, fmt.Sprintf("Istio or a gateway runs in namespace %s, so the project's editors can affect the traffic of all projects", namespace))
 			}
 		}
 	}
@@ -99,7 +99,7 @@ func (p *project) overlapWarnings() (out []string) {
 			shared = append(shared, "Secret "+name)
 		}
 		if len(shared) > 0 {
-			out = append(out, fmt.Sprintf("it shares %s with project %s, so the editors of each can disturb the other", strings.Join(shared, ", "), o.Path.Name()))
+			out = append(out, fmt.Sprintf("shares %s with project %s, so the editors of either project can disrupt the other", strings.Join(shared, ", "), o.Path.Name()))
 		}
 	}
 	return out
@@ -109,7 +109,8 @@ func intersect[T comparable](a, b []T) []T {
 	return slices.DeleteFunc(slices.Clone(a), func(v T) bool { return !slices.Contains(b, v) })
 }
 
-// sharedHosts returns the suffixes that one project may name, and that have hosts which another may name, too.
+// sharedHosts returns the host suffixes granted to project one that overlap with hosts granted to project
+// other.
 func sharedHosts(st *state.State, one, other *intent.ProjectSpec) (out []string) {
 	owned := slices.Concat(other.HostSuffixes, other.ExternalHosts)
 	for _, namespace := range other.Namespaces {

@@ -13,9 +13,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// CheckIntents checks the claims of the intents that some operations have written into a State, and of the
-// intents that generate objects together with them. It generates nothing. Operations without an object
-// always pass, so that a tenant can delete intents that are no longer granted.
+// CheckIntents checks the claims of the intents that ops wrote to next, and of the intents that generate
+// objects together with them. It does not generate any objects. Operations without an object always pass, so
+// that a tenant can delete intents that are no longer granted.
 func CheckIntents(next *state.State, ops []intent.Op) error {
 	checked, listed := map[intent.Path]bool{}, map[intent.Path]bool{}
 	return checkEach(next, ops, func(p *project, op intent.Op) *intent.Error {
@@ -35,8 +35,8 @@ func CheckIntents(next *state.State, ops []intent.Op) error {
 	})
 }
 
-// CheckOperations is like [CheckIntents] for operations that a State has refused. The reason for that
-// could reveal the hosts and groups of other projects, so a missing grant takes precedence.
+// CheckOperations is like [CheckIntents], but for operations that st has rejected. The reason for that
+// rejection could reveal other projects' hosts and groups, so a missing grant is reported instead.
 func CheckOperations(st *state.State, ops []intent.Op) error {
 	written := map[intent.Path]*intent.Object{}
 	for _, op := range ops {
@@ -51,8 +51,8 @@ func CheckOperations(st *state.State, ops []intent.Op) error {
 	return checkEach(st, ops, func(p *project, op intent.Op) *intent.Error { return p.checkIntent(op.Object, find) })
 }
 
-// CheckObjects checks the objects that the written intents generate on each of their clusters.
-// If ctx ends, it stops before the next service and returns the error of ctx.
+// CheckObjects checks the objects that the written intents generate on each of their clusters. If ctx is done,
+// it stops before the next service and returns ctx.Err().
 func CheckObjects(ctx context.Context, d *diff.Diff, ops []intent.Op) error {
 	next, listed := d.New, map[intent.Path]bool{}
 	err := checkEach(next, ops, func(p *project, op intent.Op) *intent.Error {
@@ -73,8 +73,8 @@ func CheckObjects(ctx context.Context, d *diff.Diff, ops []intent.Op) error {
 	return cmp.Or(err, ctx.Err())
 }
 
-// CheckMetricQuery requires that each project which a rollout writes has the query of its metric. All
-// projects share one Prometheus, so another query could read their values, or keep it busy.
+// CheckMetricQuery checks that a rollout's metric query is granted to every project that the rollout writes to.
+// All projects share one Prometheus, so an arbitrary query could read other projects' metrics or overload it.
 func CheckMetricQuery(st *state.State, ops []intent.Op, query string) error {
 	for _, op := range ops {
 		if p := st.Project(op.Path); p == nil || !slices.Contains(p.MetricQueries, query) {
@@ -84,7 +84,7 @@ func CheckMetricQuery(st *state.State, ops []intent.Op, query string) error {
 	return nil
 }
 
-// checkEach checks each operation that writes an object of a project.
+// checkEach calls check for each operation that writes an object in a project.
 func checkEach(st *state.State, ops []intent.Op, check func(*project, intent.Op) *intent.Error) error {
 	projects := map[intent.Path]*project{}
 	for i, op := range ops {
@@ -96,7 +96,7 @@ func checkEach(st *state.State, ops []intent.Op, check func(*project, intent.Op)
 			projects[path] = newProject(st, path)
 		}
 		if projects[path] == nil {
-			err := intent.Errorf(intent.Forbidden, "project %s has no grants, so its editors can only delete: an admin must create %s with its clusters and namespaces", path.Name(), document.Name(path))
+			err := intent.Errorf(intent.Forbidden, "project %s has no grants, so its editors can only delete intents: an admin must create %s and list the project's clusters and namespaces", path.Name(), document.Name(path))
 			err.Op, err.Path = i, op.Path
 			return err
 		}
@@ -108,7 +108,8 @@ func checkEach(st *state.State, ops []intent.Op, check func(*project, intent.Op)
 	return nil
 }
 
-// unitsOf returns the units of a project that generate objects for an intent, except those that were listed before.
+// unitsOf returns the units in p's project that generate objects for the intent at p. It skips units that are
+// already in listed, and adds the rest to it.
 func unitsOf(st *state.State, p intent.Path, listed map[intent.Path]bool) (out []*intent.Object) {
 	if p.Kind() == intent.KindTrafficGroup || listed[plan.UnitOf(p)] {
 		return nil
@@ -133,7 +134,7 @@ func unitsOf(st *state.State, p intent.Path, listed map[intent.Path]bool) (out [
 	return out
 }
 
-// partsOf returns the intents of a project from which the objects of a unit follow.
+// partsOf returns the intents in unit's project that contribute to the unit's objects.
 func partsOf(st *state.State, unit *intent.Object) []intent.Path {
 	out := []intent.Path{unit.Path, unit.Path.Group()}
 	if unit.Kind() != intent.KindService {
@@ -151,7 +152,7 @@ func partsOf(st *state.State, unit *intent.Object) []intent.Path {
 	return out
 }
 
-// checkUnit returns the faults of a unit on the first cluster that has any.
+// checkUnit returns the unit's violations on the first cluster that has any.
 func (p *project) checkUnit(d *diff.Diff, unit *intent.Object) (faults []string) {
 	scope, clusters := newUnitScope(p, unit), plan.UnitClusters(p.state, unit)
 	if !p.clusters[intent.AllClusters] {
@@ -161,7 +162,7 @@ func (p *project) checkUnit(d *diff.Diff, unit *intent.Object) (faults []string)
 			}
 		}
 	}
-	if unit.Kind() == intent.KindIstioResource { // its claims are its object, which is the same everywhere
+	if unit.Kind() == intent.KindIstioResource { // CheckIntents has already checked its object, which is the same on every cluster
 		return nil
 	}
 	for class := range d.Classifier(d.New, unit, plan.AllParts).Partition(clusters) {
@@ -169,7 +170,8 @@ func (p *project) checkUnit(d *diff.Diff, unit *intent.Object) (faults []string)
 		configs := out.Configs
 		scope.plan = out.Plan
 		for i := range configs {
-			// Where an admin grants two projects one namespace or Secret, some objects serve both.
+			// If an admin grants two projects the same namespace or Secret, some objects serve both projects.
+			// Skip those.
 			if !slices.ContainsFunc(configs[i].Origins, func(origin intent.Path) bool { return origin.Project() != p.path }) {
 				faults = append(faults, p.checkObject(&configs[i], scope)...)
 			}
@@ -181,8 +183,8 @@ func (p *project) checkUnit(d *diff.Diff, unit *intent.Object) (faults []string)
 	return faults
 }
 
-// GrantingProjects returns the projects whose grants decide whether a tenant may write the objects of
-// some operations, each once.
+// GrantingProjects returns the distinct projects whose grants determine whether a tenant may write the objects
+// in ops.
 func GrantingProjects(ops []intent.Op) (out []intent.Path) {
 	for _, op := range ops {
 		if op.Object == nil || op.Path.Project() == "" {

@@ -21,17 +21,18 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// advice matches the advice in a rejection.
-var advice = regexp.MustCompile(`"([^"]+)": an admin must add it to spec\.(\w+) of project (\S+)$`)
+// advice matches the part of a rejection message that says which grant to add. The message names the value
+// either before or after "an admin must add".
+var advice = regexp.MustCompile(`(?:"([^"]+)": an admin must add it|an admin must add "([^"]+)") to spec\.(\w+) of project (\S+)$`)
 
-// An admin follows the advice of rejections.
+// An admin simulates an administrator who adds the grants that rejection messages ask for.
 type admin struct {
 	t     *testing.T
 	state *state.State
-	added map[string]bool // the lists of a project that it has added to
+	added map[string]bool // the project spec fields that the admin has added grants to
 }
 
-// follow grants what a rejection asks for. It reports whether there was such advice.
+// follow adds the grants that err asks for. It reports whether err asked for any.
 func (a *admin) follow(err error) (isFollowed bool) {
 	rejection, ok := errors.AsType[*intent.Error](err)
 	if !ok {
@@ -42,7 +43,7 @@ func (a *admin) follow(err error) (isFollowed bool) {
 		if m == nil {
 			continue
 		}
-		value, list, path := m[1], m[2], intent.ProjectPath(m[3])
+		value, list, path := m[1]+m[2], m[3], intent.ProjectPath(m[4])
 		spec := fleettest.CopySpec(path, a.state.Project(path))
 		if list == "ingressPorts" {
 			port, _ := strconv.Atoi(value)
@@ -65,7 +66,8 @@ func (a *admin) grant(project intent.Path, spec *intent.ProjectSpec) {
 	a.state = fleettest.MustTransact(a.t, a.state, time.Time{}, intent.Op{Method: intent.Put, Path: project, Object: o})
 }
 
-// newAdmin gives each project of a State some clusters and nothing else. It returns a write of each unit.
+// newAdmin grants each project in st the given clusters and nothing else. It returns the admin and one write
+// for each unit.
 func newAdmin(t *testing.T, st *state.State, added map[string]bool, clusters ...string) (a *admin, writes [][]intent.Op) {
 	a = &admin{t, st, added}
 	for _, kind := range []intent.Kind{intent.KindGroup, intent.KindService, intent.KindExternalService} {
@@ -81,7 +83,7 @@ func newAdmin(t *testing.T, st *state.State, added map[string]bool, clusters ...
 	return a, writes
 }
 
-// eachFleet calls a function with the fleets of the generator's goldens, and with random ones.
+// eachFleet calls f for each fleet in the generator's golden cases, and for some random fleets.
 func eachFleet(t *testing.T, f func(*testing.T, *state.State)) {
 	cases, err := filepath.Glob("../generate/testdata/*/in.yaml")
 	if err != nil || len(cases) == 0 {
@@ -98,9 +100,9 @@ func eachFleet(t *testing.T, f func(*testing.T, *state.State)) {
 	}
 }
 
-// TestClaimsCoverObjects grants each project only the claims of its intents. Their objects must then
-// pass. This fails for a generated field without a rule in fields.go, and for a field of an intent
-// that needs a grant and is missing in intent.go.
+// TestClaimsCoverObjects grants each project only what its intents claim. The generated objects must then pass
+// the grant check. The test fails if a generated field has no rule in fields.go, or if an intent field that
+// needs a grant is missing from intent.go.
 func TestClaimsCoverObjects(t *testing.T) {
 	eachFleet(t, func(t *testing.T, st *state.State) {
 		a, writes := newAdmin(t, st, map[string]bool{}, intent.AllClusters)
@@ -119,7 +121,8 @@ func TestClaimsCoverObjects(t *testing.T) {
 	})
 }
 
-// TestObjectsNeedGrants leaves the claims out: the generated objects alone must ask for each kind of grant.
+// TestObjectsNeedGrants skips the check of the intents' claims. Checking only the generated objects must still
+// require each kind of grant.
 func TestObjectsNeedGrants(t *testing.T) {
 	added := map[string]bool{}
 	for _, name := range []string{"public-name", "external-credential", "external-tcp", "jwt", "outbound-static-tcp"} {
@@ -138,7 +141,8 @@ func TestObjectsNeedGrants(t *testing.T) {
 	}
 }
 
-// TestEachKindHasRules names the types that are missing in fields.go, and the kinds of units that the check does not know.
+// TestEachKindHasRules reports the types that are missing from fields.go, and the unit kinds that the grant
+// check does not handle.
 func TestEachKindHasRules(t *testing.T) {
 	for _, typ := range resource.Types {
 		if kinds[typ.ID].fields == nil {

@@ -21,37 +21,39 @@ const (
 	maxResponseBytes = 1 << 20
 )
 
-// A failure is the reason for a failed fetch, as the status of an intent shows it. It is the same
-// for each attempt, so that the store does not change.
+// A failure is the reason for a failed fetch, as shown in an intent's status. The text must be the same on
+// every attempt, so that retries do not cause store writes.
 type failure string
 
 func (f failure) Error() string { return string(f) }
 
 const (
-	errNotPublic        failure = "its address is not public: an admin can allow it with --jwks-networks"
-	errTooManyRedirects failure = "it redirects too often: give the final URL"
-	errDowngrade        failure = "it redirects from HTTPS to HTTP: give a URL that stays on HTTPS"
+	errNotPublic        failure = "the address is not public: an admin can allow it with --jwks-networks"
+	errTooManyRedirects failure = "too many redirects: specify the final URL"
+	errDowngrade        failure = "the URL redirects from HTTPS to HTTP: specify a URL that stays on HTTPS"
 	errTooLarge         failure = "the key set is too large"
-	errCertificate      failure = "the server does not trust its certificate"
-	errUnreachable      failure = "the server can't reach it"
+	errCertificate      failure = "the hub does not trust the server's certificate"
+	errUnreachable      failure = "the hub can't reach the server"
 )
 
-// internalNetworks are not public, although [netip.Addr] takes them for global addresses. Clouds have
-// metadata services in the shared address space, and NAT64 may lead to any IPv4 address.
+// internalNetworks lists networks that are not public even though [netip.Addr] treats them as global unicast.
+// Cloud providers run metadata services in the shared address space, and NAT64 can reach any IPv4 address.
 var internalNetworks = []netip.Prefix{
 	netip.MustParsePrefix("0.0.0.0/8"), netip.MustParsePrefix("100.64.0.0/10"), netip.MustParsePrefix("240.0.0.0/4"),
 	netip.MustParsePrefix("64:ff9b::/96"), netip.MustParsePrefix("64:ff9b:1::/48"),
 }
 
-// isAllowed reports whether an address is public, or in one of some networks.
+// isAllowed reports whether address is public or is in one of networks.
 func isAllowed(address netip.Addr, networks []netip.Prefix) bool {
 	address = address.Unmap().WithZone("")
 	contains := func(network netip.Prefix) bool { return network.Contains(address) }
-	return slices.ContainsFunc(networks, contains) || address.IsGlobalUnicast() && !address.IsPrivate() && !slices.ContainsFunc(internalNetworks, contains)
+	isPublic := address.IsGlobalUnicast() && !address.IsPrivate() && !slices.ContainsFunc(internalNetworks, contains)
+	return isPublic || slices.ContainsFunc(networks, contains)
 }
 
-// newClient returns a client that connects to public addresses and to some networks. It checks the
-// address of each connection, so neither DNS nor a redirect gets around that. A proxy would.
+// newClient returns a client that connects only to public addresses and to networks. It checks the address of
+// every connection, so neither DNS nor a redirect can bypass the restriction. It uses no HTTP proxy, because a
+// proxy would bypass it.
 func newClient(networks []netip.Prefix) *http.Client {
 	dialer := &net.Dialer{Control: func(_, address string, _ syscall.RawConn) error {
 		if to, err := netip.ParseAddrPort(address); err != nil || !isAllowed(to.Addr(), networks) {
@@ -76,7 +78,7 @@ func checkRedirect(next *http.Request, via []*http.Request) error {
 	return nil
 }
 
-// fetch returns the keys at a URI, as [parseKeys] does.
+// fetch returns the keys at uri, normalized by [parseKeys].
 func fetch(ctx context.Context, client *http.Client, uri string) (string, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, uri, nil)
 	if err != nil {
@@ -88,7 +90,7 @@ func fetch(ctx context.Context, client *http.Client, uri string) (string, error)
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		return "", failure(fmt.Sprintf("it answers with status %d", response.StatusCode))
+		return "", failure(fmt.Sprintf("the server responded with status %d", response.StatusCode))
 	}
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes+1))
 	if err != nil {
@@ -100,7 +102,7 @@ func fetch(ctx context.Context, client *http.Client, uri string) (string, error)
 	return parseKeys(body)
 }
 
-// failureOf returns the failure for an error of [fetch].
+// failureOf converts an error from [fetch] to a failure.
 func failureOf(err error) failure {
 	if f, ok := errors.AsType[failure](err); ok {
 		return f

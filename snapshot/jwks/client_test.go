@@ -57,7 +57,7 @@ func TestFetch(t *testing.T) {
 		{client, plain.URL + "/inward", errNotPublic},
 		{client, plain.URL + "/loop", errTooManyRedirects},
 		{client, plain.URL + "/large", errTooLarge},
-		{client, plain.URL + "/missing", "it answers with status 404"},
+		{client, plain.URL + "/missing", "the server responded with status 404"},
 		{client, "http://127.0.0.1:1/", errUnreachable},
 		{client, secure.URL + "/moved", errCertificate},
 		{trusting, secure.URL + "/moved", errDowngrade},

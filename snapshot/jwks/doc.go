@@ -1,10 +1,10 @@
-// Package jwks fetches the public keys at the jwksUri of inbound intents, so that clusters get
-// them with their configuration and check tokens without a link to the issuer.
+// Package jwks fetches the public keys at each service's jwksUri, so that clusters receive the keys with their
+// configuration and can validate tokens without connecting to the issuer.
 //
-// Nodes must all serve the same objects. So only the leader fetches, and writes the outcome to
-// the store, as an object of kind [intent.KindKeySet] for each URI. It writes only if the keys or
-// the failure have changed. Package snapshot/plan reads both from there.
+// All nodes must serve the same objects, so only the leader fetches keys. It writes the result to the store as
+// one [intent.KindKeySet] object per URI, and only if the keys or the failure reason have changed. Package
+// snapshot/plan reads both from the store.
 //
-// Any editor can name a URI, so the client in client.go limits where requests go, and its errors
-// have nothing of the response but the status code.
+// Any editor can specify a URI, so the HTTP client in client.go restricts where requests can go, and its errors
+// reveal nothing about the response except the status code.
 package jwks

@@ -10,13 +10,13 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// maxKeyBytes limits the keys of one issuer, as for the jwks of an intent.
+// maxKeyBytes limits the size of one issuer's keys. The same limit applies to an intent's jwks field.
 const maxKeyBytes = 64 << 10
 
-const errNoKeys failure = "its response is no JSON Web Key Set with a public key for signatures"
+const errNoKeys failure = "the response is not a JSON Web Key Set that contains a public signing key"
 
-// parseKeys returns a key set with the public keys of a published one that Envoy can verify tokens
-// with. The same keys give the same text, whatever their order and their certificates.
+// parseKeys parses a published key set and returns a key set with only the public keys that Envoy can use to
+// verify tokens. The same keys always produce the same text, regardless of their order and certificates.
 func parseKeys(body []byte) (string, error) {
 	var published struct {
 		Keys []json.RawMessage `json:"keys"`

@@ -12,7 +12,7 @@ import (
 	"github.com/go-jose/go-jose/v4"
 )
 
-// publish returns the body of a response with some keys.
+// publish returns a JWKS response body that contains keys.
 func publish(t *testing.T, keys ...any) []byte {
 	t.Helper()
 	body, err := json.Marshal(map[string]any{"keys": keys})

@@ -16,16 +16,16 @@ import (
 )
 
 const (
-	maxConcurrentFetches = 16 // of one project, so that its slow servers delay only its own keys
+	maxConcurrentFetches = 16 // per project, so that a project's slow servers delay only its own keys
 	firstRetry           = time.Second
 	maxRetry             = time.Minute
 )
 
 // Store is the replicated store.
 type Store interface {
-	// State is the current State.
+	// State returns the current State.
 	State() *state.State
-	// Changed is closed at the next change of State.
+	// Changed returns a channel that is closed when the State next changes.
 	Changed() <-chan struct{}
 	// Propose returns the result of a command once it is committed and applied.
 	state.Updater
@@ -35,15 +35,15 @@ type Store interface {
 type Config struct {
 	Store           Store
 	Logger          *slog.Logger
-	RefreshInterval time.Duration  // between two fetches of a URI
-	Networks        []netip.Prefix // from which keys may come although they are not public
+	RefreshInterval time.Duration  // time between fetches of the same URI
+	Networks        []netip.Prefix // non-public networks from which keys may be fetched
 }
 
-// Updater keeps the stored key sets current while this node leads the store.
+// Updater keeps the stored key sets up to date while this node is the leader.
 type Updater struct {
 	config  Config
 	client  *http.Client
-	fetches sync.Map // by project: a channel with an element for each fetch in progress
+	fetches sync.Map // maps each project to a semaphore channel that limits concurrent fetches
 }
 
 // New returns an Updater. It fetches nothing until Run is called.
@@ -51,7 +51,8 @@ func New(c Config) *Updater {
 	return &Updater{config: c, client: newClient(c.Networks)}
 }
 
-// Run fetches the keys that intents need and deletes the others, until ctx ends. Only the leader may run it.
+// Run fetches the key sets that intents need and deletes unused key sets, until ctx is done. Only the leader
+// may call it.
 func (u *Updater) Run(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -74,7 +75,7 @@ func (u *Updater) Run(ctx context.Context) error {
 			}
 		}
 		for o := range st.List(intent.KindKeySet, "") {
-			if !isUsed(o.KeySetSpec().URI) { // after an error, the next change tries again
+			if !isUsed(o.KeySetSpec().URI) { // a failed delete is retried at the next change
 				u.write(ctx, intent.Op{Method: intent.Delete, Path: o.Path, IfMatch: []string{o.Metadata.ResourceVersion}})
 			}
 		}
@@ -86,19 +87,20 @@ func (u *Updater) Run(ctx context.Context) error {
 	}
 }
 
-// refresh keeps the key set of one URI current until ctx ends. It stores a failure at the second
-// attempt, so that one lost packet changes no cluster's status.
+// refresh keeps the key set for uri up to date until ctx is done. It stores a failure only after two
+// consecutive failed attempts, so that a single lost packet does not change any cluster's status.
 func (u *Updater) refresh(ctx context.Context, uri string) {
 	retries, hasFailed := backoff.New(firstRetry, min(maxRetry, u.config.RefreshInterval)), false
 	for {
-		old := u.config.Store.State().Get(intent.KeySetPath(uri)) // before the fetch, so that older keys never replace newer ones
+		old := u.config.Store.State().Get(intent.KeySetPath(uri)) // read before the fetch, so that older keys never replace newer ones
 		keys, err := u.fetch(ctx, uri)
 		if ctx.Err() != nil {
 			return
 		}
 		isStored := (err == nil || hasFailed) && u.store(ctx, uri, old, keys, err)
 		pause := u.config.RefreshInterval
-		if hasFailed = err != nil; hasFailed || !isStored {
+		hasFailed = err != nil
+		if hasFailed || !isStored {
 			pause = retries.Next()
 		} else {
 			retries.Reset()
@@ -109,7 +111,7 @@ func (u *Updater) refresh(ctx context.Context, uri string) {
 	}
 }
 
-// fetch returns the keys at a URI, once there is room for another request.
+// fetch waits until the project is below its limit of concurrent fetches, then returns the keys at uri.
 func (u *Updater) fetch(ctx context.Context, uri string) (string, error) {
 	ofProject, _ := u.fetches.LoadOrStore(u.config.Store.State().ProjectOfKeySet(uri), make(chan struct{}, maxConcurrentFetches))
 	fetches := ofProject.(chan struct{})
@@ -122,8 +124,8 @@ func (u *Updater) fetch(ctx context.Context, uri string) (string, error) {
 	}
 }
 
-// store replaces a key set, which may be nil, with the outcome of a fetch. After an error it keeps
-// the keys. It reports whether the store has the outcome.
+// store replaces the key set old, which may be nil, with the result of a fetch. If the fetch failed, it keeps
+// the old keys and records the failure. It reports whether the store now contains the result.
 func (u *Updater) store(ctx context.Context, uri string, old *intent.Object, keys string, err error) bool {
 	op, was := intent.Op{Method: intent.Put, Path: intent.KeySetPath(uri), IfNoneMatch: old == nil}, intent.KeySetSpec{}
 	if old != nil {
@@ -137,17 +139,17 @@ func (u *Updater) store(ctx context.Context, uri string, old *intent.Object, key
 		return true
 	}
 	if err != nil {
-		u.config.Logger.Warn("the keys of an issuer can't be fetched", "key_set", op.Path.Name(), "error", err.Error())
+		u.config.Logger.Warn("failed to fetch an issuer's keys", "key_set", op.Path.Name(), "error", err.Error())
 	}
 	op.Object = &intent.Object{Path: op.Path, Metadata: intent.Metadata{Name: op.Path.Name()}, Spec: &next}
 	return u.write(ctx, op)
 }
 
-// write commits an operation, and reports whether that has succeeded.
+// write commits op and reports whether it succeeded.
 func (u *Updater) write(ctx context.Context, op intent.Op) bool {
 	_, err := rules.Commit(ctx, u.config.Store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{op}})
 	if err != nil && ctx.Err() == nil {
-		u.config.Logger.Warn("the keys of an issuer can't be stored yet", "key_set", op.Path.Name(), "error", err.Error())
+		u.config.Logger.Warn("failed to store an issuer's keys; will retry", "key_set", op.Path.Name(), "error", err.Error())
 	}
 	return err == nil
 }

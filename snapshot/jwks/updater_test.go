@@ -36,7 +36,8 @@ func startUpdater(t *testing.T) *fleettest.MemoryStore {
 	return m
 }
 
-// acceptTokens returns the operation by which the first service takes keys from some URIs.
+// acceptTokens returns the operation that configures the first service to accept tokens whose keys are
+// published at uris.
 func acceptTokens(t *testing.T, uris ...string) intent.Op {
 	spec := fleettest.ServiceSpec(0)
 	for _, uri := range uris {
@@ -69,7 +70,7 @@ func TestUpdater(t *testing.T) {
 	}
 
 	issuer.SetBroken(true)
-	wait.True(t, "the failure is stored", func() bool { return m.State().KeySet(uri).Failure == "it answers with status 404" })
+	wait.True(t, "the failure is stored", func() bool { return m.State().KeySet(uri).Failure == "the server responded with status 404" })
 	if !hasCurrentKey() {
 		t.Error("the failure has removed the keys")
 	}
@@ -92,7 +93,8 @@ func TestKeysOfRollout(t *testing.T) {
 	}
 }
 
-// TestSlowServerDelaysOnlyItsProject has one project wait for all the fetches that it may have.
+// TestSlowServerDelaysOnlyItsProject blocks all of the concurrent fetches that one project is allowed. Other
+// projects must not be delayed.
 func TestSlowServerDelaysOnlyItsProject(t *testing.T) {
 	var waiting atomic.Int64
 	slow := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {

@@ -1,3 +1,3 @@
-// Package kubernetes writes and checks objects of Kubernetes' own kinds, and
-// translates Istio's routes into those of the Gateway API.
+// Package kubernetes encodes and checks objects of Kubernetes kinds, and translates Istio routes to Gateway API
+// routes.
 package kubernetes

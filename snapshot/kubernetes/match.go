@@ -14,7 +14,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// matches translates the matches of a route: one for each method.
+// matches translates a route's matches, producing one Gateway API match per HTTP method.
 func (t *Translation) matches(blocks []plan.RouteMatch) []gatewayv1.HTTPRouteMatch {
 	var out []gatewayv1.HTTPRouteMatch
 	if len(blocks) == 0 && (t.usesRegex || t.PathPrefix != "") { // the API server would fill in the prefix "/"
@@ -36,10 +36,10 @@ func (t *Translation) matches(blocks []plan.RouteMatch) []gatewayv1.HTTPRouteMat
 	return out
 }
 
-// path translates an exact path, or the prefix "/". Other prefixes differ: Istio
-// compares characters, the Gateway API path elements. A regular expression can't be
-// translated, because the API ranks it below the prefix "/", so that no call would
-// reach it. For a waypoint, all three become regular expressions instead.
+// path translates an exact path or the prefix "/". Other prefixes can't be translated, because Istio compares
+// characters while the Gateway API compares path elements. Neither can a regular expression, because the API
+// ranks it below the prefix "/", so no call would reach it. For a waypoint, all prefixes and regular
+// expressions are instead translated to regular expressions.
 func (t *Translation) path(m routing.StringMatch) *gatewayv1.HTTPPathMatch {
 	if t.usesRegex && m.Exact == "" {
 		pattern := cmp.Or(m.Regex, regexp.QuoteMeta(m.Prefix)+".*")
@@ -49,11 +49,11 @@ func (t *Translation) path(m routing.StringMatch) *gatewayv1.HTTPPathMatch {
 	if m == (routing.StringMatch{}) || m.Prefix == "/" {
 		return &gatewayv1.HTTPPathMatch{Type: new(gatewayv1.PathMatchPathPrefix), Value: new(cmp.Or(t.PathPrefix, "/"))}
 	}
-	t.require(isRoutePath(m.Exact) && t.PathPrefix == "") // an exact path could be another service's
+	t.require(isRoutePath(m.Exact) && t.PathPrefix == "") // an exact path could belong to another service
 	return &gatewayv1.HTTPPathMatch{Type: new(gatewayv1.PathMatchExact), Value: new(m.Exact)}
 }
 
-// hasPathPattern reports whether a route matches some paths by a prefix or a regular expression.
+// hasPathPattern reports whether r matches paths by a regular expression or by a prefix other than "/".
 func hasPathPattern(r plan.HTTPRoute) bool {
 	return slices.ContainsFunc(r.Matches, func(m plan.RouteMatch) bool { return len(m.Path.Prefix) > 1 || m.Path.Regex != "" })
 }
@@ -77,8 +77,8 @@ type valueMatch struct {
 
 var (
 	headerNameRE = regexp.MustCompile("^[A-Za-z0-9!#$%&'*+.^_`|~-]{1,256}$")
-	// headerValueRE matches the values that the API accepts in any case: printable
-	// ASCII with single spaces between.
+	// headerValueRE matches the values that the API always accepts: printable ASCII words separated by single
+	// spaces.
 	headerValueRE = regexp.MustCompile(`^[!-~]+([\t ]?[!-~]+)*$`)
 )
 
@@ -92,7 +92,8 @@ func (t *Translation) valueMatches(of map[string]routing.StringMatch, maxValue i
 			c.match, c.value = "RegularExpression", regex
 		}
 		same := strings.ToLower(name) // the API ignores case
-		t.require(headerNameRE.MatchString(name) && !seen[same] && len(c.value) <= maxValue && headerValueRE.MatchString(c.value))
+		t.require(headerNameRE.MatchString(name) && !seen[same])
+		t.require(len(c.value) <= maxValue && headerValueRE.MatchString(c.value))
 		seen[same] = true
 		out = append(out, c)
 	}
@@ -102,7 +103,7 @@ func (t *Translation) valueMatches(of map[string]routing.StringMatch, maxValue i
 
 var routeMethods = []string{"GET", "HEAD", "POST", "PUT", "DELETE", "CONNECT", "OPTIONS", "TRACE", "PATCH"}
 
-// methods translates the methods of a match; nil is any.
+// methods translates a match's HTTP methods. A nil element matches any method.
 func (t *Translation) methods(methods []string) []*gatewayv1.HTTPMethod {
 	if len(methods) == 0 {
 		return []*gatewayv1.HTTPMethod{nil}
@@ -115,10 +116,9 @@ func (t *Translation) methods(methods []string) []*gatewayv1.HTTPMethod {
 	return out
 }
 
-// keepsOrder reports whether the Gateway API gives every call to the first rule in the
-// list that matches it. The API does not use the order of the list: it prefers the
-// most specific match. Each rule is a list of matches; an empty one matches every
-// call.
+// keepsOrder reports whether the Gateway API would route every call to the first rule that matches it. The API
+// ignores the order of the rules and prefers the most specific match. Each rule is a list of matches, and an
+// empty list matches every call.
 func keepsOrder(rules [][]gatewayv1.HTTPRouteMatch) bool {
 	for i, before := range rules {
 		for _, after := range rules[i+1:] {
@@ -141,9 +141,9 @@ func matchesOrAny(matches []gatewayv1.HTTPRouteMatch) []gatewayv1.HTTPRouteMatch
 	return matches
 }
 
-// precedence returns the values that the API compares to find the most specific match, in that
-// order. Paths are exact or any here. Two different exact paths need no order,
-// because no call has both.
+// precedence returns the values that the API compares, in order, to find the most specific match. Paths here
+// are either exact or match everything. Two different exact paths need no ordering, because no call can match
+// both.
 func precedence(m gatewayv1.HTTPRouteMatch) []int {
 	rank := []int{0, 0, len(m.Headers), len(m.QueryParams)}
 	if exactPath(m) != "" {
@@ -164,7 +164,7 @@ func exactPath(m gatewayv1.HTTPRouteMatch) string {
 	return *m.Path.Value
 }
 
-// areDisjoint reports whether certainly no call satisfies both matches.
+// areDisjoint reports whether it is certain that no call satisfies both matches.
 func areDisjoint(a, b gatewayv1.HTTPRouteMatch) bool {
 	if p, q := exactPath(a), exactPath(b); p != "" && q != "" && p != q {
 		return true

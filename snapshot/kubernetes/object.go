@@ -33,7 +33,7 @@ var newObjects = map[resource.TypeID]func() any{
 	resource.DNSEndpoint:       func() any { return &DNSEndpoint{} },
 }
 
-// DNSEndpoint has the fields of external-dns's DNSEndpoint that we write:
+// DNSEndpoint contains the fields of external-dns's DNSEndpoint that Meshwright writes. See
 // https://kubernetes-sigs.github.io/external-dns/latest/docs/sources/crd/
 type DNSEndpoint struct {
 	metav1.TypeMeta   `json:",inline"`
@@ -58,14 +58,14 @@ type DNSRecord struct {
 	ProviderSpecific []DNSProperty     `json:"providerSpecific,omitempty"`
 }
 
-// DNSProperty is a setting that only some DNS providers know.
+// DNSProperty is a provider-specific DNS setting.
 type DNSProperty struct {
 	Name  string `json:"name,omitempty"`
 	Value string `json:"value,omitempty"`
 }
 
-// NewSpec returns a Kubernetes object in the form of [resource.Config.Spec]: without
-// type and metadata, which are fields of the Resource, and without status.
+// NewSpec converts a Kubernetes object to the form used in [resource.Config.Spec]. It omits the status, and the
+// type and metadata, which are separate fields of the Resource.
 func NewSpec(object any) *structpb.Struct {
 	text, err := json.Marshal(object)
 	if err == nil {
@@ -80,26 +80,26 @@ func NewSpec(object any) *structpb.Struct {
 			}
 		}
 	}
-	panic(fmt.Sprintf("a %T is no JSON object: %v", object, err)) // our own types always are
+	panic(fmt.Sprintf("%T does not encode as a JSON object: %v", object, err)) // unreachable for our own types
 }
 
-// CheckFields reports fields of a spec that its kind does not have, and values of
-// the wrong type. It does not check anything else.
+// CheckFields returns an error if spec has fields that are unknown to its kind or values of the wrong type. It
+// does not check anything else.
 func CheckFields(t *resource.Type, spec *structpb.Struct) error {
 	text, err := spec.MarshalJSON()
 	if err != nil {
-		return fmt.Errorf("can't be written as JSON: %w", err)
+		return fmt.Errorf("can't be encoded as JSON: %w", err)
 	}
 	rejections, err := kubejson.UnmarshalStrict(text, newObjects[t.ID]())
 	if err != nil {
-		return fmt.Errorf("can't be read as kind %s: %s", t.Kind, resource.OneLine(err.Error()))
+		return fmt.Errorf("can't be decoded as kind %s: %s", t.Kind, resource.OneLine(err.Error()))
 	}
 	if len(rejections) > 0 {
 		words := make([]string, len(rejections))
 		for i, r := range rejections {
 			words[i] = resource.OneLine(r.Error())
 		}
-		return fmt.Errorf("can't be read as kind %s: %s", t.Kind, strings.Join(words, "; "))
+		return fmt.Errorf("can't be decoded as kind %s: %s", t.Kind, strings.Join(words, "; "))
 	}
 	return nil
 }

@@ -18,43 +18,47 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// Translation translates the routes of an ingress gateway or a waypoint from a plan to the
-// standard channel of the Gateway API, as Istio reads it. If something can't be
-// translated, or would mean something else in some case, the translation is lossy and
-// must not be used: calls would be routed differently than inside the mesh.
+// Translation translates the planned routes of an ingress gateway or waypoint to the Gateway API's standard
+// channel, as Istio interprets it. If anything can't be translated, or could behave differently, the
+// translation is marked as lossy. A lossy translation must not be used, because calls would be routed
+// differently than inside the mesh.
 type Translation struct {
-	Istio   *intent.IstioInstall // the Istio that reads the routes
+	Istio   *intent.IstioInstall // the Istio installation that reads the routes
 	Service plan.Destination     // the destination of the routes
 
-	Namespace string // of the service
-	Domain    string // suffix of the host names of services there: ".shop.svc.cluster.local"
+	Namespace string // the service's namespace
+	Domain    string // host name suffix for services in Namespace, such as ".shop.svc.cluster.local"
 
 	GatewayPort   int  // the port that clients call
-	TerminatesTLS bool // the gateway terminates TLS at that port
+	TerminatesTLS bool // whether the gateway terminates TLS on GatewayPort
 
-	// PathPrefix is set if the routes have only a part of their host. The API itself prefers the longer
-	// prefixes of other routes.
+	// PathPrefix is set if the routes serve only part of their host's paths. The API itself gives precedence to
+	// other routes' longer prefixes.
 	PathPrefix string
 
 	IsForWaypoint bool
-	Versions      map[string]string // for a waypoint: the Service that stands for each subset
-	usesRegex     bool              // all paths that are not exact become regular expressions
+	Versions      map[string]string // for a waypoint, the Service that represents each subset
+	usesRegex     bool              // whether all non-exact paths are translated to regular expressions
 
 	Lossy    bool
-	Mirrored []string // the services that get copies of calls
+	Mirrored []string // the services that calls are mirrored to
 }
 
-// require makes the translation lossy if a condition is false.
+// require marks the translation as lossy if ok is false.
 func (t *Translation) require(ok bool) { t.Lossy = t.Lossy || !ok }
 
-// requireIstio makes the translation lossy if the Istio release is older than 1.minor, or
-// unknown. An unknown one with waypoints is taken to be recent.
+// requireIstio marks the translation as lossy if the Istio release is older than 1.minor or unknown. For a
+// waypoint, an unknown release is assumed to be recent enough.
 func (t *Translation) requireIstio(minor int) {
 	release, isStated := t.Istio.MinorRelease()
-	t.require(isStated && release >= minor || !isStated && t.IsForWaypoint)
+	if isStated {
+		t.require(release >= minor)
+	} else {
+		t.require(t.IsForWaypoint)
+	}
 }
 
-// These limits hold in every release of the API. Later releases allow more.
+// These limits are safe in every release of the API. Later releases allow more.
 const (
 	maxRouteRules  = 16
 	maxRuleMatches = 8
@@ -87,14 +91,15 @@ func hasStandardActions(r *intent.RoutingRuleSpec) bool {
 	return r.Retries == nil && r.Fault == nil && r.CORS == nil
 }
 
-// GRPCRules translates routes into the rules of a GRPCRoute. Mirrors are not
-// translated: Istio drops the whole route if the service for the copies does not exist.
+// GRPCRules translates routes into the rules of a GRPCRoute. Mirrors are not translated, because Istio drops
+// the whole route if the mirror's service does not exist.
 func (t *Translation) GRPCRules(routes []plan.HTTPRoute) []gatewayv1.GRPCRouteRule {
 	t.require(t.PathPrefix == "")
 	var rules []gatewayv1.GRPCRouteRule
 	var matches [][]gatewayv1.HTTPRouteMatch
 	for _, r := range routes {
-		t.require(hasStandardActions(r.Spec) && r.Spec.Redirect == nil && r.Spec.Rewrite == nil && r.Spec.Timeout == "" && r.Mirror == nil)
+		hasHTTPOnlyAction := r.Spec.Redirect != nil || r.Spec.Rewrite != nil || r.Spec.Timeout != ""
+		t.require(hasStandardActions(r.Spec) && !hasHTTPOnlyAction && r.Mirror == nil)
 		rule := gatewayv1.GRPCRouteRule{BackendRefs: []gatewayv1.GRPCBackendRef{{BackendRef: t.backend(r.Destinations)}}}
 		matches = append(matches, t.matches(r.Matches))
 		for _, m := range matches[len(matches)-1] {
@@ -145,8 +150,7 @@ func (t *Translation) httpBackends(to []plan.Destination) (out []gatewayv1.HTTPB
 	return out
 }
 
-// backend translates the destination of a route, which must be the whole service: the
-// API has no subsets.
+// backend translates a route's destination, which must be the whole service because the API has no subsets.
 func (t *Translation) backend(to []plan.Destination) gatewayv1.BackendRef {
 	if len(to) != 1 || to[0] != t.Service {
 		t.Lossy = true
@@ -155,7 +159,7 @@ func (t *Translation) backend(to []plan.Destination) gatewayv1.BackendRef {
 	return gatewayv1.BackendRef{BackendObjectReference: t.reference(to[0])}
 }
 
-// Backends is like backend for the connections of a port.
+// Backends is like backend, but for TCP and TLS routes.
 func (t *Translation) Backends(to []plan.Destination) []gatewayv1.BackendRef {
 	return []gatewayv1.BackendRef{t.backend(to)}
 }
@@ -196,9 +200,9 @@ func (t *Translation) httpFilters(r plan.HTTPRoute) []gatewayv1.HTTPRouteFilter 
 	return out
 }
 
-// redirect translates a redirection. Without a scheme, the API uses the gateway's port
-// and Istio the port of the call. They are certainly the same only if it is the
-// scheme's default port, which the location leaves out.
+// redirect translates a redirect. If no scheme is specified, the API uses the gateway's port, while Istio uses
+// the request's port. The results are guaranteed to match only if the port is the scheme's default, which the
+// Location header omits.
 func (t *Translation) redirect(d *routing.Redirect) *gatewayv1.HTTPRequestRedirectFilter {
 	out := &gatewayv1.HTTPRequestRedirectFilter{StatusCode: new(cmp.Or(d.Status, 301)), Hostname: t.hostname(d.Authority), Path: t.fullPath(d.URI)}
 	if *out.StatusCode > 302 {
@@ -207,7 +211,11 @@ func (t *Translation) redirect(d *routing.Redirect) *gatewayv1.HTTPRequestRedire
 	if d.Scheme != "" {
 		out.Scheme = new(d.Scheme)
 	} else {
-		t.require(t.GatewayPort == 80 && !t.TerminatesTLS || t.GatewayPort == 443 && t.TerminatesTLS)
+		defaultPort := 80
+		if t.TerminatesTLS {
+			defaultPort = 443
+		}
+		t.require(t.GatewayPort == defaultPort)
 	}
 	return out
 }
@@ -230,7 +238,7 @@ func (t *Translation) fullPath(path string) *gatewayv1.HTTPPathModifier {
 
 var preciseHostRE = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`)
 
-// hostname translates an authority, which must be a host name: the API allows neither a
+// hostname translates an :authority value, which must be a plain host name because the API allows neither a
 // port nor an IP address.
 func (t *Translation) hostname(authority string) *gatewayv1.PreciseHostname {
 	if authority == "" {
@@ -241,8 +249,8 @@ func (t *Translation) hostname(authority string) *gatewayv1.PreciseHostname {
 	return new(gatewayv1.PreciseHostname(authority))
 }
 
-// mirror translates where copies of calls go. If the service does not exist, Istio
-// drops only the copies from 1.26 on, and the whole route before that.
+// mirror translates a mirror destination. If the mirror's service does not exist, Istio 1.26 and later drop
+// only the mirror, but earlier releases drop the whole route.
 func (t *Translation) mirror(to plan.Destination, percent float64) *gatewayv1.HTTPRequestMirrorFilter {
 	t.requireIstio(26)
 	out := &gatewayv1.HTTPRequestMirrorFilter{BackendRef: t.reference(to)}
@@ -262,8 +270,8 @@ func (t *Translation) headerFilters(h *routing.Headers) (request, response *gate
 	return t.headerFilter(h.Request), t.headerFilter(h.Response)
 }
 
-// headerFilter translates changes of headers. The API allows one change for each
-// header, and has no way to escape a %, which Istio passes to Envoy as the start of a variable.
+// headerFilter translates header modifications. The API allows only one modification per header. It also has no
+// way to escape a %, which Envoy would treat as the start of a variable.
 func (t *Translation) headerFilter(h *routing.HeaderChange) *gatewayv1.HTTPHeaderFilter {
 	if h == nil || len(h.Set)+len(h.Add)+len(h.Remove) == 0 {
 		return nil
@@ -291,8 +299,8 @@ func (t *Translation) headerFilter(h *routing.HeaderChange) *gatewayv1.HTTPHeade
 	return out
 }
 
-// kubernetesDuration writes a duration of whole milliseconds as the API takes
-// it, without fractions.
+// kubernetesDuration formats d, a whole number of milliseconds, in the API's duration format, which has no
+// fractions.
 func kubernetesDuration(d time.Duration) gatewayv1.Duration {
 	var out strings.Builder
 	for _, u := range []struct {

@@ -22,11 +22,11 @@ func accessPointWarnings(st *state.State, service *intent.Object) []plan.Problem
 		}
 		for _, ap := range c.AccessPoints {
 			if w.spec.Authorization == intent.AuthorizeOpen {
-				w.warn(ap.Path, "authorization of the service is open, so this access point has no effect: everybody may call")
+				w.warn(ap.Path, "this rule has no effect, because the service's authorization is open and allows all callers")
 				continue
 			}
 			if c.Spec.Access == intent.AccessAll && ap.Spec.Action == intent.Allow {
-				w.warn(ap.Path, "access of the client is all, so this access point has no effect: set that to listed")
+				w.warn(ap.Path, "this rule has no effect, because the client has access: all; set access: listed")
 				continue
 			}
 			w.warnings = append(w.warnings, plan.AccessPointProblems(w.spec, ap)...)
@@ -53,8 +53,8 @@ func outsideCallerWarnings(st *state.State, service *intent.Object) []plan.Probl
 	}
 	for client := range st.List(intent.KindClient, service.Path) {
 		if st.RestrictsClient(client) && st.HasAllowAccessPoint(client.Path) {
-			return []plan.Problem{plan.NewProblem(service.Path, "its ALLOW access points don't limit callers outside the mesh: "+
-				"add a client with cidrs (0.0.0.0/0 and ::/0 for everybody), and allow it the requests that those callers may make")}
+			return []plan.Problem{plan.NewProblem(service.Path, "the clients' allow rules don't restrict callers outside the mesh: "+
+				"add a client with cidrs (0.0.0.0/0 and ::/0 for all addresses), and list the requests that those callers may make in its allow field")}
 		}
 	}
 	return nil
@@ -72,21 +72,21 @@ func (w *accessPointWarner) warn(p intent.Path, format string, args ...any) {
 	w.warnings = append(w.warnings, plan.NewProblem(p, format, args...))
 }
 
-// warnOfMissingValues warns of conditions that a call meets by leaving something out.
+// warnOfMissingValues warns about conditions that a call can satisfy by omitting the attribute.
 func (w *accessPointWarner) warnOfMissingValues(ap *plan.AccessPoint) {
 	for _, c := range ap.Spec.When {
 		if c.NeedsHTTP() && len(c.Values) == 0 {
-			w.warn(ap.Path, "the condition on %s has only notValues, so calls without it satisfy the condition: add \"*\" to values to require it", c.Key)
+			w.warn(ap.Path, "the condition on %s has only notValues, so calls that omit the attribute satisfy it: add \"*\" to values to require the attribute", c.Key)
 		}
 	}
 }
 
-// warnOfOtherAccessPoints warns of an ALLOW access point that has no effect, or whose users and
-// conditions have none, because of another access point.
+// warnOfOtherAccessPoints warns if another access point makes the ALLOW access point ap, or its users and
+// conditions, ineffective.
 func (w *accessPointWarner) warnOfOtherAccessPoints(ap *plan.AccessPoint, allow, deny []plan.AccessPoint) {
 	for _, d := range deny {
 		if w.coversAccess(d.Spec, ap.Spec) {
-			w.warn(ap.Path, "every call that it allows is denied by %s", d.Path)
+			w.warn(ap.Path, "every call that this rule allows is denied by %s", d.Path)
 		}
 	}
 	if len(ap.Spec.Users)+len(ap.Spec.When) == 0 {
@@ -94,38 +94,38 @@ func (w *accessPointWarner) warnOfOtherAccessPoints(ap *plan.AccessPoint, allow,
 	}
 	for _, a := range allow {
 		if a.Path != ap.Path && w.coversAccess(a.Spec, ap.Spec) {
-			w.warn(ap.Path, "%s allows the same calls without users and conditions, so those of this access point have no effect", a.Path)
+			w.warn(ap.Path, "%s allows the same calls unconditionally, so this rule's users and conditions have no effect", a.Path)
 		}
 	}
 }
 
-// warnOfMissingToken warns of a DENY access point for users who may make the same calls
-// without a token.
+// warnOfMissingToken warns if the users that the DENY access point ap lists can make the same calls by omitting
+// their token.
 func (w *accessPointWarner) warnOfMissingToken(ap *plan.AccessPoint, allow []plan.AccessPoint) {
 	if len(ap.Spec.Users) == 0 {
 		return
 	}
 	if len(allow) == 0 {
-		w.warn(ap.Path, "its users can make the same calls without a token: give the client ALLOW access points with users")
+		w.warn(ap.Path, "the denied users can make the same calls by omitting their token: add allow rules with users to the client")
 		return
 	}
 	for _, a := range allow {
 		if len(a.Spec.Users) == 0 && w.overlapsAccess(a.Spec, ap.Spec) {
-			w.warn(ap.Path, "its users can make the calls that %s allows if they send no token: give that access point users, too", a.Path)
+			w.warn(ap.Path, "the denied users can make the calls that %s allows by omitting their token: add users to that rule too", a.Path)
 		}
 	}
 }
 
-// warnOfOtherSpellings warns of calls that get past a DENY access point because
-// they spell its paths or values in another way.
+// warnOfOtherSpellings warns about calls that bypass the DENY access point ap by spelling a path or value
+// differently.
 func (w *accessPointWarner) warnOfOtherSpellings(ap *plan.AccessPoint) {
 	if !w.spec.HasSidecar() || !w.spec.IsHTTP() {
 		return
 	}
 	for _, c := range ap.Spec.When {
-		// "*" alone is about any value, which no spelling avoids.
+		// "*" matches any value, so a different spelling can't bypass it.
 		if c.NeedsHTTP() && len(c.Values) > 0 && !slices.Contains(c.Values, "*") {
-			w.warn(ap.Path, "calls that leave out %s, or write another value, are not denied: to deny all but some values, list those in notValues instead of values", c.Key)
+			w.warn(ap.Path, "calls that omit %s or use a different value are not denied: to deny everything except certain values, list them in notValues instead of values", c.Key)
 		}
 	}
 	if slices.Contains(ap.Spec.URL, "*") {
@@ -133,13 +133,13 @@ func (w *accessPointWarner) warnOfOtherSpellings(ap *plan.AccessPoint) {
 	}
 	for _, path := range ap.Spec.URL {
 		if isOpenEnded(path) {
-			w.warn(ap.Path, "calls that add something to the end of %s, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the wanted paths", path)
+			w.warn(ap.Path, "calls that append a suffix to %s, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the paths that you want", path)
 		}
 	}
 }
 
-// isOpenEnded reports whether a call gets past a denied path, in spite of the
-// patterns that deny its other spellings, by adding something to the end.
+// isOpenEnded reports whether a call can bypass the denied path by appending a suffix, despite the patterns
+// that deny the path's other spellings.
 func isOpenEnded(path string) bool {
 	if strings.HasPrefix(path, "*") {
 		return true
@@ -148,14 +148,13 @@ func isOpenEnded(path string) bool {
 	return strings.Contains(path, "{") && !strings.HasSuffix(path, "}")
 }
 
-// isGRPCOnly reports whether every HTTP port speaks gRPC, whose servers take a
-// path in one spelling only.
+// isGRPCOnly reports whether every HTTP port uses gRPC. gRPC servers accept only one spelling of a path.
 func (w *accessPointWarner) isGRPCOnly() bool {
 	return !slices.ContainsFunc(w.spec.AllPorts(), func(port intent.ServicePort) bool { return port.Protocol.IsHTTP() && port.Protocol != "GRPC" })
 }
 
-// coversAccess reports whether access point a matches every call that b matches. It may
-// miss that for path templates.
+// coversAccess reports whether access point a matches every call that b matches. It may return a false negative
+// for path templates.
 func (w *accessPointWarner) coversAccess(a, b *intent.AccessPointSpec) bool {
 	if len(a.Users)+len(a.When) > 0 {
 		return false
@@ -174,15 +173,14 @@ func (w *accessPointWarner) overlapsAccess(a, b *intent.AccessPointSpec) bool {
 		(anyWithin(aPaths, bPaths, pathWithin) || anyWithin(bPaths, aPaths, pathWithin))
 }
 
-// allPorts returns the workload's ports that an access point names; none means all
-// ports.
+// allPorts returns the workload ports that ap lists. An empty result means all ports.
 func (w *accessPointWarner) allPorts(ap *intent.AccessPointSpec) []string {
 	ports := plan.WorkloadPorts(w.spec, ap)
 	return append(ports.HTTP, ports.TCP...)
 }
 
-// allWithin reports whether each element of some is within an element of all. An empty
-// list stands for everything.
+// allWithin reports whether, for each element s of some, all has an element a for which in(s, a) is true. An
+// empty list stands for everything.
 func allWithin[T any](some, all []T, in func(a, b T) bool) bool {
 	if len(all) == 0 {
 		return true
@@ -204,8 +202,8 @@ func anyWithin(a, b []string, in func(a, b string) bool) bool {
 
 func equal(a, b string) bool { return a == b }
 
-// pathWithin reports whether a pattern matches a path, or every path that another
-// pattern matches.
+// pathWithin reports whether pattern matches path. If path is itself a pattern, it reports whether pattern
+// matches everything that path matches.
 func pathWithin(path, pattern string) bool {
 	switch {
 	case path == pattern:

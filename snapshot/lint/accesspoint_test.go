@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// TestAccessPointWarnings checks the warnings about the access points of one client, which
-// are given as name: spec.
+// TestAccessPointWarnings checks the warnings about one client's access points. Each test case maps access
+// point names to specs.
 func TestAccessPointWarnings(t *testing.T) {
 	const (
 		group = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"
@@ -41,46 +41,46 @@ func TestAccessPointWarnings(t *testing.T) {
 			"a": ap("ALLOW", `"/a"`, `"*"`, ""), "b": ap("ALLOW", `"/a"`, `"*"`, `,"ports":[80]`),
 			"c": ap("ALLOW", "", "", `,"when":[{"key":"request.headers[x]","values":["y"]}]`), "d": ap("DENY", `"/a"`, "", `,"ports":[80]`),
 		}, []string{
-			"a: methods and paths don't exist in a TCP or TLS service, so this access point allows nothing: set the service's protocol to HTTP if it speaks that, or give ports, or only * for url and access",
-			"b: every call that it allows is denied by access point d",
-			"b: methods and paths have no effect on TCP and TLS ports: every call is allowed on ports 80",
-			"c: conditions on HTTP requests can't be checked in a TCP or TLS service, so this access point allows nothing: take them out of when",
-			"d: methods and paths have no effect on TCP and TLS ports: every call is denied there",
+			"a: this rule allows nothing, because a TCP or TLS service has no methods or paths: set the service's protocol to HTTP if it uses HTTP, specify ports, or remove the limits on methods and paths",
+			"b: every call that this rule allows is denied by access point d",
+			"b: methods and paths have no effect on TCP and TLS ports, so every call is allowed on ports 80",
+			"c: this rule allows nothing, because conditions on HTTP requests can't be checked for a TCP or TLS service: remove them from the when field",
+			"d: methods and paths have no effect on TCP and TLS ports, so all of the client's calls to those ports are denied",
 		}},
 		{"users on a TCP port", mixed, map[string]string{
 			"a": ap("ALLOW", "", "", users), "b": ap("ALLOW", `"/b"`, "", `,"ports":[9000]`+users), "c": ap("DENY", "", "", `,"ports":[80]`+users),
 		}, []string{
-			"a: users and conditions on requests can't be checked on TCP and TLS ports: this access point allows nothing on ports 19000",
-			"b: users and conditions on requests can't be checked on TCP and TLS ports: this access point allows nothing on ports 19000",
+			"a: users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports 19000",
+			"b: users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports 19000",
 		}},
 		{"open", http + `,"authorization":"open"`, map[string]string{"a": ap("ALLOW", "", "", users), "b": ap("DENY", "", "", "")}, []string{
-			"a: authorization of the service is open, so this access point has no effect: everybody may call",
-			"b: authorization of the service is open, so this access point has no effect: everybody may call",
+			"a: this rule has no effect, because the service's authorization is open and allows all callers",
+			"b: this rule has no effect, because the service's authorization is open and allows all callers",
 		}},
 		{"clients", http + `,"authorization":"clients"`, map[string]string{"b": ap("DENY", "", "", users)}, []string{
-			"b: its users can make the same calls without a token: give the client ALLOW access points with users",
+			"b: the denied users can make the same calls by omitting their token: add allow rules with users to the client",
 		}},
 		{"denied after all", mixed, map[string]string{
 			"a": ap("ALLOW", `"/a/b", "/a/c/*"`, `"GET"`, ""), "b": ap("ALLOW", `"/a/b", "/b"`, `"GET"`, ""), "c": ap("ALLOW", "", "", `,"ports":[9000]`),
 			"d": ap("DENY", `"/a/*"`, `"GET","POST"`, ""), "e": ap("DENY", "", "", `,"ports":[19000]`),
-		}, []string{"a: every call that it allows is denied by access point d", "c: every call that it allows is denied by access point e"}},
+		}, []string{"a: every call that this rule allows is denied by access point d", "c: every call that this rule allows is denied by access point e"}},
 		{"conditions for nothing", http, map[string]string{
 			"a": ap("ALLOW", `"/a/b.png"`, `"GET"`, users), "b": ap("ALLOW", `"*.png"`, "", ""), "c": ap("ALLOW", `"/c"`, "", `,"when":[{"key":"request.auth.claims[g]","notValues":["guest"]},{"key":"source.ip","notValues":["10.0.0.1"]}]`),
 		}, []string{
-			"a: access point b allows the same calls without users and conditions, so those of this access point have no effect",
-			`c: the condition on request.auth.claims[g] has only notValues, so calls without it satisfy the condition: add "*" to values to require it`,
+			"a: access point b allows the same calls unconditionally, so this rule's users and conditions have no effect",
+			`c: the condition on request.auth.claims[g] has only notValues, so calls that omit the attribute satisfy it: add "*" to values to require the attribute`,
 		}},
 		{"users who escape", http, map[string]string{
 			"a": ap("ALLOW", `"/a/*"`, "", ""), "b": ap("ALLOW", `"/b"`, "", users), "c": ap("DENY", `"/a/x", "/b"`, "", users), "d": ap("DENY", `"/d"`, "", users),
-		}, []string{"c: its users can make the calls that access point a allows if they send no token: give that access point users, too"}},
+		}, []string{"c: the denied users can make the calls that access point a allows by omitting their token: add users to that rule too"}},
 		{"other spellings of a denied path", http, map[string]string{
 			"a": ap("DENY", `"*.php"`, "", ""), "b": ap("DENY", `"/{*}/admin"`, "", ""), "c": ap("DENY", `"/{*}/admin/{**}", "/admin/*"`, "", ""),
 			"d": ap("DENY", "", "", `,"when":[{"key":"request.headers[x-user]","values":["bob"]},{"key":"source.ip","values":["10.0.0.1"]}]`),
 			"e": ap("DENY", "", "", `,"when":[{"key":"request.headers[x-debug]","values":["*"]},{"key":"request.headers[x-user]","notValues":["eve"]}]`),
 		}, []string{
-			"a: calls that add something to the end of *.php, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the wanted paths",
-			"b: calls that add something to the end of /{*}/admin, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the wanted paths",
-			"d: calls that leave out request.headers[x-user], or write another value, are not denied: to deny all but some values, list those in notValues instead of values",
+			"a: calls that append a suffix to *.php, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the paths that you want",
+			"b: calls that append a suffix to /{*}/admin, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the paths that you want",
+			"d: calls that omit request.headers[x-user] or use a different value are not denied: to deny everything except certain values, list them in notValues instead of values",
 		}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -109,8 +109,8 @@ func TestOutsideCallerWarnings(t *testing.T) {
 		service = group + "/traffic-group-intents/tg/inbound-intents/in"
 		exposed = `,"externalSupport":true,"externalName":"api.example.com"`
 	)
-	warning := plan.NewProblem(service, "its ALLOW access points don't limit callers outside the mesh: "+
-		"add a client with cidrs (0.0.0.0/0 and ::/0 for everybody), and allow it the requests that those callers may make")
+	warning := plan.NewProblem(service, "the clients' allow rules don't restrict callers outside the mesh: "+
+		"add a client with cidrs (0.0.0.0/0 and ::/0 for all addresses), and list the requests that those callers may make in its allow field")
 	for _, test := range []struct {
 		service, cidrs, action string
 		want                   bool
@@ -133,8 +133,8 @@ func TestOutsideCallerWarnings(t *testing.T) {
 	}
 }
 
-// TestDeniedPaths checks that a DENY access point also denies the other spellings of a
-// path, as far as Istio's patterns can.
+// TestDeniedPaths checks that a DENY access point also denies alternative spellings of a path, as far as
+// Istio's patterns can express them.
 func TestDeniedPaths(t *testing.T) {
 	for _, test := range []struct {
 		path            string

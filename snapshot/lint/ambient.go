@@ -35,17 +35,17 @@ func ambientFailoverWarnings(st *state.State, service *intent.Object) []plan.Pro
 	if len(called) == 0 {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(service.Path, "on %s, clients reach only the instances on their own cluster, because of ambient mode: keep the service and its clients on sidecars if calls must fail over", st.DescribeClusters(called))}
+	return []plan.Problem{plan.NewProblem(service.Path, "on %s, clients reach only the instances in their own cluster, because of ambient mode: use sidecars for the service and its clients if calls must fail over", st.DescribeClusters(called))}
 }
 
-// waypointRouteWarnings warns of routing rules that a waypoint follows only by an alpha feature.
+// waypointRouteWarnings warns about routes that a waypoint can apply only through an alpha feature of Istio.
 func waypointRouteWarnings(st *state.State, service *intent.Object) clusterWarner {
 	services := st.IntentsOfService(service)
 	if !st.MayUseAmbient() || len(plan.RoutingRules(st, services)) == 0 {
 		return nil
 	}
-	const message = "its waypoint gets a VirtualService with subsets, which is alpha in Istio, because an HTTPRoute can't express the routes: " +
-		"do without retries, faults, CORS, rewritten prefixes and splits of TCP, and give more specific matches a higher priority"
+	const message = "an HTTPRoute can't express the service's routes, so its waypoint is configured with a VirtualService with subsets, which is alpha in Istio: " +
+		"avoid retries, faults, CORS, prefix rewrites and TCP splits, and assign a higher priority to more specific matches"
 	return warnWhere(message, func(cluster *intent.Object) bool {
 		return st.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, cluster) &&
 			plan.ServedPlane(st, service, cluster) == intent.Ambient && !generate.HasHTTPRoutes(diff.Generate(st, services[0], cluster).Plan)
@@ -64,11 +64,12 @@ func selectorWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	if !isServedByZtunnel(st, service) {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(service.Path, "in ambient mode, its global name leads to all ready pods with the app's labels. "+
-		"If its Kubernetes Service selects only some of them, as in a blue-green deployment, call it by its Kubernetes name")}
+	return []plan.Problem{plan.NewProblem(service.Path, "in ambient mode, the global name routes to all ready pods with the app's labels. "+
+		"If the Kubernetes Service selects only some of these pods, as in a blue-green deployment, call the service by its Kubernetes name")}
 }
 
-// enforcementWarnings says where ambient mode lets other callers reach a service than sidecars would.
+// enforcementWarnings warns about clusters where ambient mode admits different callers to service than sidecars
+// would.
 func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner {
 	if !st.MayUseAmbient() {
 		return nil
@@ -78,32 +79,32 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 		if !st.IsAppOnCluster(group, spec.App, cluster) {
 			return nil
 		}
-		if !plan.HasKnownPodPorts(spec) && plan.ServedPlane(st, service, cluster).HasZtunnel() { // a cluster's record has caused this
+		if !plan.HasKnownPodPorts(spec) && plan.ServedPlane(st, service, cluster).HasZtunnel() { // caused by a change to the cluster record
 			out = append(out, plan.AmbientNeedsTargetPort)
 		}
 		plane := st.DataPlane(group, spec.App, cluster)
 		switch {
 		case !spec.IsInMesh() && plane.HasZtunnel():
-			return []string{"its NetworkPolicy blocks the tunnels of ztunnel: label its pods istio.io/dataplane-mode=none, and set dataPlane sidecar for app " + spec.App}
+			return []string{"the service's NetworkPolicy blocks ztunnel's tunnels: label the pods istio.io/dataplane-mode=none, and set dataPlane: sidecar for app " + spec.App}
 		case !spec.HasSidecar() && plan.NeedsL7(st, service) && plan.HasAmbientClient(st, service, cluster):
-			return []string{"routes and traffic policy have no effect on ambient clients, because a service with management.sidecarProxy no gets no waypoint: remove that setting"}
+			return []string{"routes and the traffic policy have no effect on ambient clients, because a service with management.sidecarProxy: no has no waypoint: remove that setting"}
 		case plan.WaypointOf(st, service, cluster) == "":
 			return out
 		case len(spec.JWT) > 0 && !intent.RestrictsCallers(service) && plane == intent.Ambient:
 			out = append(out, "callers with sidecars or outside the mesh are refused, because only the waypoint checks tokens: move them to ambient mode")
 		case len(spec.JWT) > 0 && !intent.RestrictsCallers(service) && plane == intent.Mixed:
-			out = append(out, "nobody checks the tokens of calls that reach an ambient pod without the waypoint: set authorization to clients, or end the migration soon")
+			out = append(out, "tokens are not validated for calls that reach an ambient pod without passing the waypoint: set authorization to clients, or finish the migration soon")
 		}
 		for other := range st.List(intent.KindService, group) {
 			if maySharePods(st, service, other) && plan.WaypointOf(st, other, cluster) != "" {
-				out = append(out, "pods that also have the label of service "+other.Path.Name()+" can be called by either service, and the waypoint applies only the policies of the one that is called: give both the same appLabel if there are such pods")
+				out = append(out, "pods that also match the labels of service "+other.Path.Name()+" can be called through either service, and the waypoint applies only the called service's policies: if such pods exist, use the same appLabel for both services")
 			}
 		}
 		t := resource.Types[resource.AuthorizationPolicy]
 		for _, namespace := range []string{st.Namespace(group), plan.RootNamespace(cluster.ClusterSpec())} {
 			for o := range st.ResourcesIn(t.Group, t.Kind, namespace) {
 				if r, violation := generate.Decode(plan.IstioResource(st, o)); violation == nil && o.IstioResourceSpec().Clusters.Includes(cluster) && appliesToPods(r, st.PodLabels(service)) {
-					out = append(out, "an AuthorizationPolicy among the Istio resources of namespace "+namespace+" "+seesWaypoint)
+					out = append(out, "an IstioResource with an AuthorizationPolicy in namespace "+namespace+" "+seesWaypoint)
 				}
 			}
 		}
@@ -111,21 +112,23 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 	}
 }
 
-const seesWaypoint = "sees the waypoint instead of the caller, and so may let in or refuse everybody: declare clients instead, or use targetRefs"
+const seesWaypoint = "sees the waypoint's identity instead of the caller's, so it may allow or refuse all callers: declare clients instead, or use targetRefs"
 
-// maySharePods reports whether two services with different labels may lead to the same port of a pod.
+// maySharePods reports whether a and b have different labels but may route to the same port of the same pod.
 func maySharePods(st *state.State, a, b *intent.Object) bool {
 	ours, theirs := st.PodLabels(a), st.PodLabels(b)
 	return ours != theirs && intent.AreCompatibleLabels(plan.Labels(ours), plan.Labels(theirs)) && intent.HaveCommonPort(a, b)
 }
 
-// appliesToPods reports whether an object is an AuthorizationPolicy with rules that may select pods with the labels.
+// appliesToPods reports whether r is an AuthorizationPolicy that has rules and may select pods with the given
+// labels.
 func appliesToPods(r *resource.Config, labels string) bool {
 	policy, _ := r.Spec.(*security.AuthorizationPolicy)
 	return len(policy.GetRules()) > 0 && len(policy.TargetRefs) == 0 && intent.AreCompatibleLabels(policy.Selector.GetMatchLabels(), plan.Labels(labels))
 }
 
-// ownPolicyWarnings warns of a policy among the Istio resources that does not fit the waypoints of the services.
+// ownPolicyWarnings warns about a policy in an IstioResource that does not work as expected with the services'
+// waypoints.
 func ownPolicyWarnings(st *state.State, unit *intent.Object) clusterWarner {
 	if !st.MayUseAmbient() {
 		return nil
@@ -145,12 +148,12 @@ func ownPolicyWarnings(st *state.State, unit *intent.Object) clusterWarner {
 			}
 			switch hasWaypoint := plan.WaypointOf(st, st.Get(path), cluster) != ""; {
 			case hasWaypoint && appliesToPods(r, st.PodLabels(st.Get(path))):
-				out = append(out, "at the pods of a service with a waypoint it "+seesWaypoint)
+				out = append(out, "on the pods of a service with a waypoint, this policy "+seesWaypoint)
 			case !targets(spec.ServiceName):
 			case !hasWaypoint:
-				out = append(out, "nothing enforces it, because service "+spec.ServiceName+" has no waypoint: give the service routes, or a client with allow")
+				out = append(out, "this policy is not enforced, because service "+spec.ServiceName+" has no waypoint: add a route, or a client with allow rules, to the service")
 			case !targets(naming.Object(st.IntentsOfService(st.Get(path))[0].Path, naming.Main)):
-				out = append(out, "it does not apply to calls by the global name of service "+spec.ServiceName+": add the ServiceEntry of that name to its targetRefs")
+				out = append(out, "this policy does not apply to calls that use the global name of service "+spec.ServiceName+": add the global name's ServiceEntry to targetRefs")
 			}
 		}
 		return out
@@ -180,7 +183,8 @@ func limitationWarnings(st *state.State, unit *intent.Object) clusterWarner {
 	})
 }
 
-// sidecarScopeWarnings warns of a group whose ambient pods know more than it asks for.
+// sidecarScopeWarnings warns about a group that sets sidecarScope but has ambient pods, which ignore the
+// setting.
 func sidecarScopeWarnings(st *state.State, group *intent.Object) clusterWarner {
 	if !st.MayUseAmbient() || !group.GroupSpec().SidecarScope {
 		return nil

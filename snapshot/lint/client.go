@@ -15,15 +15,15 @@ func clientPlacementWarnings(st *state.State, service *intent.Object) []plan.Pro
 	for o := range st.List(intent.KindClient, service.Path) {
 		if len(st.ClientClusters(o)) == 0 && !st.IsOutsideClient(o) {
 			app := o.ClientSpec().App
-			out = append(out, plan.NewProblem(o.Path, "its app %s is placed on no registered cluster, so nothing is generated for it: add it to the placements of its group", app))
+			out = append(out, plan.NewProblem(o.Path, "app %s is not placed on any registered cluster, so no configuration is generated for this client: add the app to its group's placements", app))
 		}
 	}
 	return out
 }
 
-// clientIdentityWarnings warns of clients that are recognized only by the namespace of
-// their group, so that every workload there is accepted. A client that lists namespaces
-// or CIDRs asks for that itself.
+// clientIdentityWarnings warns about clients that are identified only by their group's namespace, which admits
+// every workload in that namespace. Clients that list namespaces or CIDRs are skipped, because they ask for
+// broad access explicitly.
 func clientIdentityWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	if !intent.RestrictsCallers(service) {
 		return nil
@@ -32,7 +32,7 @@ func clientIdentityWarnings(st *state.State, service *intent.Object) []plan.Prob
 	for o := range st.List(intent.KindClient, service.Path) {
 		c := plan.NewClient(st, o)
 		if c.ServiceAccount == "" && len(c.Spec.Namespaces) == 0 && len(c.Spec.CIDRs) == 0 && len(c.Namespaces) > 0 {
-			out = append(out, plan.NewProblem(c.Path, "it is recognized only by namespace %s, so every workload there may make the same calls: give it a serviceAccount", c.Namespaces[0]))
+			out = append(out, plan.NewProblem(c.Path, "the client is identified only by namespace %s, so every workload in that namespace can make the same calls: set a serviceAccount", c.Namespaces[0]))
 		}
 	}
 	return out
@@ -47,15 +47,15 @@ func clientLabelWarnings(st *state.State, service *intent.Object) (out []plan.Pr
 		}
 		for _, name := range sorted.Unique(names) {
 			if client := st.Get(service.Path + "/clients/" + intent.Path(name)); client != nil && st.PodLabels(client) == "" {
-				out = append(out, plan.NewProblem(rule.Path, "it does not apply to client %s, whose pod labels are unknown: set apps.%s.labels in the client's group", name, client.ClientSpec().App))
+				out = append(out, plan.NewProblem(rule.Path, "this route does not apply to client %s, whose pod labels are unknown: set apps.%s.labels in the client's group", name, client.ClientSpec().App))
 			}
 		}
 	}
 	return out
 }
 
-// sharedAccountWarnings warns of clients whose service account other apps use too. It omits the clients from other
-// projects, whose apps the reader may not know.
+// sharedAccountWarnings warns about clients that share a service account with other apps. It omits clients from
+// other projects, whose apps the user may not be allowed to see.
 func sharedAccountWarnings(st *state.State, service *intent.Object) (out []plan.Problem) {
 	for _, shared := range plan.SharedAccounts(st, service) {
 		if shared.AdmittedBy == service.Path || shared.App.Group.Project() != service.Path.Project() {
@@ -65,7 +65,7 @@ func sharedAccountWarnings(st *state.State, service *intent.Object) (out []plan.
 		for _, app := range shared.Others {
 			names = append(names, app.Name)
 		}
-		out = append(out, plan.NewProblem(shared.AdmittedBy, "proxies can't tell it from other apps with the service account %s/%s (%s), so these may make the same calls: give app %s its own service account",
+		out = append(out, plan.NewProblem(shared.AdmittedBy, "the client shares service account %s/%s with other apps (%s), so those apps can make the same calls: use a dedicated service account for app %s",
 			shared.Namespace, shared.Name, strings.Join(slices.Compact(names), ", "), shared.App.Name))
 	}
 	return out
@@ -77,11 +77,11 @@ func plaintextClientWarnings(st *state.State, service *intent.Object) []plan.Pro
 	if spec.Authorization != intent.AuthorizeOpen || spec.TLSMode() != intent.TLSMutual || !st.HasPlaintextClient(service.Path) {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(service.Path, "its plaintext clients are refused, because an open service has no policy that checks addresses: set authorization to clients")}
+	return []plan.Problem{plan.NewProblem(service.Path, "plaintext clients are refused, because a service with authorization: open has no policy that checks addresses: set authorization to clients")}
 }
 
-// missingClientWarnings warns of a service that nobody may call, and of clients that may call
-// nothing.
+// missingClientWarnings warns about a service that has no allowed callers, and about clients that have no
+// allowed calls.
 func missingClientWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	if !intent.RestrictsCallers(service) {
 		return nil
@@ -91,19 +91,19 @@ func missingClientWarnings(st *state.State, service *intent.Object) []plan.Probl
 		c := plan.NewClient(st, o)
 		allow, _ := c.SplitByAction()
 		if len(allow) == 0 && st.RestrictsClient(o) {
-			out = append(out, plan.Problem{Intent: o.Path, Message: "it has no ALLOW access point, so it may call nothing: list its calls in allow, or set its access to all"})
+			out = append(out, plan.Problem{Intent: o.Path, Message: "the client has no allow rules, so all of its calls are refused: list its calls in allow, or set access: all"})
 		}
 	}
 	needsClient := hasNoClient(st, service) && !isForPeersOnly(st, service)
 	if isExposed := service.ServiceSpec().ExternalSupport; !isExposed && needsClient && len(st.ServerClusters(service)) > 0 {
-		out = append(out, plan.Problem{Intent: service.Path, Message: "no client is declared, so nobody inside the mesh may call it: declare one, or set its authorization to audit or open"})
+		out = append(out, plan.Problem{Intent: service.Path, Message: "the service has no clients, so all calls from inside the mesh are refused: declare a client, or set authorization to audit or open"})
 	} else if isExposed && st.RestrictsAddresses(service) && len(st.ClientsWithCIDRs(service.Path)) == 0 {
-		out = append(out, plan.Problem{Intent: service.Path, Message: "no client has cidrs, so with external.clientsOnly nobody outside the mesh may call it: declare one, or remove that field"})
+		out = append(out, plan.Problem{Intent: service.Path, Message: "external.clientsOnly is set but no client has cidrs, so all calls from outside the mesh are refused: declare a client with cidrs, or remove external.clientsOnly"})
 	}
 	return out
 }
 
-// hasNoClient reports whether no service intent of a service has a client.
+// hasNoClient reports whether none of the intents that describe service has a client.
 func hasNoClient(st *state.State, service *intent.Object) bool {
 	for _, in := range st.IntentsOfService(service) {
 		for range st.List(intent.KindClient, in.Path) {
@@ -113,7 +113,8 @@ func hasNoClient(st *state.State, service *intent.Object) bool {
 	return true
 }
 
-// inheritedClientWarnings warns of deleted clients whose apps can still call, as clients of the group.
+// inheritedClientWarnings warns about deleted clients whose apps can still call the service, because the
+// service inherits the client from its group.
 func inheritedClientWarnings(next *state.State, changes []state.Change) (out []plan.Problem) {
 	for _, c := range changes {
 		if c.Path.Kind() == intent.KindClient && next.IsInherited(c.Path) {

@@ -13,6 +13,6 @@ func TestSharedAccountWarning(t *testing.T) {
 	group.ServiceAccounts = map[string]string{"server": "server", "carts": "client", "unplaced": "client"}
 	m.MustApply(t, fleettest.GroupOps(t, 0, group)...)
 	expectWarnings(t, m, fleettest.ServiceOps(t, 0, 0)[:2],
-		"proxies can't tell it from other apps with the service account shop/client (carts), so these may make the same calls: give app client its own service account")
+		"the client shares service account shop/client with other apps (carts), so those apps can make the same calls: use a dedicated service account for app client")
 	expectWarnings(t, m, []intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/carts", &intent.ClientSpec{App: "carts", AppLabel: "app=carts"})})
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// drainingRouteWarnings says for which clusters the draining routes among some changes wait.
+// drainingRouteWarnings reports which clusters each draining route in changes is waiting for.
 func drainingRouteWarnings(next *state.State, changes []state.Change) (out []plan.Problem) {
 	for _, c := range changes {
 		if c.Path.Kind() != intent.KindDrainingRoute || c.New == nil {
@@ -23,7 +23,7 @@ func drainingRouteWarnings(next *state.State, changes []state.Change) (out []pla
 		callers := next.DescribeClusters(withAcknowledgments(next, next.DrainingRouteCallers(r)))
 		for _, service := range next.ServicesOfPods(r.Pods) {
 			if routes := plan.DescribeDrainingRoute(next, c.New, service); len(routes) > 0 && next.IntentsOfService(service)[0] == service {
-				out = append(out, plan.NewProblem(service.Path, "gateways keep the routes to %s until the change is confirmed by %s, at most for %.0f hours",
+				out = append(out, plan.NewProblem(service.Path, "gateways keep the routes to %s until the change is acknowledged by %s, for at most %.0f hours",
 					strings.Join(routes, " and "), callers, intent.DrainingRouteLimit.Hours()))
 			}
 		}
@@ -31,14 +31,15 @@ func drainingRouteWarnings(next *state.State, changes []state.Change) (out []pla
 	return out
 }
 
-// withAcknowledgments returns those of some clusters that have confirmed anything. The others use no route.
+// withAcknowledgments filters clusters down to those that have acknowledged a revision. The others don't use
+// any route yet.
 func withAcknowledgments(st *state.State, clusters []intent.Path) []intent.Path {
 	return slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { return !st.HasAcknowledgments(cluster) })
 }
 
-// lostRouteWarnings says whose calls may fail because changes remove routes that no draining route can keep. It
-// compares the routes that the gateways get, so it needs no list of the reasons.
-// It stops early if ctx ends.
+// lostRouteWarnings warns about calls that may fail because d removes gateway routes that no draining route can
+// preserve. It compares the generated gateway routes, so it doesn't have to enumerate the possible causes. It
+// stops early if ctx is done.
 func lostRouteWarnings(ctx context.Context, d *diff.Diff) (out []plan.Problem) {
 	old, next, units := d.Old, d.New, d.Units()
 	if !old.HasAcknowledgments("") || !slices.ContainsFunc(d.Changes, func(c state.Change) bool { return mayRemoveRoutes(old, c) }) {
@@ -66,7 +67,7 @@ func lostRouteWarnings(ctx context.Context, d *diff.Diff) (out []plan.Problem) {
 		for reason, l := range findLostRoutes(old, next, was, is, d.Clusters(old, was)) {
 			if callers := withAcknowledgments(next, slices.Sorted(maps.Keys(l.callers))); len(callers) > 0 {
 				slices.Sort(l.servers)
-				out = append(out, plan.NewProblem(is.Path, "calls from %s may fail until the change arrives there, because the gateway of %s can't keep %s",
+				out = append(out, plan.NewProblem(is.Path, "calls from %s may fail until the change reaches the callers, because the gateway of %s can't keep %s",
 					next.DescribeClusters(callers), next.DescribeClusters(l.servers), reason))
 			}
 		}
@@ -74,8 +75,8 @@ func lostRouteWarnings(ctx context.Context, d *diff.Diff) (out []plan.Problem) {
 	return out
 }
 
-// mayRemoveRoutes reports whether a change can take a route from a client that stays. A new object can only
-// do so by ending a draining route.
+// mayRemoveRoutes reports whether c can remove a route that a remaining client uses. A new object can do so
+// only by ending a draining route.
 func mayRemoveRoutes(old *state.State, c state.Change) bool {
 	switch c.Path.Kind() {
 	case intent.KindCluster, intent.KindGroup, intent.KindRoutingRule:
@@ -88,14 +89,16 @@ func mayRemoveRoutes(old *state.State, c state.Change) bool {
 	return false
 }
 
-// lostRoutes are routes of one service that some servers lose, and that some callers may use.
+// lostRoutes describes removed routes to one service: the serving clusters that lose the routes, and the
+// calling clusters that may still use them.
 type lostRoutes struct {
 	servers []intent.Path
 	callers map[intent.Path]bool
 }
 
-// findLostRoutes compares the routes to a service on those of its servers that are among some clusters, and on its
-// former servers. The keys of the result name the routes.
+// findLostRoutes compares the gateway routes to a service before (was) and after (is) a change. It checks the
+// serving clusters that are listed in clusters, and the service's former serving clusters. The result is keyed
+// by a description of the routes.
 func findLostRoutes(old, next *state.State, was, is *intent.Object, clusters []intent.Path) map[string]*lostRoutes {
 	all := old.ServerClusters(was)
 	servers := slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool {
@@ -124,7 +127,7 @@ func findLostRoutes(old, next *state.State, was, is *intent.Object, clusters []i
 			callers := strandedCallers(old, next, was, is, alike, len(lost) > 0)
 			reason := "the routes to " + strings.Join(lost, " and ")
 			if len(lost) == 0 || len(after) == 0 {
-				reason = "its routes for them"
+				reason = "the routes for these callers"
 			}
 			if len(callers) == 0 {
 				continue
@@ -139,8 +142,8 @@ func findLostRoutes(old, next *state.State, was, is *intent.Object, clusters []i
 	return out
 }
 
-// serverClasses is [plan.ClassesOf], except that the clusters without the service share nothing: a draining route
-// may keep it on some of them.
+// serverClasses is like [plan.ClassesOf], but puts each cluster that doesn't run the service in its own class,
+// because a draining route may keep the service on some of these clusters.
 func serverClasses(st *state.State, service *intent.Object) plan.ClassFunc {
 	classOf, servers := plan.ClassesOf(st, service, plan.AllParts), st.ServerClusters(service)
 	return func(cluster *intent.Object) plan.ClusterClass {
@@ -151,8 +154,8 @@ func serverClasses(st *state.State, service *intent.Object) plan.ClassFunc {
 	}
 }
 
-// strandedCallers returns the other clusters from which a client called some equal servers, and on which it
-// still runs. Unless the servers lose routes, only those count that they no longer admit.
+// strandedCallers returns the remote clusters on which a client called servers (clusters of one class) and
+// still runs. If losesRoutes is false, it returns only the clusters that servers no longer admit.
 func strandedCallers(old, next *state.State, was, is *intent.Object, servers []intent.Path, losesRoutes bool) map[intent.Path]bool {
 	out := map[intent.Path]bool{}
 	for _, service := range old.IntentsOfService(was) {
@@ -168,7 +171,9 @@ func strandedCallers(old, next *state.State, was, is *intent.Object, servers []i
 			placement := next.ClientClusters(now)
 			for _, caller := range before {
 				_, runsThere := slices.BinarySearch(placement, caller)
-				if _, isAdmitted := slices.BinarySearch(after, caller); caller != servers[0] && runsThere && (losesRoutes || !isAdmitted) {
+				_, isAdmitted := slices.BinarySearch(after, caller)
+				isCutOff := losesRoutes || !isAdmitted
+				if caller != servers[0] && runsThere && isCutOff {
 					out[caller] = true
 				}
 			}

@@ -11,11 +11,12 @@ func externalServicePlacementWarnings(st *state.State, external *intent.Object) 
 		return nil
 	}
 	app := external.ExternalServiceSpec().App
-	return []plan.Problem{plan.NewProblem(external.Path, "its app %s is placed on no registered cluster, so nothing is generated: add it to the placements of its group", app)}
+	return []plan.Problem{plan.NewProblem(external.Path, "app %s is not placed on any registered cluster, so no configuration is generated: add the app to its group's placements", app)}
 }
 
-// egressCallerWarnings warns of an external service whose app the egress gateway can't tell from its neighbors. With a
-// client certificate the calls are refused instead, which each cluster reports.
+// egressCallerWarnings warns if the egress gateway can't distinguish an external service's app from the other
+// pods in its namespace. If the external service has a client certificate, the calls are refused instead, which
+// is reported per cluster.
 func egressCallerWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 	spec, group := unit.ExternalServiceSpec(), st.Get(unit.Path.Group()).GroupSpec()
 	if !spec.EgressGateway || spec.AppLabel != "" || group.ServiceAccounts[spec.App] != "" || spec.HasClientCertificate() {
@@ -32,16 +33,17 @@ func ambientNeighborWarnings(st *state.State, unit *intent.Object) clusterWarner
 	}
 	return func(cluster *intent.Object) []string {
 		plane := st.DataPlane(unit.Path.Group(), spec.App, cluster)
-		message := "ztunnel applies it to all ambient pods that call " + spec.ExternalServiceName + ", whose calls may then be redirected, refused, or sent without TLS: keep the apps that call this host on sidecars"
+		message := "ztunnel applies this external service to all ambient pods that call " + spec.ExternalServiceName + ", so their calls may be redirected, refused, or sent without TLS: use sidecars for the apps that call this host"
 		if spec.IsPlain() {
 			if !plane.HasSidecars() {
 				return nil
 			}
-			message = "ambient pods of all namespaces can't reach the other ports of " + spec.ExternalServiceName + ", because sidecars need a virtual address for TCP: " +
+			message = "ambient pods in any namespace can't reach the other ports of " + spec.ExternalServiceName + ", because sidecars need a virtual address for TCP: " +
 				"set the protocol if it is HTTP or TLS, or move app " + spec.App + " to ambient mode"
 		}
 		for group := range st.SelectingCluster(cluster.Path) {
-			if group.Kind() == intent.KindGroup && plan.UsesAmbient(st, group, cluster) && (group.Path != unit.Path.Group() || !plane.HasZtunnel() || spec.IsPlain()) {
+			isAffected := group.Path != unit.Path.Group() || !plane.HasZtunnel() || spec.IsPlain()
+			if group.Kind() == intent.KindGroup && plan.UsesAmbient(st, group, cluster) && isAffected {
 				return []string{message}
 			}
 		}

@@ -15,9 +15,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Findings returns the findings of Istio's analyzers in all objects that each cluster gets. They judge
-// the objects that people and external generators wrote, so clusters without such objects have no
-// findings. Once it has analyzed most objects, it only counts the remaining clusters. It fails only if ctx ends.
+// Findings runs Istio's analyzers on each cluster's complete configuration and returns the findings. The
+// analyzers check the objects that users and external generators wrote, so clusters without such objects have
+// no findings. The parameter most limits the number of analyzed objects; clusters beyond the limit are only
+// counted, in leftOut. Findings fails only if ctx is done.
 func Findings(ctx context.Context, st *state.State, clusters []intent.Path, most int) (found map[intent.Path][]analysis.Finding, leftOut int, err error) {
 	found = map[intent.Path][]analysis.Finding{}
 	if st.Len(intent.KindIstioResource)+st.Len(intent.KindGeneratorResult) == 0 {
@@ -50,14 +51,13 @@ func Findings(ctx context.Context, st *state.State, clusters []intent.Path, most
 	return found, leftOut, nil
 }
 
-// maxAnalyzed bounds how many objects a write may have analyzed, so that it does not take long.
-// When as many have been, the other clusters are left out. The first cluster never is.
+// maxAnalyzed limits the number of objects that are analyzed for one write, to keep writes fast. Once the limit
+// is reached, the remaining clusters are skipped. The first cluster is always analyzed.
 const maxAnalyzed = 5000
 
-// addFindings adds the findings of Istio's analyzers that are new after a change of some
-// units. They judge the objects that people and external generators wrote, so only clusters
-// with such objects are analyzed. It returns how many were left out because of [maxAnalyzed].
-// It stops early if ctx ends.
+// addFindings adds the findings of Istio's analyzers that d introduces. The analyzers check the objects that
+// users and external generators wrote, so only clusters with such objects are analyzed. It returns the number
+// of clusters that were skipped because of [maxAnalyzed], and stops early if ctx is done.
 func (w *writeWarnings) addFindings(ctx context.Context, d *diff.Diff) (skipped int) {
 	old, next := d.Old, d.New
 	if next.Len(intent.KindIstioResource)+next.Len(intent.KindGeneratorResult) == 0 {
@@ -67,7 +67,8 @@ func (w *writeWarnings) addFindings(ctx context.Context, d *diff.Diff) (skipped 
 	known := map[string][]plan.Problem{} // clusters with the same objects share the work
 	changed := slices.DeleteFunc(d.Units(), func(p intent.Path) bool { return isPolicy(old.Get(p)) && isPolicy(next.Get(p)) })
 	related, areKnown := relatedUnits(old, next, changed)
-	// An Istio resource that is affected on some clusters only is still among the objects of the others.
+	// If an IstioResource is affected on only some clusters, it must still be analyzed as an unchanged object
+	// on the other clusters.
 	areKnown = areKnown && !slices.ContainsFunc(changed, func(p intent.Path) bool { return isWritten(p) && old.Get(p) == next.Get(p) })
 	if areKnown && next.Len(intent.KindGeneratorResult) == 0 && !slices.ContainsFunc(slices.Concat(changed, related), isWritten) {
 		return 0
@@ -97,7 +98,7 @@ func (w *writeWarnings) addFindings(ctx context.Context, d *diff.Diff) (skipped 
 	return skipped
 }
 
-// clusterChange has the units that must be analyzed to find the effect of a change on one cluster.
+// clusterChange holds the units that must be analyzed to find the effect of a change on one cluster.
 type clusterChange struct {
 	*diff.Diff
 	cluster       intent.Path
@@ -105,7 +106,7 @@ type clusterChange struct {
 	unchanged     []intent.Path // other units of the cluster, see findUnchanged
 }
 
-// key is equal for clusters in which the analyzers would see the same objects.
+// key returns a cache key that is equal for clusters on which the analyzers would see the same objects.
 func (c *clusterChange) key() string {
 	key := make([]byte, 0, 256)
 	add := func(st *state.State, units []intent.Path) {
@@ -129,7 +130,7 @@ func (c *clusterChange) configsOf(st *state.State, units []intent.Path) (out []r
 	return out
 }
 
-// clusterChanges returns the changes of all clusters that get objects of some units.
+// clusterChanges returns a clusterChange for each cluster that receives objects from the changed units.
 func clusterChanges(d *diff.Diff, changed, related []intent.Path) map[intent.Path]*clusterChange {
 	out := map[intent.Path]*clusterChange{}
 	each := func(st *state.State, add func(c *clusterChange, unit intent.Path)) {
@@ -154,7 +155,8 @@ func clusterChanges(d *diff.Diff, changed, related []intent.Path) map[intent.Pat
 	return out
 }
 
-// isWritten reports whether somebody wrote the objects of a unit, so that they may be wrong.
+// isWritten reports whether the unit's objects were written by a user or an external generator, and so may
+// contain mistakes.
 func isWritten(unit intent.Path) bool {
 	return unit.Kind() == intent.KindIstioResource || unit.Kind() == intent.KindGeneratorResult
 }
@@ -168,12 +170,12 @@ func isPolicy(unit *intent.Object) bool {
 	return ok && spec.Resource.Group() == resource.Types[resource.AuthorizationPolicy].Group
 }
 
-// maxRelated is how many related units are worth finding one by one. With more, it is cheaper to list those
-// of each cluster.
+// maxRelated is the maximum number of related units to look up individually. Beyond that, it is cheaper to list
+// each cluster's units.
 const maxRelated = 200
 
-// relatedUnits lists the other units that analyzers may compare with changed ones, which are in path order.
-// It is false if that may be any.
+// relatedUnits returns the unchanged units that the analyzers may compare with the units in changed, which must
+// be sorted by path. areKnown is false if any unit could be related.
 func relatedUnits(old, next *state.State, changed []intent.Path) (related []intent.Path, areKnown bool) {
 	found := map[intent.Path]bool{}
 	for _, st := range []*state.State{old, next} {
@@ -196,13 +198,13 @@ func relatedUnits(old, next *state.State, changed []intent.Path) (related []inte
 	return slices.Sorted(maps.Keys(found)), true
 }
 
-// findUnchanged finds the units that are analyzed together with the changed ones. It returns
-// false if the cluster has no written objects.
+// findUnchanged sets c.unchanged to the units that are analyzed together with the changed units. It returns
+// false if the cluster has no written objects (see isWritten).
 //
-// They are the related units, if these are known. If not, and the change concerns a written object, they are
-// all units of the cluster: the object may refer to any of them. Otherwise it is enough to take the written
-// objects. Their references to other units are then broken before and after the change, and so are
-// no new findings.
+// If hasRelated is true, the related units are used. Otherwise, if the change affects a written object, all of
+// the cluster's units are used, because the object may refer to any of them. In the remaining case the written
+// objects are sufficient: their references to other units appear broken both before and after the change, so
+// they produce no new findings.
 func (c *clusterChange) findUnchanged(f *fleet, hasRelated bool) bool {
 	changesWritten := slices.ContainsFunc(c.after, isWritten)
 	switch {
@@ -228,8 +230,8 @@ func (c *clusterChange) findUnchanged(f *fleet, hasRelated bool) bool {
 	return hasWritten
 }
 
-// comparedParts returns the parts of objects that analyzers compare with other objects. Most
-// changes are of policies, which have none.
+// comparedParts returns the parts of configs that analyzers compare with other objects. Most changes affect
+// only policies, which have no such parts.
 func comparedParts(configs []resource.Config) []string {
 	var out []string
 	for i := range configs {
@@ -240,9 +242,9 @@ func comparedParts(configs []resource.Config) []string {
 	return out
 }
 
-// newProblems returns the findings that are new after the change, for a reader, and how many objects
-// were analyzed. All parties to a conflict have the same message. It is returned once, if
-// possible for an intent that the change concerns.
+// newProblems returns the findings that the change introduces, filtered by canRead, and the number of objects
+// analyzed. All objects in a conflict have the same message, so it is returned only once, preferably for an
+// intent that the change affects.
 func (c *clusterChange) newProblems(canRead func(intent.Path) bool) (problems []plan.Problem, analyzed int) {
 	was, is := c.configsOf(c.Old, c.before), c.configsOf(c.New, c.after)
 	if slices.Equal(comparedParts(was), comparedParts(is)) {
@@ -254,7 +256,7 @@ func (c *clusterChange) newProblems(canRead func(intent.Path) bool) (problems []
 	canSee := func(origins ...intent.Path) bool {
 		return canRead == nil || !slices.ContainsFunc(origins, func(p intent.Path) bool { return !canRead(p) })
 	}
-	places := map[string]int{} // the place of each message in problems
+	places := map[string]int{} // each message's index in problems
 	for _, f := range analysis.AnalyzeChange(before, after) {
 		if len(f.Origins) == 0 { // something was not analyzed
 			f.Origins = c.after

@@ -19,16 +19,15 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// putVirtualService returns a write of an Istio resource in group 0: a VirtualService that
-// routes the calls of a host to a destination.
+// putVirtualService returns the operation that stores an IstioResource in group 0. The resource is a
+// VirtualService that routes calls for host to destination.
 func putVirtualService(t testing.TB, name, host, destination string, clusters ...int) intent.Op {
 	spec := fleettest.IstioResourceSpec(name, clusters...)
 	spec.Resource.Spec = fmt.Appendf(nil, `{"hosts":[%q],"http":[{"route":[{"destination":{"host":%q}}]}]}`, host, destination)
 	return fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg/istio-resources/"+intent.Path(name), spec)
 }
 
-// write applies operations and returns the warnings of the write that are findings of Istio's
-// analyzers.
+// write applies ops and returns only the warnings that come from Istio's analyzers.
 func write(t testing.TB, m *fleettest.MemoryStore, canRead func(intent.Path) bool, ops ...intent.Op) []string {
 	t.Helper()
 	warnings, err := validateWrite(t, m, canRead, ops...)
@@ -38,8 +37,8 @@ func write(t testing.TB, m *fleettest.MemoryStore, canRead func(intent.Path) boo
 	return slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, "IST0") && !strings.Contains(w, "analyzers") })
 }
 
-// TestNewFindings checks that each write reports the faults that it causes, on the clusters that
-// have them, and nothing else.
+// TestNewFindings checks that each write reports exactly the findings that it causes, along with the affected
+// clusters.
 func TestNewFindings(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	conflict := func(names, host string) string {
@@ -53,20 +52,20 @@ func TestNewFindings(t *testing.T) {
 	}{
 		{"a sound one", []intent.Op{putVirtualService(t, "one", "a.example", "cart", 0, 1)}, nil},
 		{"a missing host", []intent.Op{putVirtualService(t, "two", "b.example", "pay.example", 0, 1)}, []string{
-			`Istio resource two on edge/c0, edge/c1: IST0101: Referenced host not found: "pay.example"`,
+			`Istio resource two on c0, c1: IST0101: Referenced host not found: "pay.example"`,
 		}},
 		{"another one", []intent.Op{putVirtualService(t, "three", "c.example", "cart", 0, 1)}, nil},
 		{"a conflict on one cluster", []intent.Op{putVirtualService(t, "four", "a.example", "cart", 1)}, []string{
-			"Istio resource four on edge/c1: " + conflict("shop/four,shop/one", "*/a.example"),
+			"Istio resource four on c1: " + conflict("shop/four,shop/one", "*/a.example"),
 		}},
 		{"the cause is gone", []intent.Op{putVirtualService(t, "two", "b.example", "cart", 0, 1)}, nil},
 		{"a route for the global name of a service", []intent.Op{putVirtualService(t, "five", "d.example", global, 1)}, nil},
 		{"the service is deleted", []intent.Op{fleettest.RemoveOp(fleettest.ServicePath(0, 0))}, []string{
-			"Istio resource five on edge/c1: IST0101: Referenced host not found: \"" + global + "\"",
+			"Istio resource five on c1: IST0101: Referenced host not found: \"" + global + "\"",
 		}},
 		{"a route for the Kubernetes name of a service", []intent.Op{putVirtualService(t, "six", kubernetes, "cart", 0, 1)}, nil},
 		{"the service is back, with a route of its own", fleettest.ServiceOps(t, 0, 0), []string{
-			"service in0 on edge/c1: " + conflict("shop/mw-p-g0-in0-alias-pyspiglt54lvtwpj,shop/six", "shop/"+kubernetes),
+			"service in0 on c1: " + conflict("shop/mw-p-g0-in0-alias-pyspiglt54lvtwpj,shop/six", "shop/"+kubernetes),
 		}},
 	} {
 		got := write(t, m, nil, step.ops...)
@@ -76,22 +75,22 @@ func TestNewFindings(t *testing.T) {
 	}
 }
 
-// TestNewFindingsForReader checks that a writer hears nothing about intents that it may not read,
-// and of a conflict with them no names.
+// TestNewFindingsForReader checks that a writer receives no findings about intents that it may not read, and
+// that a finding about a conflict with such an intent omits the intent's name.
 func TestNewFindingsForReader(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	canRead := func(p intent.Path) bool { return p.Name() != "secret" }
 	write(t, m, canRead, putVirtualService(t, "secret", "a.example", "cart", 0))
 	want := []string{
-		"Istio resource mine on edge/c0: IST0109: The VirtualServices shop/mine,(one that you may not read) associated with mesh gateway define the same host */a.example which can lead to undefined behavior. This can be fixed by merging the conflicting VirtualServices into a single resource.",
+		"Istio resource mine on c0: IST0109: The VirtualServices shop/mine,(an object that you may not read) associated with mesh gateway define the same host */a.example which can lead to undefined behavior. This can be fixed by merging the conflicting VirtualServices into a single resource.",
 	}
 	if diff := cmp.Diff(want, write(t, m, canRead, putVirtualService(t, "mine", "a.example", "cart", 0))); diff != "" {
 		t.Errorf("warnings (-want +got):\n%s", diff)
 	}
 }
 
-// TestNewFindingsAreBounded checks that a write which concerns many clusters has only some of
-// them analyzed, and says so. Clusters with equal objects count once.
+// TestNewFindingsAreBounded checks that only some clusters are analyzed for a write that affects many, and that
+// a warning says so. Clusters with identical objects count as one.
 func TestNewFindingsAreBounded(t *testing.T) {
 	const clusters = 60
 	m := fleettest.Fleet(t, clusters)
@@ -109,14 +108,14 @@ func TestNewFindingsAreBounded(t *testing.T) {
 	for i := range clusters {
 		different = append(different, putVirtualService(t, fmt.Sprint("only-", i), fmt.Sprint(i, ".example"), "cart", i))
 	}
-	want := []string{"so much changes that Istio's analyzers have left out 10 clusters: meshwright analyze shows the findings for them"}
+	want := []string{"the change is too large to analyze completely, so Istio's analyzers skipped 10 clusters: run meshwright analyze to see their findings"}
 	if diff := cmp.Diff(want, write(t, m, nil, different...)); diff != "" {
 		t.Errorf("warnings (-want +got):\n%s", diff)
 	}
 }
 
-// TestRelatedUnitsAreEnough checks that a write which is analyzed with the units that name the same hosts gets
-// the same findings about its object as an analysis of the whole cluster.
+// TestRelatedUnitsAreEnough checks that analyzing a write with only the units that reference the same hosts
+// yields the same findings for the written object as analyzing the whole cluster.
 func TestRelatedUnitsAreEnough(t *testing.T) {
 	hosts := rapid.SampledFrom([]string{"a.example", "b.example", "c.other", "*.example", "svc0", "svc0.shop.mesh.internal", "svc0.shop.svc.cluster.local", "svc1.shop.mesh.internal"})
 	specs := map[string]string{
@@ -133,7 +132,7 @@ func TestRelatedUnitsAreEnough(t *testing.T) {
 			r.Spec = fmt.Appendf(nil, specs[r.Kind], hosts.Draw(rt, "host"), hosts.Draw(rt, "other"))
 			next, _, err := rules.Apply(st, rules.Command{Kind: rules.Transact, Ops: []intent.Op{op}})
 			if err != nil {
-				continue // the host is taken
+				continue // the host is already in use
 			}
 			codes := func(units []intent.Path) (out []string) {
 				c := clusterChange{Diff: diff.New(next, next, nil), cluster: cluster}
@@ -154,8 +153,8 @@ func TestRelatedUnitsAreEnough(t *testing.T) {
 	})
 }
 
-// BenchmarkNewFindings measures the analysis of a write for a cluster with many services: that of
-// an Istio resource, and that of a service.
+// BenchmarkNewFindings measures the analysis of an IstioResource write and of a service write, for a cluster
+// with many services.
 func BenchmarkNewFindings(b *testing.B) {
 	for _, services := range []int{100, 1000} {
 		m := fleettest.Fleet(b, 2)

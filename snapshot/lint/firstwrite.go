@@ -15,12 +15,12 @@ import (
 // A Warning is a problem of an intent.
 type Warning struct {
 	plan.Problem
-	Clusters []intent.Path // that have the problem; none for a warning about the intent itself
+	Clusters []intent.Path // the affected clusters; empty for a warning about the intent itself
 }
 
-// FirstWriteWarnings returns all of [WriteWarnings] for a write that creates some objects of a State in an
-// empty store, in the order of their intents. unanalyzed is the number of clusters that Istio's analyzers
-// skipped. It fails only if ctx ends.
+// FirstWriteWarnings returns the complete [WriteWarnings] for a write that creates the objects of st at paths
+// in an empty store, sorted by intent. unanalyzed is the number of clusters that Istio's analyzers skipped. It
+// fails only if ctx is done.
 func FirstWriteWarnings(ctx context.Context, st *state.State, paths []intent.Path) (warnings []Warning, unanalyzed int, err error) {
 	empty := state.New()
 	w, err := collectWarnings(ctx, diff.New(empty, st, empty.ChangesTo(st, paths)), nil)

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// A fleet remembers which clusters of a State are equal, while one request is judged.
+// A fleet caches the cluster classes of a State for the duration of one request.
 type fleet struct {
 	state   *state.State
 	classOf plan.ClassFunc

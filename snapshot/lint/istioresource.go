@@ -15,12 +15,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// istioResourceWarnings warns of an Istio resource that no cluster gets, and passes on the
-// warnings of Istio's validation.
+// istioResourceWarnings warns about an IstioResource that selects no cluster, and forwards the warnings from
+// Istio's validation.
 func istioResourceWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 	var out []plan.Problem
 	if len(plan.UnitClusters(st, unit)) == 0 {
-		out = append(out, plan.Problem{Intent: unit.Path, Message: "its selector matches no registered cluster, so no cluster gets it"})
+		out = append(out, plan.Problem{Intent: unit.Path, Message: "the selector matches no registered cluster, so this resource is not delivered anywhere"})
 	}
 	if r, violation := generate.Decode(plan.IstioResource(st, unit)); violation == nil {
 		if warning, err := check.ValidateWithWarning(r); err == nil && warning != "" {
@@ -30,8 +30,8 @@ func istioResourceWarnings(st *state.State, unit *intent.Object) []plan.Problem 
 	return out
 }
 
-// sharedAddressWarnings warns of a ServiceEntry with the address and port of another one for other
-// hosts. A proxy has one listener for both, which can tell hosts apart only in HTTP requests.
+// sharedAddressWarnings warns about a ServiceEntry that has the same address and port as a ServiceEntry for
+// other hosts. A proxy has a single listener for both, which can distinguish hosts only in HTTP requests.
 func sharedAddressWarnings(st *state.State, unit *intent.Object) (out []plan.Problem) {
 	entry, namespaces := serviceEntryOf(st, unit)
 	for _, address := range entry.GetAddresses() {
@@ -42,8 +42,8 @@ func sharedAddressWarnings(st *state.State, unit *intent.Object) (out []plan.Pro
 				continue
 			}
 			if state.HaveCommonCluster(plan.UnitClusters(st, unit), plan.UnitClusters(st, other)) {
-				out = append(out, plan.NewProblem(unit.Path, "its ServiceEntry has address %s and port %d, and so has that of %s: "+
-					"proxies send the connections to both to one of them: give each its own address", address, port, other.Path))
+				out = append(out, plan.NewProblem(unit.Path, "the ServiceEntry has the same address %s and port %d as the ServiceEntry in %s, "+
+					"so proxies send all of these connections to the same destination: use a different address for each", address, port, other.Path))
 			}
 		}
 	}
@@ -63,7 +63,8 @@ func serviceEntryOf(st *state.State, unit *intent.Object) (entry *networking.Ser
 	return entry, resource.VisibleNamespaces(r.Namespace, entry.GetExportTo())
 }
 
-// sharedConnectionPort returns a port of two ServiceEntries that is not an HTTP port of both.
+// sharedConnectionPort returns a port that a and b both define, and that at least one of them uses for a
+// protocol other than HTTP.
 func sharedConnectionPort(a, b *networking.ServiceEntry) (number uint32, isShared bool) {
 	isHTTP := func(port *networking.ServicePort) bool {
 		return intent.Protocol(strings.ToUpper(port.Protocol)).IsHTTP()
@@ -83,11 +84,11 @@ func shareNamespace(a, b []string) bool {
 	return slices.Contains(b, "*") || slices.ContainsFunc(a, func(namespace string) bool { return namespace == "*" || slices.Contains(b, namespace) })
 }
 
-// firstWithoutWasmPlugins is the release 1.x from which on istiod turns WasmPlugins into
-// TrafficExtensions, but only those of the API server.
+// firstWithoutWasmPlugins is the first minor version of Istio 1.x in which istiod converts WasmPlugins to
+// TrafficExtensions. It converts only the WasmPlugins that it reads from the API server.
 const firstWithoutWasmPlugins = 30
 
-// wasmPluginWarnings warns of a WasmPlugin that istiods get over xDS, and don't use.
+// wasmPluginWarnings warns about a WasmPlugin that istiod receives over xDS and ignores.
 func wasmPluginWarnings(_ *state.State, unit *intent.Object) clusterWarner {
 	spec := unit.IstioResourceSpec()
 	if spec.Resource.Kind != resource.Types[resource.WasmPlugin].Kind {
@@ -98,8 +99,8 @@ func wasmPluginWarnings(_ *state.State, unit *intent.Object) clusterWarner {
 	})
 }
 
-// addresslessEntryWarnings warns of a ServiceEntry that would get a port's calls for all hosts. In the API
-// server istiod would allocate an address for it, but it allocates none for the objects of a config source.
+// addresslessEntryWarnings warns about a ServiceEntry that would capture the calls to one port of every host.
+// istiod allocates addresses for ServiceEntries from the API server, but not for those from a config source.
 func addresslessEntryWarnings(st *state.State, unit *intent.Object) clusterWarner {
 	entry, _ := serviceEntryOf(st, unit)
 	if entry == nil || len(entry.Addresses) > 0 || entry.Resolution == networking.ServiceEntry_NONE {
@@ -107,7 +108,7 @@ func addresslessEntryWarnings(st *state.State, unit *intent.Object) clusterWarne
 	}
 	for _, port := range entry.Ports {
 		if p := intent.Protocol(strings.ToUpper(port.Protocol)); !p.IsHTTP() && !p.IsTLS() && p != "UDP" {
-			message := fmt.Sprintf("it gets the calls to port %d of every host, because istiod allocates no address for a ServiceEntry from Meshwright: give it addresses, or write an external service", port.Number)
+			message := fmt.Sprintf("this ServiceEntry captures the calls to port %d of every host, because istiod allocates no address for a ServiceEntry from Meshwright: set addresses, or use an external service instead", port.Number)
 			return warnWhere(message, func(cluster *intent.Object) bool {
 				return cluster.ClusterSpec().Delivery != intent.DeliverBundle
 			})

@@ -10,7 +10,8 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// TestCompetingRawObjects checks the answer to raw objects of which istiod would use the older one.
+// TestCompetingRawObjects checks the response to writing IstioResources that conflict, where istiod would use
+// only the older object.
 func TestCompetingRawObjects(t *testing.T) {
 	put := func(i int, kind, spec string) intent.Op {
 		raw := fleettest.IstioResourceSpec(fmt.Sprint("r", i), 0)
@@ -28,9 +29,9 @@ func TestCompetingRawObjects(t *testing.T) {
 		rejection, warning string
 	}{
 		{"a rule for a global name", service, put(1, "DestinationRule", fmt.Sprintf(rule, "")), "is the global name of", ""},
-		{"a global name for a rule", put(1, "DestinationRule", fmt.Sprintf(rule, "")), service, "has the DestinationRule in", ""},
+		{"a global name for a rule", put(1, "DestinationRule", fmt.Sprintf(rule, "")), service, "already has a DestinationRule in", ""},
 		{"a rule for some pods", service, put(1, "DestinationRule", fmt.Sprintf(rule, `,"workloadSelector":{"matchLabels":{"app":"a"}}`)), "", ""},
-		{"one address and port", entry(1, "10.1.1.1", "TCP"), entry(2, "10.1.1.1", "TCP"), "", "Istio resource r2: its ServiceEntry has address 10.1.1.1 and port 9000, and so has that of Istio resource r1"},
+		{"one address and port", entry(1, "10.1.1.1", "TCP"), entry(2, "10.1.1.1", "TCP"), "", "Istio resource r2: the ServiceEntry has the same address 10.1.1.1 and port 9000 as the ServiceEntry in Istio resource r1"},
 		{"another address", entry(1, "10.1.1.1", "TCP"), entry(2, "10.1.1.2", "TCP"), "", ""},
 		{"HTTP has the host", entry(1, "10.1.1.1", "HTTP"), entry(2, "10.1.1.1", "HTTP"), "", ""},
 	} {

@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// warnOfEncodedPaths warns of an access point whose paths a call can get around, on clusters whose
-// waypoints don't decode slashes. The app gets the path as it was written, and may decode it.
+// warnOfEncodedPaths warns if a call can bypass the paths of ap on clusters whose waypoints don't decode
+// slashes. The app receives the path as the caller sent it, and may decode it.
 func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
 	if !w.spec.HasSidecar() || !w.spec.IsHTTP() || w.isGRPCOnly() || slices.Contains(ap.Spec.URL, "*") {
 		return
@@ -30,12 +30,13 @@ func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
 		}
 	}
 	if len(clusters) > 0 {
-		w.warn(ap.Path, "%s, because Istio does not decode slashes on %s: for ambient pods, set istio.pathNormalization to %s in the cluster's record, and upgrade istiod with its new values",
+		w.warn(ap.Path, "%s, because Istio does not decode slashes on %s: for ambient pods, set istio.pathNormalization to %s in the cluster record, and upgrade istiod with the cluster's new Helm values",
 			consequence, w.state.DescribeClusters(clusters), intent.DecodeAndMergeSlashes)
 	}
 }
 
-// describeBypass names a call that gets around a path of an access point by an encoded slash, or returns "".
+// describeBypass describes a call that uses an encoded slash to bypass an access point's path. It returns "" if
+// no such call exists.
 func describeBypass(action intent.Action, path string) string {
 	prefix, _, hasWildcard := strings.Cut(strings.ReplaceAll(path, "{*", "*"), "*")
 	switch {

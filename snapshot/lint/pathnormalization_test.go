@@ -37,7 +37,7 @@ func TestEncodedPaths(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := strings.Join(warnings, "\n")
-		if strings.Contains(got, "does not decode slashes on edge/c0") != (c.want != "") || !strings.Contains(got, c.want) {
+		if strings.Contains(got, "does not decode slashes on c0") != (c.want != "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s %s with pathNormalization %q: the warnings are %q, want %q", c.action, c.path, c.normalization, got, c.want)
 		}
 	}

@@ -6,10 +6,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// maxQuietList is the longest list of trust domains that gets no warning. Each costs a proxy about 2 µs a call.
+// maxQuietList is the maximum number of trust domains that a policy can list without a warning. Each trust
+// domain costs the proxy about 2 µs per call.
 const maxQuietList = 100
 
-// longListWarnings warns of clients whose trust domains are many, and are not replaced by a pattern.
+// longListWarnings warns about clients whose policies list many trust domains that can't be replaced by a
+// pattern.
 func longListWarnings(st *state.State, service *intent.Object) (out []plan.Problem) {
 	if spec := service.ServiceSpec(); spec.ExactPrincipals || !spec.HasSidecar() || !intent.RestrictsCallers(service) {
 		return nil
@@ -18,16 +20,17 @@ func longListWarnings(st *state.State, service *intent.Object) (out []plan.Probl
 		if plan.ClientDomains(st, client).LongestList <= maxQuietList {
 			continue
 		}
-		fix := "give the clusters that may call a CA from the hub, and numbered trust domains with a prefix of their own, as in shop-17.example"
+		fix := "use a hub-issued CA for the calling clusters, and numbered trust domains with a dedicated prefix, such as shop-17.example"
 		if plan.NewClient(st, client).ServiceAccount == "" {
-			fix = "give it a serviceAccount, which a pattern needs"
+			fix = "set a serviceAccount, so that a pattern can replace the list"
 		}
-		out = append(out, plan.NewProblem(client.Path, "its policy lists more than %d trust domains, which slows each call, and each new one ends the service's open connections: %s", maxQuietList, fix))
+		out = append(out, plan.NewProblem(client.Path, "the client's policy lists more than %d trust domains, which slows down every call, and adding a trust domain closes the service's open connections: %s", maxQuietList, fix))
 	}
 	return out
 }
 
-// reusedDomainWarnings warns of clusters that take a former trust domain, which admits its earlier mesh CA again.
+// reusedDomainWarnings warns about clusters that reuse a former trust domain, which makes the fleet accept that
+// domain's previous mesh CA again.
 func reusedDomainWarnings(old *state.State, changes []state.Change) (out []plan.Problem) {
 	for _, c := range changes {
 		if c.New == nil || c.Path.Kind() != intent.KindCluster {
@@ -35,7 +38,7 @@ func reusedDomainWarnings(old *state.State, changes []state.Change) (out []plan.
 		}
 		domain := c.New.ClusterSpec().TrustDomain
 		if former := old.FormerDomain(domain); former != nil && former.ExpiresAt.After(old.Time()) && !old.HasTrustDomain(domain) {
-			out = append(out, plan.NewProblem(c.Path, "the trust domain %s was used before, by %s: whoever has the key of that mesh CA is admitted again", domain, former.Cluster.ClusterName()))
+			out = append(out, plan.NewProblem(c.Path, "trust domain %s was previously used by %s: anyone who holds the key of that cluster's mesh CA is admitted again", domain, former.Cluster.ShortClusterName()))
 		}
 	}
 	return out

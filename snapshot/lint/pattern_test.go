@@ -29,7 +29,7 @@ func TestReusedDomainWarnings(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		warnings = slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, "was used before") })
+		warnings = slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, "was previously used") })
 		if got := strings.Join(warnings, "\n"); len(warnings) > 1 || (got == "") != (step.want == "") || !strings.Contains(got, step.want) {
 			t.Errorf("%s has the warnings %q, want one only for %q", step.write, warnings, step.want)
 		}
@@ -50,8 +50,8 @@ func TestLongListWarnings(t *testing.T) {
 		want  string
 	}{
 		{"a pattern", service(intent.ScopeFleet, false), ""},
-		{"a quarter of the shops", service(intent.ScopeRegion, false), "a prefix of their own"},
-		{"no service account", fleettest.PutOp(t, path+"/clients/local-0", noAccount), "give it a serviceAccount"},
+		{"a quarter of the shops", service(intent.ScopeRegion, false), "a dedicated prefix"},
+		{"no service account", fleettest.PutOp(t, path+"/clients/local-0", noAccount), "set a serviceAccount"},
 		{"a list on purpose", service("", true), ""},
 	} {
 		m.MustApply(t, step.op)

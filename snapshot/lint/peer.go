@@ -13,7 +13,7 @@ func peerWarnings(st *state.State, service *intent.Object) []plan.Problem {
 		return nil
 	}
 
-	spec, fix := service.ServiceSpec(), "give the app its own service account"
+	spec, fix := service.ServiceSpec(), "use a dedicated service account for the app"
 	switch {
 	case !spec.HasSidecar():
 		fix = "set peers: allow"
@@ -22,5 +22,5 @@ func peerWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	case spec.Peers == intent.PeersAllow:
 		obstacle += ", and peers: allow requires it"
 	}
-	return []plan.Problem{plan.NewProblem(service.Path, "its pods can't call each other, because %s. If they need to, %s. Otherwise set peers: deny", obstacle, fix)}
+	return []plan.Problem{plan.NewProblem(service.Path, "the service's pods can't call each other, because %s. If they need to, %s. Otherwise set peers: deny", obstacle, fix)}
 }

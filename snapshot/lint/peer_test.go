@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
-// expectWarnings applies operations, and compares the warnings of the write.
+// expectWarnings applies ops and checks that the write's warnings equal want.
 func expectWarnings(t *testing.T, m *fleettest.MemoryStore, ops []intent.Op, want ...string) {
 	t.Helper()
 	w, err := collectWarnings(t.Context(), diff.New(m.MustChange(t, ops...)), nil)
@@ -38,8 +38,8 @@ func TestPeerWarningAppearsOnce(t *testing.T) {
 	}
 
 	expectWarnings(t, m, service(intent.AuthorizeAudit, "", 80))
-	expectWarnings(t, m, service(intent.AuthorizeClients, "", 80), "its pods can't call each other, because other apps may also run under the service account default. "+
-		"If they need to, give the app its own service account, or set peers: allow to admit every pod with this account. Otherwise set peers: deny")
+	expectWarnings(t, m, service(intent.AuthorizeClients, "", 80), "the service's pods can't call each other, because other apps may also use the service account default. "+
+		"If they need to, use a dedicated service account for the app, or set peers: allow to admit every pod with this account. Otherwise set peers: deny")
 	expectWarnings(t, m, service(intent.AuthorizeClients, "", 81))
 	expectWarnings(t, m, service(intent.AuthorizeClients, intent.PeersAllow, 81))
 	expectWarnings(t, m, service(intent.AuthorizeClients, intent.PeersDeny, 81))

@@ -15,11 +15,11 @@ func preflightWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	}
 	remedy := "add a route with cors, so that the ingress gateway answers the preflights"
 	if isServedByZtunnel(st, service) {
-		remedy = `add a client with their cidrs and allow: ["OPTIONS *"], because in ambient mode the token is checked before a route with cors applies`
+		remedy = `add a client with the browsers' cidrs and allow: ["OPTIONS *"], because in ambient mode the token is checked before a route with cors applies`
 	} else if hasCORSRoute(st, service) {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(service.Path, "browsers can't call it from other origins, because their CORS preflights (OPTIONS) have no token and get 403. If they need to, %s", remedy)}
+	return []plan.Problem{plan.NewProblem(service.Path, "browsers can't call this service from other origins, because CORS preflight requests (OPTIONS) carry no token and are refused with 403. To allow cross-origin calls, %s", remedy)}
 }
 
 func hasCORSRoute(st *state.State, service *intent.Object) bool {

@@ -9,8 +9,8 @@ import (
 )
 
 func TestPreflightWarning(t *testing.T) {
-	const warning = "browsers can't call it from other origins, because their CORS preflights (OPTIONS) have no token and get 403. " +
-		"If they need to, add a route with cors, so that the ingress gateway answers the preflights"
+	const warning = "browsers can't call this service from other origins, because CORS preflight requests (OPTIONS) carry no token and are refused with 403. " +
+		"To allow cross-origin calls, add a route with cors, so that the ingress gateway answers the preflights"
 	m, path, cluster := fleettest.Clusters(t, 1), fleettest.ServicePath(0, 0), fleettest.ClusterSpec(0)
 	cluster.Gateways = append(cluster.Gateways, intent.Gateway{Name: "ingressgateway", Role: intent.Ingress, Addresses: []string{"192.0.2.1"}})
 	m.MustApply(t, append(fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0)), fleettest.PutOp(t, fleettest.ClusterPath(0), cluster))...)
@@ -32,10 +32,10 @@ func TestPreflightWarning(t *testing.T) {
 	expectWarnings(t, m.Copy(), []intent.Op{service, route})
 
 	const (
-		ambientWarning = "browsers can't call it from other origins, because their CORS preflights (OPTIONS) have no token and get 403. If they need to, " +
-			`add a client with their cidrs and allow: ["OPTIONS *"], because in ambient mode the token is checked before a route with cors applies`
-		selectorWarning = "in ambient mode, its global name leads to all ready pods with the app's labels. " +
-			"If its Kubernetes Service selects only some of them, as in a blue-green deployment, call it by its Kubernetes name"
+		ambientWarning = "browsers can't call this service from other origins, because CORS preflight requests (OPTIONS) carry no token and are refused with 403. To allow cross-origin calls, " +
+			`add a client with the browsers' cidrs and allow: ["OPTIONS *"], because in ambient mode the token is checked before a route with cors applies`
+		selectorWarning = "in ambient mode, the global name routes to all ready pods with the app's labels. " +
+			"If the Kubernetes Service selects only some of these pods, as in a blue-green deployment, call the service by its Kubernetes name"
 	)
 	cluster.DataPlane = intent.Mixed
 	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), cluster))

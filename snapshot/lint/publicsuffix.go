@@ -18,21 +18,21 @@ var reservedDomains = []string{"example.com", "example.net", "example.org", "hom
 // github.io. It returns "" for a name that nobody can own, such as one under internal.
 func PublicSuffix(host string) string {
 	suffix, isICANN := publicsuffix.PublicSuffix(host)
-	isListed := isICANN || strings.Contains(suffix, ".") // the last label of any other host is returned, too
+	isListed := isICANN || strings.Contains(suffix, ".") // for an unlisted suffix, PublicSuffix returns the host's last label
 	if !isListed || slices.ContainsFunc(reservedDomains, func(domain string) bool { return strings.HasSuffix("."+host, "."+domain) }) {
 		return ""
 	}
 	return suffix
 }
 
-// publicNameWarnings warns of a global name that public DNS may answer for. A proxy forgets the name when
-// its app is no longer a client, and a pod without DNS capture never knows it.
+// publicNameWarnings warns about a global name that public DNS may resolve. A proxy stops resolving the name
+// when its app is no longer a client, and a pod without DNS capture always queries public DNS.
 func publicNameWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	host := st.Host(service)
 	suffix := PublicSuffix(host)
 	if suffix == "" || !service.ServiceSpec().IsInMesh() {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(service.Path, "its global name %s is under the public suffix %s. A pod whose proxy does not know the name, such as a revoked client, "+
-		"asks public DNS, and sends its calls and tokens in plain text to the domain's owner: set a globalName under internal, which nobody can register", host, suffix)}
+	return []plan.Problem{plan.NewProblem(service.Path, "global name %s is under the public suffix %s. A pod whose proxy can't resolve the name, such as a revoked client, "+
+		"falls back to public DNS and sends its calls and tokens in plaintext to the domain's owner: set a globalName that ends in .internal, which nobody can register", host, suffix)}
 }

@@ -33,7 +33,7 @@ func renameWarnings(old, next *state.State, changes []state.Change) (out []plan.
 	return out
 }
 
-// replacementsOf returns the services of next that take the place of a service of old.
+// replacementsOf returns the services in next that replace was, a service in old.
 func replacementsOf(old, next *state.State, was *intent.Object) []*intent.Object {
 	if is := next.Get(was.Path); is != nil && next.Host(is) == old.Host(was) {
 		return []*intent.Object{is}

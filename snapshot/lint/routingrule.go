@@ -15,8 +15,8 @@ import (
 func routeWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	services := st.IntentsOfService(service)
 	rules := plan.RoutingRules(st, services)
-	// On ports where proxies don't parse HTTP, connections follow the first rule
-	// for every call that has a split. So a rule without a split does not hide it.
+	// On non-HTTP ports, connections follow the first catch-all rule that has a split, so a rule without a
+	// split does not shadow it.
 	connections := slices.ContainsFunc(intent.MergeServiceSpecs(services).AllPorts(), func(p intent.ServicePort) bool { return !p.Protocol.IsHTTP() })
 	var out []plan.Problem
 	for i, r := range rules {
@@ -24,8 +24,8 @@ func routeWarnings(st *state.State, service *intent.Object) []plan.Problem {
 			divides := len(r.Spec.Match) == 0 && len(r.Spec.Split) > 0 && len(before.Spec.Split) == 0
 			if coversRule(before.Spec, r.Spec) && !(connections && divides) {
 				out = append(out,
-					plan.NewProblem(r.Path, "no call reaches it: %s comes first and matches every call that it matches. Give this rule a higher priority, or make the other more specific", before.Path),
-					plan.NewProblem(before.Path, "no call reaches %s, because this rule comes first and matches every call that it matches", r.Path))
+					plan.NewProblem(r.Path, "this route is unreachable: %s comes first and matches all of the same calls. Raise this route's priority, or make the other route more specific", before.Path),
+					plan.NewProblem(before.Path, "%s is unreachable, because this route comes first and matches all of its calls", r.Path))
 				break
 			}
 		}
@@ -33,13 +33,13 @@ func routeWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	return slices.DeleteFunc(out, func(p plan.Problem) bool { return !p.Intent.IsWithin(service.Path) })
 }
 
-// coversRule reports whether a rule certainly matches every call that another one
-// matches: each match block of the other is within one of its own.
+// coversRule reports whether wide is certain to match every call that narrow matches, that is, whether each
+// match block of narrow is within a match block of wide.
 func coversRule(wide, narrow *intent.RoutingRuleSpec) bool {
 	return allWithin(narrow.Match, wide.Match, matchWithin)
 }
 
-// matchWithin reports whether one match block certainly matches every call that another one matches.
+// matchWithin reports whether wide is certain to match every call that narrow matches.
 func matchWithin(narrow, wide routing.Match) bool {
 	if wide.Path != nil && (narrow.Path == nil || !coversString(*wide.Path, *narrow.Path)) {
 		return false
@@ -64,7 +64,7 @@ func coversStrings(wide, narrow map[string]routing.StringMatch) bool {
 	return true
 }
 
-// lowerKeys writes the names of headers in lower case.
+// lowerKeys returns a copy of headers with lowercase header names.
 func lowerKeys(headers map[string]routing.StringMatch) map[string]routing.StringMatch {
 	out := map[string]routing.StringMatch{}
 	for name, value := range headers {

@@ -12,14 +12,14 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// TestRouteWarnings checks the warnings about rules that no call can reach. Both the rule
-// and the one that hides it have a warning.
+// TestRouteWarnings checks the warnings about unreachable rules. Both the shadowed rule and the rule that
+// shadows it must have a warning.
 func TestRouteWarnings(t *testing.T) {
 	for _, test := range []struct {
 		name  string
 		ports string
 		rules map[string]string
-		want  []string // "shadowed by"
+		want  []string // each element names a shadowed rule and the rule that shadows it
 	}{
 		{"none", "", map[string]string{"a": `{match: [{path: {prefix: /a}}]}`, "b": `{}`}, nil},
 		{"all is first", "", map[string]string{"a": `{priority: 2}`, "b": `{priority: 1, match: [{path: {exact: /a}}]}`, "c": `{}`}, []string{"b a", "c a"}},
@@ -65,8 +65,9 @@ func TestRouteWarnings(t *testing.T) {
 			}
 			var shadowed, shadows []string
 			for _, p := range routeWarnings(st, st.Get(in)) {
-				_, other, _ := strings.Cut(p.Message, "route ")
-				if strings.HasPrefix(p.Message, "no call reaches it") {
+				message, isShadowed := strings.CutPrefix(p.Message, "this route is unreachable: ")
+				_, other, _ := strings.Cut(message, "route ")
+				if isShadowed {
 					shadowed = append(shadowed, p.Intent.Name()+" "+other[:1])
 				} else {
 					shadows = append(shadows, other[:1]+" "+p.Intent.Name())

@@ -9,14 +9,14 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// unplacedServiceWarnings warns of a service that runs on no cluster. Each cluster with
-// clients has a problem that says the same.
+// unplacedServiceWarnings warns about a service that doesn't run on any cluster. Each cluster with clients of
+// the service reports a problem with the same text, so that a write's warnings list it only once.
 func unplacedServiceWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	if len(st.ServerClusters(service)) > 0 {
 		return nil
 	}
 	app := service.ServiceSpec().App
-	return []plan.Problem{plan.NewProblem(service.Path, "the service runs on no cluster: add app %s to the placements of its group", app)}
+	return []plan.Problem{plan.NewProblem(service.Path, "the service does not run on any cluster: add app %s to its group's placements", app)}
 }
 
 // overlappingSelectorWarnings finds services whose policies affect each other, because they
@@ -44,9 +44,9 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 			continue
 		}
 		if limits {
-			out = append(out, plan.NewProblem(service.Path, "%s has the same pods (namespace and appLabel) and ports %s: on these ports, a client of either may call both, and a DENY of either applies to both", other.Path, strings.Join(shared, ", ")))
+			out = append(out, plan.NewProblem(service.Path, "%s selects the same pods (namespace and appLabel) and shares ports %s: on these ports, a client of either service can call both, and a deny rule of either service applies to both", other.Path, strings.Join(shared, ", ")))
 		} else {
-			out = append(out, plan.NewProblem(service.Path, "%s has the same pods (namespace and appLabel) and ports %s, and limits who may call: on these ports, the limit applies to this service, too", other.Path, strings.Join(shared, ", ")))
+			out = append(out, plan.NewProblem(service.Path, "%s selects the same pods (namespace and appLabel), shares ports %s, and restricts its callers: on these ports, the restriction applies to this service too", other.Path, strings.Join(shared, ", ")))
 		}
 	}
 	return out
@@ -62,13 +62,13 @@ func nestedSelectorWarnings(st *state.State, service *intent.Object) (out []plan
 	labels := st.PodLabels(service)
 	for other := range st.ServicesSelecting(st.Namespace(service.Path), labels) {
 		if st.PodLabels(other) != labels && runTogether(st, service, other) {
-			out = append(out, plan.NewProblem(service.Path, "the labels of %s also select the pods of this service, so its clients, denials and TLS mode apply to them too: use the same labels for both, or add a label that tells the pods apart", other.Path))
+			out = append(out, plan.NewProblem(service.Path, "the labels of %s also select this service's pods, so its clients, deny rules and TLS mode apply to these pods too: use the same labels for both services, or add a label that distinguishes the pods", other.Path))
 		}
 	}
 	return out
 }
 
-// runTogether reports whether the services of two service intents have a cluster in common.
+// runTogether reports whether services a and b run on a common cluster.
 func runTogether(st *state.State, a, b *intent.Object) bool {
 	return state.HaveCommonCluster(st.ServerClusters(a), st.ServerClusters(b))
 }
@@ -106,7 +106,7 @@ func sidecarlessWarnings(st *state.State, service *intent.Object) []plan.Problem
 		ap := o.AccessPointSpec()
 		methods, paths := plan.HTTPLimits(ap)
 		if len(methods)+len(paths)+len(ap.Users)+len(ap.When) > 0 {
-			warn(o.Path, "methods, paths, users and when can't be checked without a sidecar: only ports are")
+			warn(o.Path, "methods, paths, users and when can't be enforced without a sidecar: only ports are checked")
 		}
 	}
 	return out

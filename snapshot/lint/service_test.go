@@ -11,8 +11,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// TestOverlappingSelectorWarnings checks the warnings about two services with the same
-// pods: when one limits the callers of the other, and when both have the same port.
+// TestOverlappingSelectorWarnings checks the warnings about two services that select the same pods: when one
+// service restricts the other's callers, and when both use the same port.
 func TestOverlappingSelectorWarnings(t *testing.T) {
 	m := fleettest.Clusters(t, 1)
 	for i := range 2 { // two groups, one namespace
@@ -30,10 +30,10 @@ func TestOverlappingSelectorWarnings(t *testing.T) {
 		}
 		return out
 	}
-	const same = " has the same pods (namespace and appLabel) and "
-	limited := []string{plan.ShortName(a, b) + same + "ports 8080, and limits who may call: on these ports, the limit applies to this service, too"}
+	const same = " selects the same pods (namespace and appLabel)"
+	limited := []string{plan.ShortName(a, b) + same + ", shares ports 8080, and restricts its callers: on these ports, the restriction applies to this service too"}
 	both := func(p, about intent.Path) []string {
-		return []string{plan.ShortName(p, about) + same + "ports 8080: on these ports, a client of either may call both, and a DENY of either applies to both"}
+		return []string{plan.ShortName(p, about) + same + " and shares ports 8080: on these ports, a client of either service can call both, and a deny rule of either service applies to both"}
 	}
 	for _, step := range []struct {
 		change       func()
@@ -58,7 +58,7 @@ func TestSidecarlessWarnings(t *testing.T) {
 	client := fleettest.ClientSpec()
 	client.CIDRs = []string{"10.0.0.0/8", "0.0.0.0/0", "::/0"}
 	everything := &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"*"}, Access: []string{"*"}, Ports: []int{8080}}
-	const onlyPorts = "methods, paths, users and when can't be checked without a sidecar: only ports are"
+	const onlyPorts = "methods, paths, users and when can't be enforced without a sidecar: only ports are checked"
 	for _, test := range []struct {
 		name string
 		set  func(*intent.ServiceSpec)

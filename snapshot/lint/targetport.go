@@ -19,7 +19,7 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 		return nil
 	}
 	warnOfAssumption := func(p intent.Path, ports []string) {
-		out = append(out, plan.NewProblem(p, "calls to ports %s are refused if the Service maps them to other ports of the pods: give each its targetPort in the document", strings.Join(ports, ", ")))
+		out = append(out, plan.NewProblem(p, "calls to ports %s are refused if the Kubernetes Service maps them to different pod ports: specify targetPort for each port", strings.Join(ports, ", ")))
 	}
 	if admitsByPort(st, service) {
 		warnOfAssumption(service.Path, unknown)
@@ -31,7 +31,7 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 		ap := o.AccessPointSpec()
 		if ap.Action == intent.Deny {
 			if ports := plan.OverdeniedPorts(spec, ap); len(ports) > 0 {
-				out = append(out, plan.NewProblem(o.Path, "it also applies to ports %s, because it is unknown to which ports of the pods the Service leads: give each port its targetPort in the document", strings.Join(ports, ", ")))
+				out = append(out, plan.NewProblem(o.Path, "this deny rule also applies to ports %s, because the Kubernetes Service's target ports are unknown: specify targetPort for each port", strings.Join(ports, ", ")))
 			}
 			continue
 		}
@@ -45,8 +45,9 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 	return out
 }
 
-// admitsByPort reports whether the callers of a service are admitted to its own ports only: by a NetworkPolicy,
-// by a policy for some of several ports, in plain text, or beside another service of the same pods.
+// admitsByPort reports whether callers are admitted only to the service's own ports. That is the case with a
+// NetworkPolicy, with a policy that covers only some of several ports, with plaintext clients, and when another
+// service selects the same pods.
 func admitsByPort(st *state.State, service *intent.Object) bool {
 	spec, isRestricted := service.ServiceSpec(), intent.RestrictsCallers(service)
 	if plan.AdmitsPlaintextClient(st, service) {

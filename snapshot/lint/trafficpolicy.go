@@ -35,8 +35,8 @@ func sidecarCallerClusters(st *state.State, service *intent.Object) []intent.Pat
 	return state.UniteClusters(lists...)
 }
 
-// podSettingWarnings warns of settings that choose among pods, if some calls go to other clusters
-// while nothing has failed. Their callers see only the east-west gateways.
+// podSettingWarnings warns about load balancer settings that choose among pods, if some calls go to other
+// clusters during normal operation. Those callers see only the east-west gateways, not the pods.
 func podSettingWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	spec := intent.MergeServiceSpecs(st.IntentsOfService(service))
 	if !spec.HasSidecar() || spec.TrafficPolicy == nil || spec.TrafficPolicy.LoadBalancing == nil {
@@ -53,7 +53,10 @@ func podSettingWarnings(st *state.State, service *intent.Object) []plan.Problem 
 	var clusters []intent.Path
 	for _, cluster := range sidecarCallerClusters(st, service) {
 		servers := visibility.ServersFor(cluster)
-		if _, isLocal := slices.BinarySearch(servers, cluster); isSpread && len(servers) > 1 || !isLocal && len(servers) > 0 {
+		_, isLocal := slices.BinarySearch(servers, cluster)
+		spreadsCalls := isSpread && len(servers) > 1
+		isRemoteOnly := !isLocal && len(servers) > 0
+		if spreadsCalls || isRemoteOnly {
 			clusters = append(clusters, cluster)
 		}
 	}
@@ -61,7 +64,7 @@ func podSettingWarnings(st *state.State, service *intent.Object) []plan.Problem 
 		return nil
 	}
 	return []plan.Problem{plan.NewProblem(service.Path,
-		"trafficPolicy.loadBalancing.%s does not choose the pod for calls from %s that go to another cluster, whose gateway gives each connection to any pod: run app %s beside its clients, with the locality mode local-first",
+		"trafficPolicy.loadBalancing.%s has no effect on pod selection for calls from %s that go to another cluster, whose gateway forwards each connection to an arbitrary pod: run app %s on the same clusters as its clients, with locality mode local-first",
 		setting, st.DescribeClusters(clusters), spec.App)}
 }
 

@@ -12,12 +12,11 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// warners find legal but unwise settings of a unit, one function for each
-// matter. They look at the intents, for all clusters together. A part that can't be generated
-// for one cluster is a problem of that cluster, which its plan reports.
+// warners lists, for each kind, the checks for settings that are valid but probably mistaken. They examine the
+// intents once for all clusters. If something can't be generated for one cluster, that cluster's plan reports
+// the problem instead.
 //
-// A warning must name the fix. A fleet that works as its author meant it to
-// has no warnings.
+// A warning must say how to fix it. A fleet that works as its author intended has no warnings.
 var warners = map[intent.Kind][]func(st *state.State, unit *intent.Object) []plan.Problem{
 	intent.KindService: {
 		unplacedServiceWarnings,
@@ -66,12 +65,12 @@ func oneTimeWarnings(old, next *state.State, unit *intent.Object) (out []plan.Pr
 	return out
 }
 
-// A clusterWarner returns the messages about a unit on one cluster. They may depend only on the cluster's
-// class in [plan.ClusterClasses], because equal clusters are asked once.
+// A clusterWarner returns the warnings about a unit on one cluster. The result must depend only on the
+// cluster's class in [plan.ClusterClasses], because the function is called once per class.
 type clusterWarner func(cluster *intent.Object) []string
 
-// clusterWarners are like warners, for matters that depend on the cluster. They return nil if a matter does
-// not concern a unit on any cluster.
+// clusterWarners is like warners, for checks that depend on the cluster. A function returns nil if its check
+// doesn't apply to the unit on any cluster.
 var clusterWarners = map[intent.Kind][]func(st *state.State, unit *intent.Object) clusterWarner{
 	intent.KindService:         {enforcementWarnings, waypointRouteWarnings},
 	intent.KindExternalService: {ambientNeighborWarnings},
@@ -79,8 +78,7 @@ var clusterWarners = map[intent.Kind][]func(st *state.State, unit *intent.Object
 	intent.KindIstioResource:   {wasmPluginWarnings, addresslessEntryWarnings, limitationWarnings, ownPolicyWarnings},
 }
 
-// UnitWarnings lists the warnings about a unit, in the order of the intents that they
-// are about. It is pure, like [plan.Build].
+// UnitWarnings returns the warnings about unit, sorted by intent. It is pure, like [plan.Build].
 func UnitWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 	return newFleet(st).warnings(unit, plan.UnitClusters)
 }
@@ -112,8 +110,8 @@ func (f *fleet) warnings(unit *intent.Object, clustersOf affected.ClusterLister)
 	return slices.Compact(out)
 }
 
-// Warnings lists the warnings about some intents, about anything below them, and about the
-// intents above them. It fails only if ctx ends.
+// Warnings returns the warnings about the intents at paths, their descendants and their ancestors. It fails
+// only if ctx is done.
 func Warnings(ctx context.Context, st *state.State, paths ...intent.Path) ([]plan.Problem, error) {
 	byUnit := map[*intent.Object][]intent.Path{}
 	for _, p := range paths {
@@ -147,11 +145,11 @@ func warnWhere(message string, appliesTo func(cluster *intent.Object) bool) clus
 	}
 }
 
-// deletedClusterWarnings warns of the clusters that a unit or its routing rules still name after their deletion.
+// deletedClusterWarnings warns about deleted clusters that unit or its routes still refer to.
 func deletedClusterWarnings(st *state.State, unit *intent.Object) (out []plan.Problem) {
 	for _, o := range slices.AppendSeq([]*intent.Object{unit}, st.RoutingRules(unit.Path)) {
 		for _, cluster := range st.MissingClusters(o) {
-			out = append(out, plan.NewProblem(o.Path, "it names cluster %s, which does not exist: remove the name, or it will apply to a new cluster of that name", cluster.ClusterName()))
+			out = append(out, plan.NewProblem(o.Path, "cluster %s does not exist: remove the reference, or it will apply to any new cluster with that name", cluster.ShortClusterName()))
 		}
 	}
 	return out

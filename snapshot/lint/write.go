@@ -13,8 +13,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// WriteWarnings returns the warnings for the response to a write, including lost routes and the new findings of
-// Istio's analyzers. It leaves out the intents that canRead rejects; nil allows all. It fails only if ctx ends.
+// WriteWarnings returns the warnings for the response to a write, including lost routes and new findings of
+// Istio's analyzers. It omits intents for which canRead returns false; a nil canRead allows all. It fails only
+// if ctx is done.
 func WriteWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool) ([]string, error) {
 	w, err := collectWarnings(ctx, d, canRead)
 	if err != nil {
@@ -41,7 +42,7 @@ func collectWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path
 	return w, ctx.Err()
 }
 
-// addUnit adds the warnings about a unit, and the further problems that some clusters have with it.
+// addUnit adds the warnings about unit, and any additional problems that the unit has on individual clusters.
 func (w *writeWarnings) addUnit(d *diff.Diff, unit *intent.Object) {
 	general := w.fleet.warnings(unit, d.Clusters)
 	w.add(general)
@@ -75,12 +76,12 @@ type writeWarnings struct {
 	fleet    *fleet                         // after the write
 	about    intent.Path                    // contains all written intents; names in messages are relative to it
 	canRead  func(intent.Path) bool         // nil: the writer can read everything
-	clusters map[plan.Problem][]intent.Path // the clusters that have a problem; none for a warning about the intent itself
+	clusters map[plan.Problem][]intent.Path // the clusters that have each problem; empty for a warning about the intent itself
 
 	unanalyzed int // the number of clusters that Istio's analyzers skipped
 }
 
-// newWriteWarnings returns an empty collection for a write of some intents.
+// newWriteWarnings returns an empty collection for a write to the paths in written.
 func newWriteWarnings(next *state.State, written []intent.Path, canRead func(intent.Path) bool) *writeWarnings {
 	w := &writeWarnings{fleet: newFleet(next), canRead: canRead, clusters: map[plan.Problem][]intent.Path{}}
 	for i, p := range written {
@@ -94,7 +95,8 @@ func newWriteWarnings(next *state.State, written []intent.Path, canRead func(int
 	return w
 }
 
-// add adds the problems of some clusters or, without clusters, warnings about intents.
+// add records the problems in list for clusters. If clusters is empty, the problems are warnings about the
+// intents themselves.
 func (w *writeWarnings) add(list []plan.Problem, clusters ...intent.Path) {
 	for _, p := range list {
 		if w.canRead != nil {
@@ -107,7 +109,7 @@ func (w *writeWarnings) add(list []plan.Problem, clusters ...intent.Path) {
 	}
 }
 
-// lines returns the warnings in the order of their intents.
+// lines returns the formatted warnings, sorted by intent.
 func (w *writeWarnings) lines() []string {
 	problems := slices.Collect(maps.Keys(w.clusters))
 	plan.SortProblems(problems)
@@ -124,7 +126,7 @@ func (w *writeWarnings) lines() []string {
 		out = append(out, name+": "+p.Message)
 	}
 	if w.unanalyzed > 0 {
-		out = append(out, fmt.Sprintf("so much changes that Istio's analyzers have left out %d clusters: meshwright analyze shows the findings for them", w.unanalyzed))
+		out = append(out, fmt.Sprintf("the change is too large to analyze completely, so Istio's analyzers skipped %d clusters: run meshwright analyze to see their findings", w.unanalyzed))
 	}
 	return out
 }

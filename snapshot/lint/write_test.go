@@ -26,9 +26,9 @@ func validateWrite(t testing.TB, m *fleettest.MemoryStore, canRead func(intent.P
 	return WriteWarnings(t.Context(), d, canRead)
 }
 
-// TestOlderReleaseWarnings checks that a cluster's record may state a release that does
-// not know fields that the cluster already has. The response to the write and the cluster's
-// problems name the fields that have no effect.
+// TestOlderReleaseWarnings checks that a cluster record may specify an Istio release that does not support
+// fields that the cluster's objects already use. The write's response and the cluster's problems must list the
+// fields that have no effect.
 func TestOlderReleaseWarnings(t *testing.T) {
 	m := fleettest.Clusters(t, 2)
 	m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
@@ -41,7 +41,7 @@ func TestOlderReleaseWarnings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const want = "DestinationRule.trafficPolicy.loadBalancer.backendUtilization needs Istio 1.32 or later, and the cluster runs 1.30.4"
+	const want = "DestinationRule.trafficPolicy.loadBalancer.backendUtilization requires Istio 1.32 or later, but the cluster runs 1.30.4"
 	if !strings.Contains(strings.Join(warnings, "\n"), want) {
 		t.Errorf("warnings are %q, want one with %s", warnings, want)
 	}
@@ -53,8 +53,8 @@ func TestOlderReleaseWarnings(t *testing.T) {
 	}
 }
 
-// TestWriteWarnings checks the warnings in the response to a write: each is there once,
-// with its clusters, and none names an intent that the writer may not read.
+// TestWriteWarnings checks that each warning appears once in the response to a write, lists its clusters, and
+// does not name an intent that the writer may not read.
 func TestWriteWarnings(t *testing.T) {
 	reviews, metrics := intent.Path("/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews"), intent.Path("/v2/projects/ops/composite-apps/watch/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/metrics")
 	problems := []plan.Problem{
@@ -67,13 +67,13 @@ func TestWriteWarnings(t *testing.T) {
 		want    []string
 	}{
 		"an admin": {nil, []string{
-			"service ops/watch/v1/prod/main/metrics on edge/a, edge/b: service shop/store/v1/prod/main/reviews has the same pods",
-			"service reviews on edge/a, edge/b: service ops/watch/v1/prod/main/metrics has the same pods",
-			"service reviews on edge/a, edge/b: this cluster has no region",
+			"service ops/watch/v1/prod/main/metrics on a, b: service shop/store/v1/prod/main/reviews has the same pods",
+			"service reviews on a, b: service ops/watch/v1/prod/main/metrics has the same pods",
+			"service reviews on a, b: this cluster has no region",
 		}},
 		"a tenant": {func(p intent.Path) bool { return strings.HasPrefix(string(p), "/v2/projects/shop/") }, []string{
-			"service reviews on edge/a, edge/b: an intent that you may not read has the same pods",
-			"service reviews on edge/a, edge/b: this cluster has no region",
+			"service reviews on a, b: an intent that you may not read has the same pods",
+			"service reviews on a, b: this cluster has no region",
 		}},
 	} {
 		w := newWriteWarnings(state.New(), []intent.Path{reviews, reviews + "/clients/web"}, test.canRead)

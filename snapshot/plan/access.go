@@ -8,84 +8,87 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// Access says who may call, according to one service.
+// Access describes who may call a service's pods, according to one service intent.
 type Access struct {
 	Inbound  intent.Path
 	JWT      []intent.JWTRule // the issuers whose tokens are accepted
 	Policies []Policy
 }
 
-// A Policy allows or denies the calls that match one of its rules. As soon as there is an ALLOW
-// policy, calls that none allows are refused.
+// A Policy allows or denies the calls that match one of its rules. If at least one ALLOW policy exists, any
+// call that no ALLOW policy matches is refused.
 type Policy struct {
 	Kind    PolicyKind
-	Owner   intent.Path // the intent that it belongs to
+	Owner   intent.Path // the intent that the policy belongs to
 	Action  intent.Action
 	Rules   []AccessRule
-	Origins []intent.Path // further intents that it comes from
+	Origins []intent.Path // other intents that contribute to the policy
 	Ztunnel ZtunnelMode
 
-	IsDryRun bool // proxies only record its verdict
+	IsDryRun bool // proxies record the policy's result but do not enforce it
 }
 
-// A PolicyKind says whose calls a policy is about.
+// A PolicyKind identifies the callers that a policy applies to.
 type PolicyKind int
 
 // The kinds of policies.
 const (
 	ClientPolicy     PolicyKind = iota // one declared client
-	DefaultPolicy                      // everybody: it opens the ports of a service, or closes them
+	DefaultPolicy                      // all callers; opens or closes a service's ports
 	IngressPolicy                      // the ingress gateways
-	WaypointPolicy                     // callers that must pass a waypoint
-	OpenPortPolicy                     // everybody, at the open ports of the pods
+	WaypointPolicy                     // callers that must go through a waypoint
+	OpenPortPolicy                     // all callers, on the pods' open ports
 	PeerPolicy                         // the service's own pods
-	QuarantinePolicy                   // stolen clusters, at a service that admits any identity
+	QuarantinePolicy                   // quarantined clusters, for a service that allows any identity
 )
 
-// An AccessRule matches the calls of some callers that are within one of its scopes.
+// An AccessRule matches calls that come from its Callers and fall within one of its Scopes.
 type AccessRule struct {
 	Callers Callers
 	Scopes  []Scope
 }
 
-// Callers are recognized by one of their identities or addresses. The zero value is nobody.
+// Callers identifies a set of callers by identity or address. The zero value matches no one.
 type Callers struct {
 	IsEverybody bool
 	Identities  []Identity
 	Patterns    []intent.DomainPattern // for the Identities with [PatternTrustDomain]
 	Remote      *RemoteCallers
 	Addresses   *Addresses
-	Except      []Identity // these never match
+	Except      []Identity // identities that never match
 }
 
-// Addresses recognize callers by the source address of their connection. Calls through a gateway
-// come from the gateway's address, and a CIDR that contains it must not accept all of them.
+// Addresses identifies callers by their connection's source address. Calls through a gateway come from the
+// gateway's address, and must not all be accepted just because a CIDR contains that address.
 type Addresses struct {
 	CIDRs []string
-	// ExceptNamespaces has those of the ingress gateways, whose identity their calls have. Calls
-	// without an identity have no namespace, and match.
+	// ExceptNamespaces excludes the ingress gateways' namespaces, because calls through an ingress gateway
+	// carry its identity. Calls without an identity have no namespace, so they still match.
 	ExceptNamespaces []string
-	// ExceptHosts has the hosts in the SNI of calls through the east-west gateway.
+	// ExceptHosts excludes calls through the east-west gateway, which have one of these hosts in their SNI.
 	ExceptHosts []string
-	// A connection must also be plain text, or must also use mutual TLS, if one of these is set.
+	// If set, these fields also require the connection to be plaintext or to use mutual TLS, respectively.
 	IsPlaintextOnly, IsMutualTLSOnly bool
 }
 
-// SidecarAccess returns a plan with only the access of a service, as sidecars and waypoints enforce it.
+// SidecarAccess returns a plan that contains only the service's access rules, as sidecars and waypoints enforce
+// them.
 func SidecarAccess(st *state.State, svc, cluster *intent.Object) *Unit {
 	u := &Unit{Source: sourceOf(svc), Cluster: newCluster(cluster), Inbound: &Inbound{}}
 	p := newServiceWithoutEndpoints(st, svc, cluster, nil)
 	if !p.IsLocal && IsRetainedOn(st, svc, cluster) {
 		p = newFormerService(st, svc, cluster)
 	}
-	if p = p.ofIntent(); p.IsInMesh && p.IsLocal {
+	p = p.ofIntent()
+	if p.IsInMesh && p.IsLocal {
 		u.Inbound.Pods, u.Inbound.Access = p.Pods, planAccess(p, newIngress(p, nil), nil)
 		u.Inbound.MutualTLS, u.Inbound.PathFilter = planMutualTLS(p, nil), planPathFilter(p, u.Inbound.Access)
 	}
 	return u
 }
 
-// ZtunnelAccess is like [SidecarAccess] for the calls that reach ambient pods without passing their waypoint.
+// ZtunnelAccess is like [SidecarAccess], but for calls that reach ambient pods without going through their
+// waypoint.
 func ZtunnelAccess(st *state.State, svc, cluster *intent.Object) *Unit {
 	u := SidecarAccess(st, svc, cluster)
 	if p := newServiceWithoutEndpoints(st, svc, cluster, nil).ofIntent(); p.Ambient.Waypoint.Name != "" && !p.inRootNamespace() {
@@ -99,14 +102,15 @@ func ZtunnelAccess(st *state.State, svc, cluster *intent.Object) *Unit {
 	return u
 }
 
-// planAccess returns the access to the pods of a service, as a sidecar enforces it. The ingress
-// may be nil. For pods without a sidecar see [planNetworkPolicy].
+// planAccess returns the access rules for a service's pods, as a sidecar enforces them. x may be nil. For pods
+// without a sidecar, see [planNetworkPolicy].
 func planAccess(p *service, x *Ingress, out *report) Access {
 	a := Access{Inbound: p.intent.Path}
 	if p.inRootNamespace() {
 		return a
 	}
-	switch a.JWT = planJWT(p, out); {
+	a.JWT = planJWT(p, out)
+	switch {
 	case p.spec.IsAudited():
 		a.Policies = auditPolicies(p, x, out)
 	case !p.spec.HasSidecar():
@@ -122,25 +126,24 @@ func planAccess(p *service, x *Ingress, out *report) Access {
 	return a
 }
 
-// restrictsCallers reports whether calls are limited to declared clients at all.
+// restrictsCallers reports whether only declared clients may call the service.
 func (p *service) restrictsCallers() bool { return intent.RestrictsCallers(p.intent) }
 
-// clientPolicies returns the policies of the declared clients and the peers. The service's authorization decides
-// who may call:
+// clientPolicies returns the policies for the declared clients and the service's own pods. The service's
+// authorization mode determines who may call:
 //
-//   - open: there are no policies, apart from those of [openPolicies].
-//   - clients: each declared client may make the calls of its ALLOW access points, or all
-//     calls (see [state.State.RestrictsClient]).
-//   - audit: the policies of clients are dry runs, see [auditPolicies].
+//   - open: there are no policies, except for those from [openPolicies].
+//   - clients: each declared client may make the calls that its ALLOW access points match, or all calls (see
+//     [state.State.RestrictsClient]).
+//   - audit: the clients' policies are dry runs; see [auditPolicies].
 //
-// A client may never make the calls of its DENY access points.
+// A client may never make calls that match its DENY access points.
 //
-// Each client has its own ALLOW policy and, for its DENY access points, a DENY
-// policy. If no client may call, a policy without rules refuses every call: with no
-// ALLOW policy at all, Istio would accept everybody.
+// Each client has its own ALLOW policy, and a DENY policy if it has DENY access points. If no client may call,
+// an ALLOW policy without rules refuses every call. Without any ALLOW policy, Istio would allow all callers.
 func clientPolicies(p *service, out *report) (policies []Policy) {
 	if p.spec.TLSMode() == intent.TLSNone && len(p.clients) > 0 && p.Ambient.Plane.HasSidecars() {
-		out.problem(p.intent.Path, "clients are recognized by their mutual TLS identity, and with management.tlsType NONE calls inside a cluster have none: they are refused")
+		out.problem(p.intent.Path, "calls from clients in the same cluster are refused: clients are identified by mutual TLS, which management.tlsType NONE disables")
 	}
 	hasAllow, hasPlaintextClient := false, p.state.HasPlaintextClient(p.intent.Path)
 	for _, c := range p.clients {
@@ -155,13 +158,14 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 					rules[0].Callers.Addresses = separatePlaintext(p, &c, callers.Addresses)
 				}
 			}
-			if rules = append(rules, outsideRules(p, &c, action, scopes)...); len(rules) > 0 {
+			rules = append(rules, outsideRules(p, &c, action, scopes)...)
+			if len(rules) > 0 {
 				hasAllow = hasAllow || action == intent.Allow
 				policies = append(policies, Policy{Kind: ClientPolicy, Owner: c.Path, Action: action, Rules: rules, Origins: accessPointPaths(origins)})
 			}
 		}
 		allow, deny := c.SplitByAction()
-		scopes, origins := []Scope{{}}, deny // the client may call everything else
+		scopes, origins := []Scope{{}}, deny // by default, the client may make any call that is not denied
 		if p.state.RestrictsClient(p.state.Get(c.Path)) {
 			scopes, origins = mergedScopes(p.spec, allow, out), allow
 		}
@@ -174,25 +178,25 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 	return append(policies, peerPolicies(p)...)
 }
 
-// clientCallers returns how to recognize a client: by its service account in each
-// namespace and trust domain from which it may call, or by any account of these
-// namespaces if it has none, and by its CIDRs. A call has to match one of them. A
-// client without an identity can't be recognized, so it may not call.
+// clientCallers returns the Callers that identify client c. The client is identified by its service account in
+// each namespace and trust domain that it may call from (or by any account in those namespaces, if it has no
+// service account), and by its CIDRs. A call must match one of these. A client without an identity can't be
+// identified, so it may not call.
 //
-// A client whose app is placed on no cluster has no identity: a workload of the same name on
-// this cluster is another one. If such a client gives only CIDRs, it runs outside the mesh.
+// A client whose app is not placed on any cluster has no identity, because a workload with the same name on
+// this cluster would be a different workload. If such a client specifies only CIDRs, it runs outside the mesh.
 func clientCallers(p *service, c *Client, out *report) Callers {
 	callers := clientIdentities(p, c)
 	switch {
 	case len(callers.Identities) > 0, p.isOutOfScope(c):
 	case p.callsOnlyThroughIngress(c):
 		if len(outsidePorts(p.state, p.intent)) == 0 {
-			out.problem(c.Path, "its app is placed on no cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from cidrs: set plaintext: true if it has no sidecar, place app %s, or let it call through an ingress gateway (externalSupport)", intent.TLSMutual, c.Spec.App)
+			out.problem(c.Path, "the client's app is not placed on any cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from the client's cidrs: set plaintext: true if the client has no sidecar, place app %s on a cluster, or have the client call through an ingress gateway (externalSupport)", intent.TLSMutual, c.Spec.App)
 		}
 		return Callers{}
 	case p.state.IsOutsideClient(p.state.Get(c.Path)):
-	case c.ServiceAccount != "": // The others get only a warning: EMCO's orchestrator may leave their apps out.
-		out.problem(c.Path, "its app is placed on no cluster, so its identity has no trust domain and its calls are refused: place app %s", c.Spec.App)
+	case c.ServiceAccount != "": // Clients without a service account only get a warning, because EMCO's orchestrator may omit their apps.
+		out.problem(c.Path, "the client's calls are refused because its app is not placed on any cluster, so its identity has no trust domain: place app %s on a cluster", c.Spec.App)
 	}
 	if len(c.Spec.CIDRs) > 0 {
 		callers.Addresses = clientAddresses(p, c, out)
@@ -206,11 +210,11 @@ func clientAddresses(p *service, c *Client, out *report) *Addresses {
 		return a
 	}
 	services := p.servicesWithCommonPods()
-	if p.Ambient.IsServed() { // ztunnel drops a rule that asks for the server name
+	if p.Ambient.IsServed() { // ztunnel drops a rule that has a condition on the server name
 		if p.Ambient.Plane == intent.Ambient || !p.hasRemoteClients && len(services) == 1 {
 			return a
 		}
-		out.problem(c.Path, "ambient pods of the service don't accept it by its cidrs while sidecars of other clusters may call: they do with dataPlane ambient")
+		out.problem(c.Path, "the service's ambient pods don't accept this client by its cidrs while sidecars in other clusters may also call the service: set dataPlane to ambient to enable the cidrs")
 	}
 	for _, in := range services {
 		a.ExceptHosts = slices.Concat(a.ExceptHosts, []string{p.state.GatewayHost(in)}, retainedHosts(p.state, in))
@@ -219,8 +223,9 @@ func clientAddresses(p *service, c *Client, out *report) *Addresses {
 	return a
 }
 
-// separatePlaintext returns the addresses, which may be nil, that admit a client to ports which accept plain text
-// for a plaintext client. The other clients still need mutual TLS, which the PeerAuthentication no longer ensures.
+// separatePlaintext returns a copy of addresses, which may be nil, for a service whose ports accept plaintext
+// because it has a plaintext client. Other clients must still use mutual TLS. The PeerAuthentication no longer
+// enforces that, so their policies must.
 func separatePlaintext(p *service, c *Client, addresses *Addresses) *Addresses {
 	if addresses == nil {
 		return nil
@@ -230,9 +235,9 @@ func separatePlaintext(p *service, c *Client, addresses *Addresses) *Addresses {
 	return &limited
 }
 
-// openPolicies let everybody call an open service when another service intent limits the
-// callers of the same pods. Istio refuses every call that no policy allows as soon
-// as one ALLOW policy exists. The ports of the other service intent are left to it.
+// openPolicies returns a policy that allows all callers of an open service if another service intent restricts
+// the callers of the same pods. It is needed because Istio refuses every call that no policy allows once any
+// ALLOW policy exists. The other service's ports are excluded, so that its own policies govern them.
 func openPolicies(p *service) []Policy {
 	var limited []intent.Path
 	var theirs []string

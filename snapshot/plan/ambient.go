@@ -10,14 +10,15 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// firstAmbientRelease is the first Istio release 1.x with the features that ambient mode needs.
+// firstAmbientRelease is the first Istio minor release (1.x) that has the features that ambient mode needs.
 const firstAmbientRelease = 24
 
-// AmbientNeedsTargetPort explains what a service with ambient pods or clients must state.
-const AmbientNeedsTargetPort = "with ambient pods or clients, calls go directly to the service's pods: set the targetPort of each port, as in the Kubernetes Service"
+// AmbientNeedsTargetPort is the message for a service that has ambient pods or clients but lacks a targetPort.
+const AmbientNeedsTargetPort = "calls go directly to the service's pods when it has ambient pods or clients: set each port's targetPort to match the Kubernetes Service"
 
-// Ambient is the part of a [Service] for pods in ambient mode. It is zero where there are none.
-// docs/tasks/ambient.md has pictures, and package ambient the facts about Istio that decide all this.
+// Ambient is the part of a [Service] that applies to pods in ambient mode. It is zero on clusters without such
+// pods. See docs/tasks/ambient.md for diagrams, and package ambient for the Istio behavior that this design
+// follows from.
 type Ambient struct {
 	Plane    intent.DataPlane // see [ServedPlane]
 	Waypoint Waypoint
@@ -26,8 +27,9 @@ type Ambient struct {
 // IsServed reports whether ztunnel handles calls to the service's pods on this cluster.
 func (a *Ambient) IsServed() bool { return a.Plane.HasZtunnel() }
 
-// UsesAmbient reports whether a unit says that a cluster has ambient pods: a group that places such an app
-// there, or a raw object that ztunnel needs. The latter counts even if no app is placed on the cluster.
+// UsesAmbient reports whether unit implies that cluster has ambient pods. This is true for a group that places
+// an ambient app on the cluster, and for a user-supplied or externally generated object that ztunnel needs.
+// Such an object counts even if no app is placed on the cluster.
 func UsesAmbient(st *state.State, unit, cluster *intent.Object) bool {
 	if !st.MayUseAmbient() {
 		return false
@@ -48,8 +50,9 @@ func UsesAmbient(st *state.State, unit, cluster *intent.Object) bool {
 	return false
 }
 
-// ConfiguresZtunnel is like [UsesAmbient], but also counts apps with sidecars in a cluster whose record declares
-// ambient mode. Their pods could be ambient by mistake, and would be open if ztunnel lacked their policies.
+// ConfiguresZtunnel is like [UsesAmbient], but also counts apps with sidecars if the cluster record declares
+// ambient mode. Their pods could be ambient by mistake, and would be unprotected if ztunnel lacked their
+// policies.
 func ConfiguresZtunnel(st *state.State, unit, cluster *intent.Object) bool {
 	if group, ok := unit.Spec.(*intent.GroupSpec); ok && cluster.ClusterSpec().DataPlane.HasZtunnel() {
 		return slices.ContainsFunc(group.Placements, func(p intent.Placement) bool { return st.Includes(p.ClusterSelector(), cluster) })
@@ -57,23 +60,24 @@ func ConfiguresZtunnel(st *state.State, unit, cluster *intent.Object) bool {
 	return UsesAmbient(st, unit, cluster)
 }
 
-// IsForZtunnel reports whether istiod configures ztunnel from the objects of a kind. It reads them from the API server alone.
+// IsForZtunnel reports whether istiod configures ztunnel from objects of the given kind. For that purpose,
+// istiod reads them only from the API server.
 func IsForZtunnel(kind string) bool {
 	return slices.Contains([]string{"AuthorizationPolicy", "PeerAuthentication", "ServiceEntry", "WorkloadEntry"}, kind)
 }
 
-// ValidateAmbient refuses a unit with ambient pods on a cluster that would not enforce its intents.
+// ValidateAmbient returns an error if unit has ambient pods on a cluster that can't enforce intents for them.
 func ValidateAmbient(st *state.State, unit, cluster *intent.Object) error {
-	name := cluster.Path.ClusterName()
+	name := cluster.Path.ShortClusterName()
 	switch {
 	case !ConfiguresZtunnel(st, unit, cluster):
-	case unit.Kind() == intent.KindGeneratorResult: // a generator's objects must not prevent a write
+	case unit.Kind() == intent.KindGeneratorResult: // an external generator's objects must not block a write
 	case cluster.ClusterSpec().Delivery == intent.DeliverXDS:
-		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods and delivery xds, but istiod reads the policies for ztunnel from the API server only: set its delivery to both or bundle", name)
+		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods with delivery xds, but istiod reads ztunnel's policies only from the API server: set the cluster's delivery to both or bundle", name)
 	case cluster.ClusterSpec().MeshCA == intent.CAFromHub:
 		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods, but %s", name, intent.ZtunnelRejectsHubCA)
 	case ReleaseOf(cluster) < firstAmbientRelease:
-		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods, which need Istio 1.%d: upgrade it, and correct its istio.version", name, firstAmbientRelease)
+		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods, which require Istio 1.%d or later: upgrade Istio and update the cluster's istio.version", name, firstAmbientRelease)
 	}
 	return nil
 }
@@ -83,8 +87,9 @@ func ClientPlane(st *state.State, client, cluster *intent.Object) intent.DataPla
 	return st.DataPlane(intent.ClientGroup(client), client.ClientSpec().App, cluster)
 }
 
-// ServedPlane returns the data plane for which a service is configured on one of its clusters. Pods with
-// sidecars count as mixed if ambient clients run beside them: these need a waypoint for their routes.
+// ServedPlane returns the data plane that a service is configured for on one of its clusters. Pods with
+// sidecars count as mixed if ambient clients run on the same cluster, because those clients need a waypoint to
+// apply their routes.
 func ServedPlane(st *state.State, svc, cluster *intent.Object) intent.DataPlane {
 	spec := svc.ServiceSpec()
 	if !st.MayUseAmbient() || !spec.HasSidecar() {
@@ -97,7 +102,8 @@ func ServedPlane(st *state.State, svc, cluster *intent.Object) intent.DataPlane 
 	return plane
 }
 
-// HasAmbientClient reports whether a client of a service intent's service has ambient pods on a cluster.
+// HasAmbientClient reports whether any client of svc, or of another intent for the same service, has ambient
+// pods on cluster.
 func HasAmbientClient(st *state.State, svc, cluster *intent.Object) bool {
 	for _, in := range st.IntentsOfService(svc) {
 		for c := range st.List(intent.KindClient, in.Path) {
@@ -125,9 +131,10 @@ func planAmbient(p *service, out *report) {
 	}
 	a := &p.Ambient
 	if p.IsLocal {
-		if a.Plane = ServedPlane(p.state, p.intent, p.cluster); a.IsServed() {
+		a.Plane = ServedPlane(p.state, p.intent, p.cluster)
+		if a.IsServed() {
 			a.Waypoint.Name = WaypointOf(p.state, p.intent, p.cluster)
-			p.Callers = nil // all share one entry, which selects the pods
+			p.Callers = nil // all callers share one entry, which selects the pods
 			checkAmbient(p, out)
 		}
 		return
@@ -164,8 +171,8 @@ func RemoteCallRejection(st *state.State, svc, cluster *intent.Object, clientPla
 		"set dataPlane to sidecar for both apps, or place the service on the client's cluster"
 }
 
-// AddedAmbientRejections returns the clusters on which ambient mode prevents the calls of a client or an
-// external service in next, but not in old, with the reasons.
+// AddedAmbientRejections returns the clusters on which ambient mode prevents caller's calls in next but not in
+// old, each with the reason. caller is a client or an external service.
 func AddedAmbientRejections(old, next *state.State, caller intent.Path) map[intent.Path]string {
 	reasons := ambientRejections(next, caller)
 	for cluster := range ambientRejections(old, caller) {
@@ -199,16 +206,17 @@ func (p *service) planeOf(c *Client) intent.DataPlane {
 	return ClientPlane(p.state, p.state.Get(c.Path), p.cluster)
 }
 
-// checkAmbient reports the parts of the intents that ambient mode does not support where the service runs.
+// checkAmbient reports the intent settings that ambient mode does not support, on a cluster that runs the
+// service.
 func checkAmbient(p *service, out *report) {
 	if p.spec.Headless && p.Ambient.Waypoint.Name != "" {
-		out.problem(p.intent.Path, "only calls to %s pass its waypoint, because a headless Service has no address: call that name, or keep the app on sidecars", p.Host)
+		out.problem(p.intent.Path, "only calls to %s go through the service's waypoint, because a headless Service has no address: call that name, or keep the app on sidecars", p.Host)
 	}
 	checkAmbientRules(p, out)
 	dropRewrites(p, out)
 	for i, r := range p.rules {
 		if r.Spec.MirrorTarget(r.Path) != "" {
-			out.problem(r.Path, "calls are not mirrored: the copies would have the identity of the waypoint, and get past the policies of the other service. Mirror to a version")
+			out.problem(r.Path, "calls are not mirrored, because the mirrored calls would have the waypoint's identity and bypass the other service's policies: mirror to a version of this service instead")
 			spec := *r.Spec
 			spec.Mirror, p.rules[i].Spec = nil, &spec
 		}
@@ -223,10 +231,10 @@ func checkAmbient(p *service, out *report) {
 func checkAmbientRules(p *service, out *report) {
 	for _, r := range p.rules {
 		if slices.ContainsFunc(r.Spec.Match, func(m routing.Match) bool { return len(m.Clients) > 0 }) {
-			out.problem(r.Path, "a waypoint routes the calls of all clients alike, so match.clients matches no ambient client: match a header")
+			out.problem(r.Path, "match.clients does not match ambient clients, because a waypoint routes all clients' calls in the same way: match on a header instead")
 		}
 		if slices.ContainsFunc(r.Spec.Split, func(s routing.Split) bool { return s.Cluster != "" }) {
-			out.problem(r.Path, "a waypoint routes within its own cluster, so split can't choose one for ambient clients: keep the service and its clients on sidecars")
+			out.problem(r.Path, "split can't select a cluster for ambient clients, because a waypoint routes only within its own cluster: keep the service and its clients on sidecars")
 		}
 	}
 }
@@ -234,19 +242,20 @@ func checkAmbientRules(p *service, out *report) {
 func checkAmbientAccessPoint(p *service, ap AccessPoint, out *report) {
 	for _, c := range ap.Spec.When {
 		if c.Key == "connection.sni" || c.Key == "destination.ip" && p.Ambient.Waypoint.Name != "" {
-			out.problem(ap.Path, "the condition on %s does not hold as at a sidecar: a waypoint sees no server name, and the address of the service. Remove it", c.Key)
+			out.problem(ap.Path, "the condition on %s behaves differently at a waypoint, which sees the service's address and no server name: remove the condition", c.Key)
 		}
 	}
 	ports := WorkloadPorts(p.spec, ap.Spec)
 	for _, port := range slices.Concat(ports.HTTP, ports.TCP) {
 		if p.Ambient.Waypoint.Name != "" && ap.Spec.Action == intent.Allow && !slices.Contains(p.Pods.Ports, port) {
-			out.problem(ap.Path, "port %s can't be called, because the waypoint has only the ports of the service: add it to these", port)
+			out.problem(ap.Path, "port %s can't be called, because the waypoint handles only the service's ports: add the port to the service", port)
 		}
 	}
 }
 
-// dropRewrites leaves out changes to the parts of a request that access points judge. A sidecar makes them before the service's
-// policies see the call, and a waypoint afterwards: a rewrite could lead to a denied path.
+// dropRewrites removes modifications to the parts of a request that access points check. A sidecar applies them
+// before the service's policies see the call, but a waypoint applies them afterward, so a rewrite could reach a
+// denied path.
 func dropRewrites(p *service, out *report) {
 	checksPaths := p.hasAccessPoint(func(ap *intent.AccessPointSpec) bool { _, paths := HTTPLimits(ap); return len(paths) > 0 })
 	checksHeader := func(name string) bool {
@@ -256,15 +265,19 @@ func dropRewrites(p *service, out *report) {
 	}
 	for i, r := range p.rules {
 		spec := *r.Spec
-		if w := spec.Rewrite; w != nil && (w.URI != "" && checksPaths || w.Authority != "" && (checksHeader("host") || checksHeader(":authority"))) {
-			spec.Rewrite = nil
+		if w := spec.Rewrite; w != nil {
+			changesCheckedPath := w.URI != "" && checksPaths
+			changesCheckedHost := w.Authority != "" && (checksHeader("host") || checksHeader(":authority"))
+			if changesCheckedPath || changesCheckedHost {
+				spec.Rewrite = nil
+			}
 		}
 		if h := spec.Headers; h != nil && h.Request != nil &&
 			slices.ContainsFunc(slices.Concat(slices.Collect(maps.Keys(h.Request.Set)), slices.Collect(maps.Keys(h.Request.Add)), h.Request.Remove), checksHeader) {
 			spec.Headers = &routing.Headers{Response: h.Response}
 		}
 		if spec.Rewrite != r.Spec.Rewrite || spec.Headers != r.Spec.Headers {
-			out.problem(r.Path, "requests are not rewritten: a waypoint checks access points first, so the rewritten request would get past them. Use a redirect, or keep the service and its clients on sidecars")
+			out.problem(r.Path, "requests are not rewritten, because a waypoint checks the clients' rules before rewriting, so a rewritten request would bypass them: use a redirect, or keep the service and its clients on sidecars")
 			p.rules[i].Spec = &spec
 		}
 	}

@@ -7,21 +7,21 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// auditPolicies returns the policies of an audited service: those that authorization clients
-// would give, as dry runs. The ingress may be nil.
+// auditPolicies returns the policies for an audited service. They are dry-run versions of the policies that the
+// authorization mode "clients" would produce. x may be nil.
 //
-// Ambient pods get none. istiod drops the dry runs for ztunnel unless a feature is switched on, and
-// older releases enforce them.
+// Ambient pods get no dry-run policies. istiod drops dry-run policies for ztunnel unless a feature flag is
+// enabled, and older releases enforce them.
 func auditPolicies(p *service, x *Ingress, out *report) []Policy {
 	if !p.spec.HasSidecar() {
 		return nil // see planNetworkPolicy
 	}
 	if slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return ServedPlane(p.state, o, p.cluster).HasZtunnel() }) {
-		out.problem(p.intent.Path, "calls are neither refused nor audited, because ztunnel has no reliable dry run: keep app %s and its clients on sidecars for the audit, or set authorization to clients or open", p.spec.App)
+		out.problem(p.intent.Path, "calls are neither refused nor audited, because ztunnel has no reliable dry-run mode: keep app %s and its clients on sidecars during the audit, or set authorization to clients or open", p.spec.App)
 		return openPolicies(p)
 	}
 	if p.state.ListsAddresses(p.intent) && slices.ContainsFunc(outsidePorts(p.state, p.intent), func(port outsidePort) bool { return !port.isHTTP }) {
-		out.problem(p.intent.Path, "the addresses of callers outside the mesh are not audited on ports without HTTP, where the pods don't see them: compare the clients' cidrs with the access log of the ingress gateway")
+		out.problem(p.intent.Path, "the addresses of callers outside the mesh are not audited on non-HTTP ports, because the pods can't see them: compare the clients' cidrs with the ingress gateway's access log")
 	}
 	policies := append(clientPolicies(p, out), ingressPolicies(p, x, out)...)
 	if ports := unauditedPorts(p); len(ports) > 0 {
@@ -33,8 +33,8 @@ func auditPolicies(p *service, x *Ingress, out *report) []Policy {
 	return append(policies, openPolicies(p)...)
 }
 
-// unauditedPorts returns the open ports of the pods, and those of their services that are not
-// audited. Envoy evaluates dry runs apart from the other policies, and would report each call there.
+// unauditedPorts returns the pods' open ports and the ports of their unaudited services. Envoy evaluates
+// dry-run policies separately from the other policies, and would otherwise report every call to these ports.
 func unauditedPorts(p *service) []string {
 	ports, audited := allOpenPorts(p), []string{}
 	for _, in := range p.podServices() {
@@ -47,8 +47,8 @@ func unauditedPorts(p *service) []string {
 	return without(sorted.Unique(ports), audited)
 }
 
-// logsAudit reports whether the planned service is the first audited one of its pods. One access log
-// has the verdicts of all.
+// logsAudit reports whether the planned service is the first audited service that selects its pods. A single
+// access log records the results for all of them.
 func logsAudit(p *service) bool {
 	return p.spec.IsAudited() && !slices.ContainsFunc(p.overlapping, func(o *intent.Object) bool {
 		return o.ServiceSpec().IsAudited() && o.Path < p.intent.Path

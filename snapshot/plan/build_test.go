@@ -13,7 +13,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// TestBuildGroup checks that a shared namespace belongs to the first group with an app on each cluster.
+// TestBuildGroup checks that, in each cluster, a shared namespace is owned by the first group that has an app
+// there.
 func TestBuildGroup(t *testing.T) {
 	store := fleettest.Fleet(t, 3)
 	store.MustApply(t, fleettest.GroupOps(t, 1, fleettest.GroupSpec("shop", 1, 2))...)
@@ -52,7 +53,8 @@ func TestBuildMutualTLS(t *testing.T) {
 }
 
 // TestIngressOfSharedService checks that an ingress routes to other clusters only if the service has the
-// entries for that, which depends on all its intents. With tlsType SIMPLE, all ports must be TLS ports.
+// required ServiceEntries, which depends on all of the service's intents. With tlsType SIMPLE, all ports must
+// be TLS ports.
 func TestIngressOfSharedService(t *testing.T) {
 	type result struct {
 		Host    string
@@ -101,7 +103,7 @@ func TestMirrorToLeftOutService(t *testing.T) {
 	_, st, _ := store.MustChange(t, fleettest.PutOp(t, fleettest.ClusterPath(0), fleettest.ClusterSpec(0), "index", "2"))
 
 	for cluster, want := range map[int][]string{
-		0: {"mirror: service in2 is left out on this cluster because of a conflict: see its status; nothing is mirrored"},
+		0: {"mirror: calls are not mirrored, because service in2 is omitted on this cluster due to a conflict: see that service's status"},
 		2: nil,
 	} {
 		var got []string

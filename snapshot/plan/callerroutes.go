@@ -11,61 +11,61 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// CallerRoutes says where the calls to a service go that callers on one cluster make. It reads
-// the route tables of the plan, as a proxy reads the objects that are rendered from them.
+// CallerRoutes describes how calls from one cluster to a service are routed. It interprets the plan's route
+// tables in the same way that a proxy interprets the objects rendered from them.
 type CallerRoutes struct {
-	Service  *intent.ServiceSpec // the merged spec of the service's service intents
-	Host     string              // by which clients call it
-	OwnHost  string              // its Kubernetes name, by which all other apps on its clusters call it
-	Problems []string            // that keep calls from reaching the service, or a part of it
+	Service  *intent.ServiceSpec // the merged spec of all intents for the service
+	Host     string              // the host name that clients call
+	OwnHost  string              // the service's Kubernetes name, which undeclared callers in the service's clusters use
+	Problems []string            // problems that prevent calls from reaching all or part of the service
 
 	problems []Problem
 	plan     *service
-	waypoint *service // the service with the routes of its waypoint, once it is needed
+	waypoint *service // the service with its waypoint's routes; computed on first use
 }
 
-// A Caller is a workload as its proxy knows it.
+// A Caller is a calling workload, as seen by its proxy.
 type Caller struct {
 	Client    intent.Path       // "" if it is not declared as a client
-	Namespace string            // "" stands for the namespaces from which no client calls
-	Labels    map[string]string // those that are known
-	Plane     intent.DataPlane  // of a workload that is no client; "" stands for sidecars
+	Namespace string            // "" means any namespace without declared clients
+	Labels    map[string]string // the workload's labels, as far as they are known
+	Plane     intent.DataPlane  // for a workload that is not a declared client; "" means sidecars
 }
 
-// A CallRoute says where some calls of a caller go: those that match it, and no route before it.
+// A CallRoute describes the destinations of the calls that match this route and no earlier route.
 type CallRoute struct {
-	Rule       intent.Path             // the routing rule that decides, or "" if there is none
-	Spec       *intent.RoutingRuleSpec // the actions that proxies take on requests; nil for connections
-	Match      []RouteMatch            // a call has to match one of them; none: every call matches
-	IsRedirect bool                    // the caller gets a redirect instead of an answer of the service
+	Rule       intent.Path             // the routing rule that applies, or "" if there is none
+	Spec       *intent.RoutingRuleSpec // the actions that proxies apply to requests; nil for non-HTTP connections
+	Match      []RouteMatch            // a call must match one of these; if empty, every call matches
+	IsRedirect bool                    // the caller receives a redirect instead of a response from the service
 	Shares     []CallShare
 }
 
-// A CallShare is the part of the calls that goes to some instances of the service.
+// A CallShare is the portion of calls that goes to one set of the service's instances.
 type CallShare struct {
-	Weight  int               // of 100
-	Version map[string]string // labels of the instances, or nil for all of them
-	Host    string            // whose DestinationRule applies
-	Subset  string            // that the caller asks for; gateways must know it
-	// Clusters has the clusters in the order in which proxies use them. Each element is used only
-	// when all instances on the clusters before it fail.
+	Weight  int               // in percent
+	Version map[string]string // the instances' labels, or nil for all instances
+	Host    string            // the host whose DestinationRule applies
+	Subset  string            // the subset that the caller requests, which gateways must also define
+	// Clusters lists tiers of clusters in failover order. Proxies use a tier only when all instances in the
+	// earlier tiers fail.
 	Clusters [][]intent.Path
-	TLSMode  string // of the connection, as in [intent.Management]
+	TLSMode  string // the connection's TLS mode, as in [intent.Management]
 }
 
-// An IngressPort is a port of an ingress gateway at which callers outside the mesh reach a service.
+// An IngressPort is an ingress gateway port on which callers outside the mesh reach a service.
 type IngressPort struct {
 	Host    string
 	Port    int
 	Gateway *intent.Gateway
-	Service intent.ServicePort // to which the calls go
-	TLSMode string             // of the callers' connection to the gateway
+	Service intent.ServicePort // the service port that calls are forwarded to
+	TLSMode string             // the TLS mode of the caller's connection to the gateway
 
-	Conditions []intent.Condition // that calls must meet to pass the gateway
-	IsRefused  bool               // no call passes the gateway
+	Conditions []intent.Condition // conditions that calls must meet to pass the gateway
+	IsRefused  bool               // the gateway refuses all calls
 }
 
-// RoutesFrom describes where calls to the service of a service intent go that come from a cluster.
+// RoutesFrom describes how calls from cluster to the service svc are routed.
 func RoutesFrom(st *state.State, svc, cluster *intent.Object) *CallerRoutes {
 	out := &report{}
 	p := newService(st, svc, cluster, out)
@@ -76,7 +76,7 @@ func RoutesFrom(st *state.State, svc, cluster *intent.Object) *CallerRoutes {
 	}
 	SortProblems(out.problems)
 	r.problems = out.problems
-	isListed := map[string]bool{} // several clients may have the same
+	isListed := map[string]bool{} // several clients may have the same problem
 	for _, problem := range out.problems {
 		if !isListed[problem.Message] {
 			r.Problems, isListed[problem.Message] = append(r.Problems, problem.Message), true
@@ -85,7 +85,8 @@ func RoutesFrom(st *state.State, svc, cluster *intent.Object) *CallerRoutes {
 	return r
 }
 
-// ProblemsOf returns those of the Problems that are about an intent, for a reader who may read only some intents.
+// ProblemsOf returns the Problems that concern the intent about, redacted for a reader who may read only the
+// intents that canRead allows.
 func (r *CallerRoutes) ProblemsOf(about intent.Path, canRead func(intent.Path) bool) (out []string) {
 	for _, p := range r.problems {
 		if p.Intent == about {
@@ -95,8 +96,8 @@ func (r *CallerRoutes) ProblemsOf(about intent.Path, canRead func(intent.Path) b
 	return out
 }
 
-// OfCaller returns the routes of a workload's calls to a port by the name Host. There are none if it
-// can't reach the service from this cluster.
+// OfCaller returns the routes for caller's calls to port under the name r.Host. The result is empty if the
+// caller can't reach the service from this cluster.
 func (r *CallerRoutes) OfCaller(caller Caller, port intent.ServicePort) []CallRoute {
 	p, c := r.plan, r.plan.client(caller.Client)
 	if c != nil {
@@ -113,7 +114,7 @@ func (r *CallerRoutes) OfCaller(caller Caller, port intent.ServicePort) []CallRo
 	case !p.IsInMesh:
 		return readRoutes(p, nil, caller, p.Host, p.Endpoints, port)
 	}
-	entries := slices.Concat(p.Entries, p.GatewayEntries) // the global name may be the gateway host
+	entries := slices.Concat(p.Entries, p.GatewayEntries) // With some settings, the entry for the global name is one of the gateway entries.
 	at := slices.IndexFunc(entries, func(e Entry) bool { return e.VisibleTo == caller.Namespace && e.Host == p.Host })
 	if at < 0 {
 		return nil
@@ -121,7 +122,8 @@ func (r *CallerRoutes) OfCaller(caller Caller, port intent.ServicePort) []CallRo
 	return readRoutes(p, entries[at].Routes, caller, p.Host, entries[at].Endpoints, port)
 }
 
-// NamedServers returns the form of the service's per-cluster names, and the clusters that a caller can call by them.
+// NamedServers returns the pattern of the service's per-cluster names, and the clusters that caller can reach
+// by those names.
 func (r *CallerRoutes) NamedServers(caller Caller) (pattern string, servers []intent.Path) {
 	if c := r.plan.client(caller.Client); c != nil {
 		caller.Plane = r.plan.planeOf(c)
@@ -135,20 +137,20 @@ func (r *CallerRoutes) NamedServers(caller Caller) (pattern string, servers []in
 	return "{cluster}.{provider}." + r.Host, servers
 }
 
-// HasServiceInAggregate is [Service.HasServiceInAggregate] for the callers' cluster.
+// HasServiceInAggregate returns [Service.HasServiceInAggregate] for the callers' cluster.
 func (r *CallerRoutes) HasServiceInAggregate() bool { return r.plan.HasServiceInAggregate() }
 
 // ambientRoutes returns the routes of a caller on a cluster where the service is in ambient mode.
 func (r *CallerRoutes) ambientRoutes(caller Caller, isAmbient bool, port intent.ServicePort) []CallRoute {
 	p := r.plan
 	if isAmbient {
-		caller = Caller{} // a waypoint routes the calls of all clients alike
+		caller = Caller{} // A waypoint routes all clients' calls in the same way, so the caller's identity is irrelevant.
 	}
 	routes := r.waypointRoutes(caller, port)
 	if isAmbient || p.Ambient.Plane == intent.Ambient {
 		for _, route := range routes {
 			for i := range route.Shares {
-				route.Shares[i].TLSMode = intent.TLSMutual // HBONE
+				route.Shares[i].TLSMode = intent.TLSMutual // ztunnel and waypoints use HBONE, which is always mutual TLS.
 			}
 		}
 	}
@@ -165,7 +167,7 @@ func (r *CallerRoutes) waypointRoutes(caller Caller, port intent.ServicePort) []
 	return readRoutes(p, p.Ambient.Waypoint.Routes, caller, p.KubernetesHost, []Endpoint{p.localEndpoint()}, port)
 }
 
-// GatewayPorts returns the port at which calls from this cluster reach the gateway of each other cluster.
+// GatewayPorts returns, for each other cluster, the gateway port that calls from this cluster connect to.
 func (r *CallerRoutes) GatewayPorts() map[intent.Path]int {
 	out := map[intent.Path]int{}
 	for _, s := range slices.Concat(r.plan.Endpoints, r.plan.reachable) {
@@ -176,8 +178,8 @@ func (r *CallerRoutes) GatewayPorts() map[intent.Path]int {
 	return out
 }
 
-// OfOthers returns the routes of calls by the name OwnHost from a namespace without clients, which may be "".
-// They reach only the instances on their own cluster.
+// OfOthers returns the routes for calls to r.OwnHost from a namespace without declared clients. namespace may
+// be empty. These calls reach only the instances on the caller's own cluster.
 func (r *CallerRoutes) OfOthers(namespace string, port intent.ServicePort) []CallRoute {
 	switch p := r.plan; {
 	case !p.IsLocal:
@@ -234,21 +236,21 @@ func (r *CallerRoutes) Ingresses() []IngressPort {
 	return out
 }
 
-// NetworkPorts returns the ports that a client may call if the service has no sidecar, so that only the
-// network limits its callers. The path is "" for apps that are not declared as clients.
+// NetworkPorts returns the ports that the client at path may call if the service has no sidecar, in which case
+// only the NetworkPolicy restricts callers. path is "" for apps that are not declared clients.
 func (r *CallerRoutes) NetworkPorts(path intent.Path) []intent.ServicePort {
 	p, c := r.plan, r.plan.client(path)
 	switch {
 	case !hasNetworkPolicy(p.intent), c == nil && p.spec.Authorization == intent.AuthorizeOpen:
 		return p.Ports
-	case c == nil || !p.IsLocal && len(c.Spec.CIDRs) == 0: // only addresses identify calls from other clusters
+	case c == nil || !p.IsLocal && len(c.Spec.CIDRs) == 0: // calls from other clusters can be identified only by address
 		return nil
 	}
 	n := newNetworkClient(p, c, nil)
 	if len(n.unlabeledIn) > 0 && len(n.peers) == 0 {
 		return nil
 	}
-	own := p.state.Get(path.Service()).ServiceSpec().AllPorts() // the plan has the ports of all intents of the service
+	own := p.state.Get(path.Service()).ServiceSpec().AllPorts() // p merges the ports of all intents for the service, but a client may call only the ports of its own intent.
 	return slices.DeleteFunc(slices.Clone(n.allowed), func(port intent.ServicePort) bool {
 		isOwn := slices.ContainsFunc(own, func(o intent.ServicePort) bool { return o.PodPort() == port.PodPort() })
 		return !isOwn || slices.Contains(n.denied, port)
@@ -274,8 +276,8 @@ func (r *CallerRoutes) NetworkClientsSelecting(caller Caller) (clients []intent.
 	return clients
 }
 
-// readRoutes returns the routes of a table, which may be nil, that apply to a caller's calls to a port.
-// Calls that match none go to the host that was called, which leads to some servers.
+// readRoutes returns the routes in t, which may be nil, that apply to caller's calls to port. Calls that match
+// no route go to host, whose endpoints are servers.
 func readRoutes(p *service, t *RouteTable, caller Caller, host string, servers []Endpoint, port intent.ServicePort) (out []CallRoute) {
 	if len(servers) == 0 {
 		return nil
@@ -291,10 +293,11 @@ func readRoutes(p *service, t *RouteTable, caller Caller, host string, servers [
 	case port.Protocol.IsHTTP():
 		for _, r := range t.HTTP {
 			match, canMatch := r.matchesOf(caller, port.Port)
-			if !canMatch || len(out) > 0 && out[len(out)-1].Rule == r.Path { // the route for its namespace hides that for all
+			if !canMatch || len(out) > 0 && out[len(out)-1].Rule == r.Path { // A route for the caller's namespace takes precedence over the same rule's route for all namespaces.
 				continue
 			}
-			if out = add(CallRoute{Rule: r.Path, Spec: r.Spec, Match: match, IsRedirect: r.Spec.Redirect != nil}, r.Destinations...); len(match) == 0 {
+			out = add(CallRoute{Rule: r.Path, Spec: r.Spec, Match: match, IsRedirect: r.Spec.Redirect != nil}, r.Destinations...)
+			if len(match) == 0 {
 				return out
 			}
 		}
@@ -308,9 +311,9 @@ func readRoutes(p *service, t *RouteTable, caller Caller, host string, servers [
 	return add(CallRoute{}, Destination{Host: host, Weight: 100})
 }
 
-// matchesOf returns the conditions under which a route applies to a caller's calls to a port. There are
-// none if it applies to all of them. canMatch is false if it applies to none. Source labels remain
-// conditions if it is not known whether the caller has them.
+// matchesOf returns the match conditions under which r applies to caller's calls to port. match is empty if r
+// applies to all such calls, and canMatch is false if it applies to none of them. A condition on source labels
+// stays in the result if the caller's labels are unknown.
 func (r *HTTPRoute) matchesOf(caller Caller, port int) (match []RouteMatch, canMatch bool) {
 	for _, m := range r.Matches {
 		isOther := cmp.Or(m.Port, port) != port || cmp.Or(m.SourceNamespace, caller.Namespace) != caller.Namespace
@@ -330,8 +333,8 @@ func (r *HTTPRoute) matchesOf(caller Caller, port int) (match []RouteMatch, canM
 	return match, len(r.Matches) == 0 || len(match) > 0
 }
 
-// ConnectionSplit returns how routing rules divide the connections to the ports of a service on
-// which proxies don't parse HTTP, or nil if they don't.
+// ConnectionSplit returns the traffic split that routing rules apply to the service's non-HTTP ports, or nil if
+// there is none.
 func ConnectionSplit(st *state.State, svc *intent.Object) []routing.Split {
 	if !slices.ContainsFunc(svc.ServiceSpec().AllPorts(), func(port intent.ServicePort) bool { return !port.Protocol.IsHTTP() }) {
 		return nil
@@ -339,8 +342,8 @@ func ConnectionSplit(st *state.State, svc *intent.Object) []routing.Split {
 	return connectionRule(RoutingRules(st, st.IntentsOfService(svc))).Spec.Split
 }
 
-// callShares describes a destination. It returns several shares if the service's locality gives
-// clusters weights.
+// callShares divides the calls to a route destination among the clusters in servers. The result has a single
+// share, unless the service's locality setting assigns weights to clusters.
 func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 	selected := selectorOf(p, to.Subset)
 	share := CallShare{Weight: to.Weight, Host: to.Host, Subset: to.Subset, TLSMode: p.spec.TLSMode()}
@@ -371,8 +374,10 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 	}
 	var weights []int
 	for _, s := range servers {
+		// If the caller's own cluster runs the service, a weighted route has two destinations: one for that cluster,
+		// and one for all other clusters. Each cluster's weight counts in only one of them.
 		if servers[0].IsLocal() && s.IsLocal() == (selected.cluster == intent.OtherClustersFirst) {
-			s.Weight = 0 // the other destination has its share
+			s.Weight = 0
 		}
 		weights = append(weights, s.Weight)
 	}
@@ -383,7 +388,7 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 		}
 		one := share
 		one.Weight, one.Clusters = weight, [][]intent.Path{{servers[i].Cluster}, nil}
-		for j, other := range servers { // they take the share when all instances on the cluster fail
+		for j, other := range servers { // If all instances in this cluster fail, the other clusters take over its share.
 			if j != i {
 				one.Clusters[1] = append(one.Clusters[1], other.Cluster)
 			}
@@ -393,9 +398,8 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 	return out
 }
 
-// failoverOrder groups clusters by the priority that Istio gives them for calls from this cluster: the
-// same zone first, then the same region, then the region that trafficPolicy.locality.failover names,
-// then the others.
+// failoverOrder groups clusters by the priority that Istio gives them for calls from this cluster: the same
+// zone first, then the same region, then the region named in trafficPolicy.locality.failover, then all others.
 func failoverOrder(p *service, servers []Endpoint) [][]intent.Path {
 	policy := p.Locality
 	byPriority := map[int][]intent.Path{}
@@ -416,7 +420,8 @@ func failoverOrder(p *service, servers []Endpoint) [][]intent.Path {
 	return out
 }
 
-// localityPriority returns Istio's priority of an endpoint for a caller; 0 is used first.
+// localityPriority returns the priority that Istio gives an endpoint's locality for a caller. Priority 0 is
+// used first.
 func localityPriority(caller, endpoint string, failover []routing.Failover) int {
 	from, to := strings.Split(caller, "/"), strings.Split(endpoint, "/")
 	part := func(of []string, i int) string {
@@ -425,7 +430,7 @@ func localityPriority(caller, endpoint string, failover []routing.Failover) int 
 		}
 		return ""
 	}
-	for i, priority := range []int{2, 1} { // region, zone
+	for i, priority := range []int{2, 1} { // Another region has priority 2, and another zone in the same region has priority 1.
 		if part(from, i) == part(to, i) {
 			continue
 		}

@@ -12,11 +12,11 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A ClusterClass holds all that the objects and problems of a unit depend on in a cluster. Clusters with
-// equal classes get the same objects, which are generated, validated and encoded only once.
+// A ClusterClass holds every property of a cluster that a unit's objects and problems depend on. Clusters with
+// equal classes receive the same objects, which are generated, validated and encoded only once.
 type ClusterClass struct {
-	cluster intent.Path // set if the cluster shares nothing
-	key     string      // otherwise
+	cluster intent.Path // set if the class is unique to this cluster
+	key     string      // set if the class can be shared
 }
 
 // IsShared reports whether other clusters may have the same class.
@@ -25,11 +25,11 @@ func (v ClusterClass) IsShared() bool { return v.cluster == "" }
 // A ClassFunc returns the class of a cluster.
 type ClassFunc func(cluster *intent.Object) ClusterClass
 
-// Partition divides clusters by their classes. The clusters and the parts are in path order.
+// Partition groups clusters by class. clusters must be in path order, and so is each returned group.
 func (classOf ClassFunc) Partition(st *state.State, clusters []intent.Path) (parts [][]intent.Path) {
 	indexes, last, i := map[ClusterClass]int{}, ClusterClass{}, 0
 	for _, cluster := range st.RecordsOf(clusters) {
-		if class := classOf(cluster); class != last { // most clusters are like the one before
+		if class := classOf(cluster); class != last { // consecutive clusters are usually in the same class
 			var isKnown bool
 			if i, isKnown = indexes[class]; !isKnown {
 				i, indexes[class], parts = len(parts), len(parts), append(parts, nil)
@@ -41,8 +41,8 @@ func (classOf ClassFunc) Partition(st *state.State, clusters []intent.Path) (par
 	return parts
 }
 
-// SplitByIntent divides lists of clusters until the members of each list get the same objects of an intent,
-// also during rollouts. Each list is in path order, and may contain clusters that are not registered.
+// SplitByIntent subdivides lists of clusters so that all clusters in a list receive the same objects for the
+// intent at p, taking rollouts into account. Each list is in path order, and may contain unregistered clusters.
 func SplitByIntent(st *state.State, p intent.Path, lists [][]intent.Path) (out [][]intent.Path) {
 	for _, list := range split(lists, st.ForCluster) {
 		st, parts := st.ForCluster(list[0]), [][]intent.Path{list}
@@ -56,7 +56,7 @@ func SplitByIntent(st *state.State, p intent.Path, lists [][]intent.Path) (out [
 			}
 			concerned, classOf, next := UnitClusters(st, unit), ClassesOf(st, unit, AllParts), 0
 			parts = split(parts, func(cluster intent.Path) ClusterClass {
-				isConcerned := next < len(concerned) && concerned[next] == cluster // spares most searches
+				isConcerned := next < len(concerned) && concerned[next] == cluster // avoids most binary searches
 				if !isConcerned {
 					next, isConcerned = slices.BinarySearch(concerned, cluster)
 				}
@@ -72,7 +72,7 @@ func SplitByIntent(st *state.State, p intent.Path, lists [][]intent.Path) (out [
 	return out
 }
 
-// split divides each list into the clusters with equal keys, and keeps their order.
+// split subdivides each list into groups of clusters with equal keys, preserving their order.
 func split[K comparable](lists [][]intent.Path, keyOf func(intent.Path) K) (out [][]intent.Path) {
 	for _, list := range lists {
 		indexes := map[K]int{}
@@ -88,14 +88,15 @@ func split[K comparable](lists [][]intent.Path, keyOf func(intent.Path) K) (out 
 	return out
 }
 
-// OwnClass returns a class that no other cluster has.
+// OwnClass returns a class that is unique to cluster.
 func OwnClass(cluster *intent.Object) ClusterClass { return ClusterClass{cluster: cluster.Path} }
 
-// maxRelated limits the other intents that a class covers. A unit with more shares nothing.
+// maxRelated limits the number of related intents that a class can account for. If a unit has more, each
+// cluster gets its own class.
 const maxRelated = 64
 
-// ClassesOf returns the classes of some parts of a unit. Clusters share nothing where the objects name them,
-// or list the other clusters that they fail over to.
+// ClassesOf returns the function that classifies clusters for the given parts of unit. A cluster gets its own
+// class if its objects contain its name or list the other clusters that it fails over to.
 func ClassesOf(st *state.State, unit *intent.Object, parts Parts) ClassFunc {
 	switch spec := unit.Spec.(type) {
 	case *intent.IstioResourceSpec:
@@ -112,9 +113,10 @@ func ClassesOf(st *state.State, unit *intent.Object, parts Parts) ClassFunc {
 	return OwnClass
 }
 
-// ClusterClasses returns the classes of the clusters themselves. Equal clusters have the same units, apps
-// and Istio, so the intents say the same about the workloads there. Their objects may still differ. The
-// function remembers its work for clusters with the same labels, so callers should keep it.
+// ClusterClasses returns a function that classifies clusters independently of any unit. Clusters in the same
+// class have the same units, apps and Istio installation, so the intents treat their workloads identically.
+// Their objects may still differ. The function caches its work for clusters with the same labels, so callers
+// should reuse it.
 func ClusterClasses(st *state.State) ClassFunc {
 	var byLabels sync.Map // the results of selectorsOf
 	return func(cluster *intent.Object) ClusterClass {
@@ -122,7 +124,7 @@ func ClusterClasses(st *state.State) ClassFunc {
 			return OwnClass(cluster)
 		}
 		t := newClassKey(make(classKey, 0, 512), cluster).addGateways(cluster)
-		if st.IsChosenByName(cluster.Path) || cluster.IsShutOut() { // its labels don't decide
+		if st.IsChosenByName(cluster.Path) || cluster.IsShutOut() { // its labels alone don't determine what selects it
 			return append(t, selectorsOf(st, cluster)...).class()
 		}
 		labels := classKey(nil).addText(cluster.Path.Segment(2))
@@ -137,7 +139,7 @@ func ClusterClasses(st *state.State) ClassFunc {
 	}
 }
 
-// selectorsOf returns a hash of the groups, placements and Istio resources that choose a cluster.
+// selectorsOf returns a hash of the groups, placements and IstioResources that select cluster.
 func selectorsOf(st *state.State, cluster *intent.Object) (t classKey) {
 	for o := range st.SelectingCluster(cluster.Path) {
 		t = t.addText(string(o.Path))
@@ -156,10 +158,10 @@ func groupClasses(st *state.State, group *intent.Object) ClassFunc {
 	if !slices.ContainsFunc(group.GroupSpec().Placements, func(p intent.Placement) bool { return !p.ClusterSelector().IsSingle() }) {
 		return OwnClass
 	}
-	if st.HasSidecarScope(namespace) || st.MayUseAmbient() { // Sidecars and waypoints follow from other units
+	if st.HasSidecarScope(namespace) || st.MayUseAmbient() { // Sidecars and waypoints depend on other units
 		classOf := sharedClusterClasses(st)
 		return func(cluster *intent.Object) ClusterClass {
-			if ValidateAmbient(st, group, cluster) != nil { // its message names the cluster
+			if ValidateAmbient(st, group, cluster) != nil { // the error message contains the cluster's name
 				return OwnClass(cluster)
 			}
 			v := classOf(cluster)
@@ -171,7 +173,8 @@ func groupClasses(st *state.State, group *intent.Object) ClassFunc {
 	}
 	var placements placementList
 	for other := range st.GroupsWithNamespace(namespace) {
-		if placements.add(GroupClusters(st, other)); len(placements) > maxRelated {
+		placements.add(GroupClusters(st, other))
+		if len(placements) > maxRelated {
 			return OwnClass
 		}
 	}
@@ -180,7 +183,8 @@ func groupClasses(st *state.State, group *intent.Object) ClassFunc {
 	}
 }
 
-// scopeValues returns the traits of a cluster that decide which instances are in the scope of its callers.
+// scopeValues returns an encoding of the cluster properties that determine which service instances are in scope
+// for the cluster's callers.
 func scopeValues(st *state.State, cluster *intent.Object) string {
 	spec := cluster.ClusterSpec()
 	t := classKey(nil).addText(spec.Region).addText(spec.Zone)
@@ -201,7 +205,8 @@ func externalServiceClasses(st *state.State, external *intent.Object) ClassFunc 
 	hasGateway := false
 	for other := range st.ExternalServicesWithSameHost(external) {
 		placements.addConflicts(st, other)
-		if placements.add(st.ExternalServiceClusters(other)); len(placements) > maxRelated {
+		placements.add(st.ExternalServiceClusters(other))
+		if len(placements) > maxRelated {
 			return OwnClass
 		}
 		hasGateway = hasGateway || other.ExternalServiceSpec().EgressGateway
@@ -215,16 +220,16 @@ func externalServiceClasses(st *state.State, external *intent.Object) ClassFunc 
 	}
 }
 
-// A relatedService is a service on which the objects of a service intent depend.
+// A relatedService is a service that a service intent's objects depend on.
 type relatedService struct {
 	servers   []intent.Path
 	scope     intent.Scope
-	isUnique  bool // each instance has objects of its own
+	isUnique  bool // each cluster that runs the service needs its own class
 	isExposed bool
 }
 
 func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) ClassFunc {
-	clusters := len(st.ServerClusters(svc)) // of the largest placement
+	clusters := len(st.ServerClusters(svc)) // the size of the largest placement
 	for client := range st.List(intent.KindClient, svc.Path) {
 		clusters = max(clusters, len(st.ClientClusters(client)))
 	}
@@ -232,7 +237,7 @@ func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) Clas
 		return OwnClass
 	}
 	related, isComplete := RelatedServices(st, svc)
-	if !isComplete { // the callers may still share their objects
+	if !isComplete { // clusters that only call the service may still share their objects
 		var ok bool
 		if related, ok = relatedServices(st, svc, calledWith); !ok {
 			return OwnClass
@@ -249,7 +254,7 @@ func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) Clas
 		spec := in.ServiceSpec()
 		s := relatedService{servers: st.ServerClusters(in), scope: st.Visibility(in).Scope(), isExposed: spec.ExternalSupport}
 		hasPeers := s.scope != intent.ScopeDefault && s.scope != intent.ScopeCluster
-		listsPeers := parts.Has(RoutingPart) || s.isExposed // policies list the ingress gateways of the other servers
+		listsPeers := parts.Has(RoutingPart) || s.isExposed // policies list the ingress gateways of the service's other clusters
 		s.isUnique = !isComplete || hasPeers && listsPeers
 		addApp(in.Path.Group(), spec.App)
 		for client := range st.List(intent.KindClient, in.Path) {
@@ -270,7 +275,7 @@ func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) Clas
 	if clusters < minCachedClusters {
 		return classOf
 	}
-	rule := fmt.Sprint(hasAmbientApp) // the addresses identify selections, because the cached function keeps these alive
+	rule := fmt.Sprint(hasAmbientApp) // slice addresses can identify the cluster lists, because the cached function keeps them alive
 	for _, s := range services {
 		rule += fmt.Sprintf(" %p %q %t %t", s.servers, s.scope, s.isUnique, s.isExposed)
 	}
@@ -280,7 +285,7 @@ func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) Clas
 	return cachedClasses(st, rule, classOf)
 }
 
-// minCachedClusters is the number of clusters from which on a unit's classes are worth remembering.
+// minCachedClusters is the minimum number of clusters for which a unit's classes are worth caching.
 const minCachedClusters = 100
 
 func serviceClasses(services []relatedService, placements placementList, hasAmbientApp bool) ClassFunc {
@@ -308,13 +313,13 @@ func serviceClasses(services []relatedService, placements placementList, hasAmbi
 	}
 }
 
-// RelatedServices returns a service and the others on which its objects may depend. It is false if they
-// are too many.
+// RelatedServices returns svc and the other services that its objects may depend on. isComplete is false if
+// there are too many to list.
 func RelatedServices(st *state.State, svc *intent.Object) (related []*intent.Object, isComplete bool) {
 	return relatedServices(st, svc, calledWith, servedWith)
 }
 
-// A relation calls add with the neighbors of a service until add returns false.
+// A relation calls add for each service related to svc, until add returns false.
 type relation func(st *state.State, svc *intent.Object, add func(*intent.Object) bool)
 
 func relatedServices(st *state.State, svc *intent.Object, relations ...relation) (related []*intent.Object, isComplete bool) {
@@ -333,7 +338,8 @@ func relatedServices(st *state.State, svc *intent.Object, relations ...relation)
 	return related, len(related) <= maxRelated
 }
 
-// calledWith relates the services that matter to callers: those with the same Kubernetes name, and mirrors.
+// calledWith is the relation to the services that affect svc's callers: services with the same Kubernetes name,
+// and mirror targets.
 func calledWith(st *state.State, svc *intent.Object, add func(*intent.Object) bool) {
 	st.ServicesWithSameName(svc)(add)
 	for rule := range st.RoutingRules(svc.Path) {
@@ -343,7 +349,7 @@ func calledWith(st *state.State, svc *intent.Object, add func(*intent.Object) bo
 	}
 }
 
-// servedWith relates the services that share pods or a server of the ingress gateways.
+// servedWith is the relation to the services that share pods or an ingress gateway server with svc.
 func servedWith(st *state.State, svc *intent.Object, add func(*intent.Object) bool) {
 	st.ServicesWithCommonPods(svc)(add)
 	if host := st.ExternalHost(svc); host != "" {
@@ -352,7 +358,7 @@ func servedWith(st *state.State, svc *intent.Object, add func(*intent.Object) bo
 	}
 }
 
-// A placementList has lists of clusters in path order. Equal selections are in it once.
+// A placementList holds lists of clusters, each in path order. Identical lists are stored only once.
 type placementList [][]intent.Path
 
 func (l *placementList) add(clusters []intent.Path) {
@@ -369,11 +375,11 @@ func (l *placementList) addConflicts(st *state.State, o *intent.Object) {
 	}
 }
 
-// classKey is an encoding of facts about a cluster.
+// classKey is a binary encoding of cluster properties.
 type classKey []byte
 
-// newClassKey appends the facts on which all units depend. The trust domain is not among them, because
-// sidecars know their own.
+// newClassKey appends to t the cluster properties that all units depend on. The trust domain is not included,
+// because policies for sidecars can refer to their own trust domain without naming it.
 func newClassKey(t classKey, cluster *intent.Object) classKey {
 	spec, families := cluster.ClusterSpec(), clusterIPFamilies(cluster)
 	var istio intent.IstioInstall
@@ -386,7 +392,7 @@ func newClassKey(t classKey, cluster *intent.Object) classKey {
 		addBool(families.V4).addBool(families.V6).addBool(families.IsStated)
 }
 
-// addGateways appends the cluster's gateways. Only other clusters need their addresses.
+// addGateways appends the cluster's gateways. It omits their addresses, which affect only other clusters.
 func (t classKey) addGateways(cluster *intent.Object) classKey {
 	gateways := cluster.ClusterSpec().Gateways
 	t = t.addNumber(len(gateways))

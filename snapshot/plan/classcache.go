@@ -9,18 +9,18 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A classCache remembers the classes of the clusters for a few rules. Most services of a large fleet have
-// the same placements, and so divide it in the same way.
+// A classCache caches the clusters' classes for a few classification rules. In a large fleet, most services
+// have the same placements and therefore divide the fleet in the same way.
 type classCache struct {
 	mu     sync.Mutex
 	byRule map[string]ClassFunc
 }
 
-// maxCachedRules limits the memory, of which each rule takes some for each cluster.
+// maxCachedRules limits the number of cached rules, because each rule uses memory for every cluster.
 const maxCachedRules = 8
 
-// cachedClasses returns a function with the results of classOf, which must depend on the rule and the
-// cluster's record alone. States with the same clusters share the results.
+// cachedClasses returns a memoized version of classOf, whose result must depend only on rule and the cluster
+// record. States with the same clusters share the cache.
 func cachedClasses(st *state.State, rule string, classOf ClassFunc) ClassFunc {
 	type key struct{}
 	return cacheOf(st, key{}).get(rule, classOf)
@@ -42,15 +42,16 @@ func (c *classCache) get(rule string, classOf ClassFunc) ClassFunc {
 	return c.byRule[rule]
 }
 
-// sharedClusterClasses is [ClusterClasses] for the groups of one State. Each group would otherwise read all others.
+// sharedClusterClasses returns a cached [ClusterClasses] function that all groups in st share. Without it, each
+// group would read all other groups.
 func sharedClusterClasses(st *state.State) ClassFunc {
 	classOf := ClusterClasses(st)
 	if st.Len(intent.KindGroup) == 1 {
 		return classOf
 	}
-	type key struct{} // each write has new rules, which would evict those of the services
+	type key struct{} // a separate cache, because each write adds a rule that would evict the services' rules
 	return cacheOf(st, key{}).get(fmt.Sprintf("%p", st), func(cluster *intent.Object) ClusterClass {
-		runtime.KeepAlive(st) // its address is the rule
+		runtime.KeepAlive(st) // the cache key is st's address
 		return classOf(cluster)
 	})
 }
@@ -65,7 +66,8 @@ func (classOf ClassFunc) Memoize() ClassFunc {
 		defer mu.Unlock()
 		class, isKnown := known[cluster]
 		if !isKnown {
-			if class = classOf(cluster); class != last { // equal neighbors share their memory
+			class = classOf(cluster)
+			if class != last { // consecutive equal classes share their memory
 				last = class
 			}
 			known[cluster] = last

@@ -12,21 +12,21 @@ import (
 type Client struct {
 	Path           intent.Path
 	Spec           *intent.ClientSpec
-	Namespaces     []string      // from which it calls
+	Namespaces     []string      // the namespaces that the client calls from
 	ServiceAccount string        // if known
 	PodLabels      string        // if known; see [state.State.PodLabels]
 	AccessPoints   []AccessPoint // in path order
 
-	runsHere bool // its app runs on the cluster that is being planned
+	runsHere bool // whether the client's app runs on the cluster being planned
 }
 
-// AccessPoint is an access point of a client.
+// AccessPoint is one of a client's access points.
 type AccessPoint struct {
 	Path intent.Path
 	Spec *intent.AccessPointSpec
 }
 
-// NewClient reads a client and its access points.
+// NewClient returns the Client for the intent o, including its access points.
 func NewClient(st *state.State, o *intent.Object) Client {
 	c := Client{Path: o.Path, Spec: o.ClientSpec(), PodLabels: st.PodLabels(o)}
 	c.Namespaces = st.ClientNamespaces(o)
@@ -76,14 +76,14 @@ func serviceAccountOf(st *state.State, group intent.Path, app string) string {
 	return ""
 }
 
-// CallerNamespace is a namespace of this cluster from which clients call.
+// CallerNamespace is a namespace on this cluster that clients call from.
 type CallerNamespace struct {
 	Namespace string
 	Clients   []intent.Path
 }
 
-// callerNamespaces lists the namespaces of the plan's cluster from which clients call.
-// Clients in the same namespace share its objects.
+// callerNamespaces returns the namespaces on the plan's cluster that clients call from. Clients in the same
+// namespace share its objects.
 func callerNamespaces(clients []Client) []CallerNamespace {
 	byNamespace := map[string][]intent.Path{}
 	for _, c := range clients {

@@ -16,14 +16,13 @@ func newCluster(record *intent.Object) Cluster {
 	return Cluster{record.ClusterSpec(), record}
 }
 
-// ServiceDomain returns the suffix of the host names of a namespace's services, such as
-// ".shop.svc.cluster.local".
+// ServiceDomain returns the host name suffix for services in namespace, such as ".shop.svc.cluster.local".
 func (c *Cluster) ServiceDomain(namespace string) string {
 	return "." + namespace + ".svc." + c.ClusterDomain
 }
 
-// ReleaseOf returns the minor Istio release, 1.x, that a cluster runs. A cluster
-// whose record names no release is taken to run the newest.
+// ReleaseOf returns the minor Istio release (the x in 1.x) that a cluster runs. If the cluster record specifies
+// no release, the newest is assumed.
 func ReleaseOf(cluster *intent.Object) int {
 	if minor, isStated := cluster.ClusterSpec().Istio.MinorRelease(); isStated {
 		return minor
@@ -39,7 +38,7 @@ func RootNamespace(record *intent.ClusterSpec) string {
 	return "istio-system"
 }
 
-// localityName returns a cluster's locality as Istio writes it: region/zone.
+// localityName returns a cluster's locality in Istio's format, region/zone.
 func localityName(record *intent.ClusterSpec) string {
 	switch {
 	case record.Region == "":
@@ -58,7 +57,7 @@ func HasEastWestGateway(cluster *intent.Object) bool {
 // DefaultTLSPort is the port on which east-west gateways listen by default.
 const DefaultTLSPort = 15443
 
-// TLSPort returns the port at which an east-west gateway takes calls.
+// TLSPort returns the port on which an east-west gateway accepts calls.
 func TLSPort(g *intent.Gateway) int {
 	if g.Ports == nil || g.Ports.TLS == 0 {
 		return DefaultTLSPort

@@ -14,10 +14,10 @@ import (
 type Destination struct {
 	Host, Subset string
 	Port         int
-	Weight       int // of 100
+	Weight       int // in percent
 }
 
-// atPort gives destinations a port.
+// atPort sets the port of each destination in to, and returns to.
 func atPort(port int, to []Destination) []Destination {
 	for i := range to {
 		to[i].Port = port
@@ -25,19 +25,21 @@ func atPort(port int, to []Destination) []Destination {
 	return to
 }
 
-// destinations divides the calls that a rule matches by its split. The shares of
-// clusters that can't be reached from here go to the rest of the split, in
-// proportion, or to the whole service if there is no rest.
+// destinations returns the weighted destinations for the calls that rule r matches, according to its split. The
+// shares of clusters that are unreachable from this cluster are redistributed proportionally over the rest of
+// the split, or go to the whole service if nothing remains.
 func destinations(p *service, caller callerLocation, r RoutingRule, out *report) []Destination {
 	var places [][]Destination
 	var weights []int
 	for i, s := range r.Spec.Split {
 		to := reachableDestinations(p, caller, s.Version, s.Cluster)
-		if cluster := intent.ParseClusterName(s.Cluster); len(to) == 0 && s.Cluster != "" && p.runsOn(cluster) && !p.visibility.CanReach(p.cluster.Path, cluster) {
-			continue // the share is meant for the callers in its scope
+		cluster := intent.ParseClusterName(s.Cluster)
+		isClusterUnreachable := len(to) == 0 && s.Cluster != ""
+		if isClusterUnreachable && p.runsOn(cluster) && !p.visibility.CanReach(p.cluster.Path, cluster) {
+			continue // this share is meant for the callers that have that cluster in scope
 		}
 		if len(to) == 0 {
-			out.problem(r.Path, "split/%d: the service does not run on cluster %s, or it can't be reached there: the rest of the split gets its share", i, s.Cluster)
+			out.problem(r.Path, "split/%d: the service does not run on cluster %s or is unreachable there, so this share goes to the rest of the split", i, intent.FormatClusters(s.Cluster))
 			continue
 		}
 		places, weights = append(places, to), append(weights, s.Weight)
@@ -67,11 +69,11 @@ func destinations(p *service, caller callerLocation, r RoutingRule, out *report)
 	return all
 }
 
-// reachableDestinations returns the destinations at which callers reach the instances of
-// a version, of a cluster, or of both: local ones first, each with its share.
+// reachableDestinations returns the destinations through which callers reach the instances selected by version,
+// cluster or both. Local destinations come first, and each has a relative weight.
 //
-// An [Aggregate] has no weights, so calls that are spread over this cluster and others take two destinations:
-// one prefers the pods, and the other prefers the gateways.
+// An [Aggregate] has no weights, so spreading calls over this cluster and others requires two destinations: one
+// that prefers the local pods and one that prefers the gateways.
 func reachableDestinations(p *service, caller callerLocation, version *routing.Version, cluster string) []Destination {
 	var local, remote int
 	for _, s := range p.Endpoints {
@@ -85,12 +87,15 @@ func reachableDestinations(p *service, caller callerLocation, version *routing.V
 	}
 	host := caller.host
 	isOwn, isKubernetesHost := cluster == p.cluster.Path.ClusterName(), p.IsLocal && host == p.KubernetesHost
+	selectsLocal := p.IsLocal && isOwn
+	includesLocal := p.IsLocal && (isOwn || cluster == "")
 	switch {
-	case isKubernetesHost && cluster == "", p.IsLocal && isOwn && (isKubernetesHost || local == 0 || !p.usesCalledAddress()):
+	case isKubernetesHost && cluster == "",
+		selectsLocal && (isKubernetesHost || local == 0 || !p.usesCalledAddress()):
 		return []Destination{{Host: p.KubernetesHost, Subset: naming.Subset(version, ""), Weight: 1}}
-	case p.IsLocal && isOwn && caller.reachesOtherClusters:
+	case selectsLocal && caller.reachesOtherClusters:
 		return []Destination{{Host: memberHost(p.Name, p.Namespace), Subset: naming.Subset(version, ""), Weight: 1}}
-	case remote == 0 && !(p.IsLocal && (isOwn || cluster == "")):
+	case remote == 0 && !includesLocal:
 		return nil
 	case isKubernetesHost:
 		host = p.Host
@@ -103,8 +108,8 @@ func reachableDestinations(p *service, caller callerLocation, version *routing.V
 	return []Destination{{Host: host, Subset: naming.Subset(version, cluster), Weight: 1}}
 }
 
-// apportion divides a total into whole numbers in proportion to shares. It uses the
-// largest remainder method, and prefers the first of equal remainders.
+// apportion divides total into whole numbers in proportion to shares. It uses the largest remainder method, and
+// breaks ties in favor of the earlier share.
 func apportion(total int, shares []int) []int {
 	sum := 0
 	for _, s := range shares {
@@ -128,28 +133,28 @@ func apportion(total int, shares []int) []int {
 	return out
 }
 
-// mirrorDestination returns where copies of calls go: to the nearest instances of a version,
-// or to another service, of which the callers must be clients.
+// mirrorDestination returns the destination for mirrored calls. It is either the nearest instances of a
+// version, or another service that has the callers as declared clients.
 func mirrorDestination(p *service, caller callerLocation, r RoutingRule, port intent.ServicePort, out *report) *Destination {
 	m := r.Spec.Mirror
 	if m.Version != nil {
 		if to := reachableDestinations(p, caller, m.Version, ""); len(to) > 0 {
 			return &Destination{Host: to[0].Host, Subset: to[0].Subset, Port: port.Port}
 		}
-		out.problem(r.Path, "mirror: no instance of the version can be reached from here: nothing is mirrored")
+		out.problem(r.Path, "mirror: calls are not mirrored, because no instance of the version is reachable from this cluster")
 		return nil
 	}
 	other := p.state.Get(r.Spec.MirrorTarget(r.Path))
 	if other == nil {
-		return nil // validation refuses such a rule
+		return nil // validation rejects such a rule
 	}
 	if p.state.IsLeftOut(other, state.ServicePart, p.cluster.Path) {
-		out.problem(r.Path, "mirror: %s is left out on this cluster because of a conflict: see its status; nothing is mirrored", other.Path)
+		out.problem(r.Path, "mirror: calls are not mirrored, because %s is omitted on this cluster due to a conflict: see that service's status", other.Path)
 		return nil
 	}
 	host, ports := hostOfService(p, other, caller)
 	if host == "" {
-		out.problem(r.Path, "mirror: callers from namespace %s can't reach %s from this cluster: declare them as its clients, within its scope; nothing is mirrored", caller.namespace, other.Path)
+		out.problem(r.Path, "mirror: calls are not mirrored, because callers in namespace %s can't reach %s from this cluster: declare them as clients of that service, within its scope", caller.namespace, other.Path)
 		return nil
 	}
 	for _, candidate := range ports {
@@ -162,13 +167,12 @@ func mirrorDestination(p *service, caller callerLocation, r RoutingRule, port in
 			return &Destination{Host: host, Port: candidate.Port}
 		}
 	}
-	return nil // validation refuses such a rule
+	return nil // validation rejects such a rule
 }
 
-// hostOfService returns the host name and ports by which callers from a location reach
-// another service. The name is "" when they can't: they must be among its clients.
-// Calls from outside the mesh use its Kubernetes name, if it runs on this
-// cluster.
+// hostOfService returns the host name and ports that caller uses to reach the service other. The name is "" if
+// the caller can't reach the service, for example because it is not a declared client. Calls from outside the
+// mesh use the service's Kubernetes name if it runs on this cluster.
 func hostOfService(p *service, other *intent.Object, caller callerLocation) (string, []intent.ServicePort) {
 	target := newService(p.state, other, p.cluster, nil)
 	if caller.isOutsideMesh && target.IsLocal {

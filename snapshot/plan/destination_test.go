@@ -15,7 +15,7 @@ func TestApportion(t *testing.T) {
 	}{
 		{100, []int{90, 10}, []int{90, 10}},
 		{100, []int{1, 1, 1}, []int{34, 33, 33}},
-		{100, []int{50, 30}, []int{63, 37}}, // 62.5 and 37.5: the first of equal remainders
+		{100, []int{50, 30}, []int{63, 37}}, // 62.5 and 37.5: on a tie, the first share is rounded up
 		{90, []int{67, 33}, []int{60, 30}},
 		{10, []int{67, 33}, []int{7, 3}},
 		{1, []int{1, 2}, []int{0, 1}},

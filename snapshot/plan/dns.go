@@ -17,17 +17,16 @@ type DNSRecord struct {
 	Targets    []string
 }
 
-// DNSRecords returns the records of an external name that the server itself publishes,
-// because the DNS provider of the clusters is rfc2136. They lead to the ingress gateways
-// of all such clusters on which services with this name run. omitted has the host
-// names of gateways that the records can't lead to, because a DNS name has either
-// addresses or one other name.
+// DNSRecords returns the records for an external name that the hub publishes itself, which it does for clusters
+// whose DNS provider is rfc2136. The records point to the ingress gateways of all such clusters that run a
+// service with this name. omitted lists the gateway host names that the records can't include, because a DNS
+// name can have either address records or a single CNAME.
 func DNSRecords(st *state.State, host string) (records []DNSRecord, omitted []string) {
 	var addresses []string
 	for svc := range st.ServicesWithExternalHost(host) {
 		spec := svc.ServiceSpec()
 		if !spec.IsInMesh() {
-			continue // no ingress gateway leads to it
+			continue // no ingress gateway routes to it
 		}
 		for _, path := range st.ServerClusters(svc) {
 			cluster := st.Get(path)
@@ -39,7 +38,7 @@ func DNSRecords(st *state.State, host string) (records []DNSRecord, omitted []st
 			if zone == nil || !zone.IsRFC2136() || !zone.Contains(host) {
 				continue
 			}
-			if x := newIngress(p, nil); x != nil { // the plan of the cluster reports the problems
+			if x := newIngress(p, nil); x != nil { // the cluster's own plan reports any problems
 				addresses = append(addresses, publishedAddresses(x)...)
 			}
 		}
@@ -47,17 +46,16 @@ func DNSRecords(st *state.State, host string) (records []DNSRecord, omitted []st
 	return newDNSRecords(host, addresses)
 }
 
-// planDNSRecords returns the records with which the cluster's external-dns publishes the
-// external name: A and AAAA records for the addresses of the ingress gateways, or a
-// CNAME record if they have a host name. If the cluster's DNS provider is rfc2136, the
-// server itself publishes the name, see [DNSRecords].
+// planDNSRecords returns the records that the cluster's external-dns publishes for the external name: A and
+// AAAA records for the ingress gateways' addresses, or a CNAME record if the gateways have a host name. If the
+// cluster's DNS provider is rfc2136, the hub publishes the name instead; see [DNSRecords].
 func planDNSRecords(p *service, x *Ingress, out *report) []DNSRecord {
 	zone := p.clusterSpec.DNS
 	if zone == nil || p.clusterSpec.Planned {
 		return nil
 	}
 	if !zone.Contains(x.Host) {
-		out.problem(p.intent.Path, "%s is not published: it is not in zone %s of this cluster: choose an externalName in it", x.Host, zone.Zone)
+		out.problem(p.intent.Path, "%s is not published, because it is not in this cluster's DNS zone %s: choose an externalName in that zone", x.Host, zone.Zone)
 		return nil
 	}
 	if zone.IsRFC2136() {
@@ -65,7 +63,7 @@ func planDNSRecords(p *service, x *Ingress, out *report) []DNSRecord {
 		return nil
 	}
 	if p.clusterSpec.Delivery == intent.DeliverXDS {
-		out.problem(p.intent.Path, "%s is not published: a DNSEndpoint can't be delivered over xDS, which is all that this cluster takes: set its delivery to both", x.Host)
+		out.problem(p.intent.Path, "%s is not published, because this cluster uses only xDS delivery, which can't deliver a DNSEndpoint: set the cluster's delivery to both", x.Host)
 		return nil
 	}
 	return dnsRecords(p, x, out)
@@ -76,9 +74,9 @@ func dnsRecords(p *service, x *Ingress, out *report) []DNSRecord {
 	records, omitted := newDNSRecords(x.Host, publishedAddresses(x))
 	switch {
 	case len(records) == 0:
-		out.problem(p.intent.Path, "%s is not published: the ingress gateways of this cluster have no address: add one", x.Host)
+		out.problem(p.intent.Path, "%s is not published, because this cluster's ingress gateways have no address: add an address to the cluster record", x.Host)
 	case len(omitted) > 0:
-		out.problem(p.intent.Path, "%s is not published for gateways at %s: a DNS name has either addresses or one other name", x.Host, strings.Join(omitted, ", "))
+		out.problem(p.intent.Path, "%s is not published for the gateways at %s, because a DNS name can have either address records or a single CNAME", x.Host, strings.Join(omitted, ", "))
 	}
 	return records
 }
@@ -91,8 +89,8 @@ func publishedAddresses(x *Ingress) []string {
 	return addresses
 }
 
-// newDNSRecords returns the records of a name that leads to some addresses and host
-// names, and the host names that it can't lead to.
+// newDNSRecords returns the records that point name to addresses, which may be IP addresses or host names.
+// omitted lists the host names that could not be included.
 func newDNSRecords(name string, addresses []string) (records []DNSRecord, omitted []string) {
 	var v4, v6, hosts []string
 	for _, a := range addresses {
@@ -127,7 +125,7 @@ func sharesZone(p *service) bool {
 	}
 	return slices.ContainsFunc(clusters, func(path intent.Path) bool {
 		other := p.state.Get(path).ClusterSpec()
-		return path != p.cluster.Path && other.DNS != nil && *other.DNS == *p.clusterSpec.DNS &&
-			len(other.GatewaysOf(intent.Ingress)) > 0
+		isOtherInZone := path != p.cluster.Path && other.DNS != nil && *other.DNS == *p.clusterSpec.DNS
+		return isOtherInZone && len(other.GatewaysOf(intent.Ingress)) > 0
 	})
 }

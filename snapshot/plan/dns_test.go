@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// TestDNSRecords checks which records the server itself publishes. Those of a name lead to
-// all clusters with the provider rfc2136.
+// TestDNSRecords checks which DNS records the hub itself publishes. A name's records point to all clusters that
+// use the rfc2136 provider.
 func TestDNSRecords(t *testing.T) {
 	st := fleettest.ReadFleet(t, "../generate/testdata/external-dns-rfc2136/in.yaml")
 	for _, test := range []struct {

@@ -7,18 +7,19 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A draining route (see [intent.DrainingRouteSpec]) has two effects. Where the service runs, the service intent's unit gives
-// the east-west gateway the former subsets and hosts. On a cluster that the app has left, the
-// draining route is a unit itself: it has the gateway's routes, and the policies that the current intents give the
-// pods. So a route never outlives the policies, and a revocation holds there at once.
+// A draining route (see [intent.DrainingRouteSpec]) has two effects. On clusters that run the service, the
+// service's unit keeps the former subsets and hosts on the east-west gateway. On a cluster where the app is no
+// longer placed, the draining route is a unit of its own. It generates the gateway's routes and the pods'
+// policies, which are based on the current intents. A route therefore never outlives its policies, and a
+// revocation takes effect there immediately.
 
-// retainedNames are the former parts of server names that the gateway of a service still knows.
+// retainedNames holds the former hosts and subsets that a service's gateway still accepts in server names.
 type retainedNames struct {
 	hosts   []string
 	subsets []subsetSelector
 }
 
-// findRetainedNames returns the names that the draining routes of a service intent's service can keep, each once.
+// findRetainedNames returns the distinct names that drainingRoutes can keep for the service svc.
 func findRetainedNames(st *state.State, svc *intent.Object, drainingRoutes []*intent.Object) (out retainedNames) {
 	for _, o := range drainingRoutes {
 		spec := intent.MergeServiceSpecs(st.IntentsOfService(svc))
@@ -37,7 +38,7 @@ func findRetainedNames(st *state.State, svc *intent.Object, drainingRoutes []*in
 	return out
 }
 
-// retainedHosts returns all former gateway hosts by which calls may reach the pods of a service.
+// retainedHosts returns all former gateway hosts through which calls may still reach the service's pods.
 func retainedHosts(st *state.State, svc *intent.Object) (hosts []string) {
 	for _, o := range st.DrainingRoutes(svc) {
 		for _, s := range o.DrainingRouteSpec().Services {
@@ -49,15 +50,15 @@ func retainedHosts(st *state.State, svc *intent.Object) (hosts []string) {
 	return hosts
 }
 
-// A RetainedInbound is a service on a cluster that its app has left.
+// A RetainedInbound is a service on a cluster where its app is no longer placed.
 type RetainedInbound struct {
 	Source
-	Service *Service // has only the routes of the east-west gateway; nil if the cluster has none for the service
-	Inbound *Inbound // has no ingress
+	Service *Service // contains only the east-west gateway's routes; nil if the cluster has no such gateway for the service
+	Inbound *Inbound // never has an ingress
 }
 
-// planDrainingRoute returns the services of a draining route on one of its former servers. If several draining routes have
-// the cluster, they belong to the first.
+// planDrainingRoute returns the services that a draining route keeps on a cluster that used to run them. If
+// several draining routes list the cluster, only the first one generates the services.
 func planDrainingRoute(st *state.State, route, cluster *intent.Object) (out []RetainedInbound) {
 	services := st.ServicesOfPods(route.DrainingRouteSpec().Pods)
 	if drainingRouteOn(st, services[0], cluster) != route {
@@ -74,7 +75,8 @@ func planDrainingRoute(st *state.State, route, cluster *intent.Object) (out []Re
 	return out
 }
 
-// IsRetainedOn reports whether a draining route keeps the routes and policies of a service on a cluster that its app has left.
+// IsRetainedOn reports whether a draining route keeps the service's routes and policies on a cluster where its
+// app is no longer placed.
 func IsRetainedOn(st *state.State, svc, cluster *intent.Object) bool {
 	return drainingRouteOn(st, svc, cluster) != nil
 }
@@ -93,9 +95,9 @@ func drainingRouteOn(st *state.State, svc, cluster *intent.Object) *intent.Objec
 	return nil
 }
 
-// canRetainServer reports whether a cluster that an app has left can go on serving its pods to other
-// clusters. The pods must get all policies that they have where the app runs, and the callers on the cluster
-// itself must be able to follow the app.
+// canRetainServer reports whether a cluster where an app is no longer placed can keep serving the app's pods to
+// other clusters. This requires that the pods receive all the policies that they have on the app's current
+// clusters, and that callers on the cluster itself can reach the app in its new location.
 func canRetainServer(st *state.State, pods intent.AppPods, cluster *intent.Object) bool {
 	record, services := cluster.ClusterSpec(), st.ServicesOfPods(pods)
 	gateway := record.Gateway(intent.EastWest)
@@ -110,13 +112,17 @@ func canRetainServer(st *state.State, pods intent.AppPods, cluster *intent.Objec
 			}
 		}
 		spec := svc.ServiceSpec()
-		if !spec.HasSidecar() || ServedPlane(st, svc, cluster).HasZtunnel() || namesake(st, svc, cluster) != "" ||
-			st.Host(svc) == spec.ServiceName+"."+pods.Namespace+".svc."+record.ClusterDomain {
+		if !spec.HasSidecar() || ServedPlane(st, svc, cluster).HasZtunnel() {
+			return false
+		}
+
+		kubernetesHost := spec.ServiceName + "." + pods.Namespace + ".svc." + record.ClusterDomain
+		if namesake(st, svc, cluster) != "" || st.Host(svc) == kubernetesHost {
 			return false
 		}
 		for client := range st.List(intent.KindClient, svc.Path) {
 			if _, runsHere := slices.BinarySearch(st.ClientClusters(client), cluster.Path); runsHere && slices.Contains(st.ClientNamespaces(client), gateway.Namespace) {
-				return false // the Kubernetes name can't mean two things in one namespace
+				return false // the Kubernetes name can't have two meanings in one namespace
 			}
 		}
 		hasScope = hasScope || len(st.Visibility(svc).ServersFor(cluster.Path)) > 0
@@ -124,16 +130,16 @@ func canRetainServer(st *state.State, pods intent.AppPods, cluster *intent.Objec
 	return hasScope && !lacksRawPolicy(st, st.ServerClusters(services[0]), cluster, pods.Namespace, gateway.Namespace)
 }
 
-// rawPolicyKinds has the API group of each kind of raw object that can refuse calls.
+// rawPolicyKinds maps each kind of user-supplied object that can refuse calls to its API group.
 var rawPolicyKinds = map[string]string{
 	"AuthorizationPolicy": "security.istio.io", "PeerAuthentication": "security.istio.io", "RequestAuthentication": "security.istio.io",
 	"EnvoyFilter": "networking.istio.io", "WasmPlugin": "extensions.istio.io", "TrafficExtension": "extensions.istio.io",
 	"NetworkPolicy": "networking.k8s.io",
 }
 
-// lacksRawPolicy reports whether one of some servers has a raw policy, in some namespaces or in a root
-// namespace, that another cluster lacks. Those of external generators always count: no generator is told of
-// draining routes.
+// lacksRawPolicy reports whether any of the clusters in servers has a user-supplied policy that the cluster
+// other lacks. It considers policies in the given namespaces and in root namespaces. Policies from external
+// generators always count as lacking, because generators are not informed of draining routes.
 func lacksRawPolicy(st *state.State, servers []intent.Path, other *intent.Object, namespaces ...string) bool {
 	for _, server := range st.RecordsOf(servers) {
 		if root := RootNamespace(server.ClusterSpec()); !slices.Contains(namespaces, root) {
@@ -159,7 +165,7 @@ func lacksRawPolicy(st *state.State, servers []intent.Path, other *intent.Object
 	return false
 }
 
-// DescribeDrainingRoute names the routes that a draining route keeps for the service of a service intent.
+// DescribeDrainingRoute returns descriptions of the routes that a draining route keeps for the service svc.
 func DescribeDrainingRoute(st *state.State, route, svc *intent.Object) (routes []string) {
 	r, names := route.DrainingRouteSpec(), findRetainedNames(st, svc, []*intent.Object{route})
 	for _, host := range names.hosts {

@@ -8,18 +8,18 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// An Endpoint is a place where calls to a service can go: its pods on this cluster, or the
-// gateway of another cluster on which it runs.
+// An Endpoint is a possible destination for calls to a service: either its pods on this cluster, or the gateway
+// of another cluster that runs it.
 type Endpoint struct {
 	Cluster   intent.Path
-	Addresses []string // of the gateway, or the Kubernetes name that leads to the pods
+	Addresses []string // the gateway's addresses, or the Kubernetes name that resolves to the pods
 	Locality  string   // region/zone
-	Weight    int      // of the calls, relative to the other endpoints
+	Weight    int      // share of calls, relative to the other endpoints
 
-	Pods *Pods // nil on another cluster
+	Pods *Pods // nil for a remote endpoint
 
-	Gateway *intent.Gateway // nil on this cluster
-	Port    int             // of an east-west gateway
+	Gateway *intent.Gateway // nil for the local endpoint
+	Port    int             // the east-west gateway's port
 	Network string
 }
 
@@ -37,7 +37,7 @@ func hasLocalEndpoint(endpoints []Endpoint) bool {
 	return slices.ContainsFunc(endpoints, func(e Endpoint) bool { return e.IsLocal() })
 }
 
-// hasGatewayHostName reports whether the gateway of another cluster has a host name.
+// hasGatewayHostName reports whether any remote endpoint's gateway is addressed by host name.
 func hasGatewayHostName(endpoints []Endpoint) bool {
 	return slices.ContainsFunc(endpoints, func(e Endpoint) bool {
 		return !e.IsLocal() && slices.ContainsFunc(e.Addresses, isHostName)
@@ -49,7 +49,7 @@ func isHostName(address string) bool {
 	return err != nil
 }
 
-// findEndpoints finds the clusters to which calls from this cluster can go.
+// findEndpoints sets p.Endpoints to the clusters that calls from this cluster can reach.
 func findEndpoints(p *service, out *report) {
 	leftOut := p.state.ClustersWithoutService(p.intent)
 	group := p.intent.Path.Group()
@@ -58,11 +58,11 @@ func findEndpoints(p *service, out *report) {
 		if path := server.Path; path == p.cluster.Path {
 			p.Endpoints = slices.Insert(p.Endpoints, 0, p.localEndpoint())
 		} else if _, isLeftOut := slices.BinarySearch(leftOut, path); isLeftOut {
-			out.clusterProblem(p.intent.Path, "instances on cluster %s receive no calls, because another service has the same name there: resolve that conflict", path.ClusterName())
+			out.clusterProblem(p.intent.Path, "the instances on cluster %s receive no calls, because another service has the same name there: resolve the conflict", path.ShortClusterName())
 		} else if !p.spec.HasSidecar() {
-			out.clusterProblem(p.intent.Path, "instances on cluster %s can't be reached from here: calls between clusters use mutual TLS, and with management.sidecarProxy no nothing terminates it there", path.ClusterName())
+			out.clusterProblem(p.intent.Path, "the instances on cluster %s are unreachable from this cluster: calls between clusters use mutual TLS, but management.sidecarProxy is no, so there is no sidecar to terminate it", path.ShortClusterName())
 		} else if !p.state.DataPlane(group, p.spec.App, server).HasSidecars() {
-			out.clusterProblem(p.intent.Path, "clients with sidecars can't reach its ambient instances on cluster %s, where nothing would terminate their mutual TLS: set dataPlane to sidecar for app %s", path.ClusterName(), p.spec.App)
+			out.clusterProblem(p.intent.Path, "clients with sidecars can't reach the service's ambient instances on cluster %s, because nothing there would terminate their mutual TLS: set dataPlane to sidecar for app %s", path.ShortClusterName(), p.spec.App)
 		} else if s, ok := remoteEndpoint(p, server, out); ok {
 			p.Endpoints = append(p.Endpoints, s)
 		}
@@ -75,7 +75,8 @@ func findEndpoints(p *service, out *report) {
 	}
 }
 
-// activeServers returns the records of the clusters in scope, except for other clusters that are only planned.
+// activeServers returns the records of the in-scope clusters that run the service. It skips planned clusters,
+// except for this cluster itself.
 func activeServers(p *service, out *report) []*intent.Object {
 	isPlanned := func(server *intent.Object) bool { return server.ClusterSpec().Planned && server.Path != p.cluster.Path }
 	servers := slices.DeleteFunc(slices.Clone(p.state.RecordsOf(p.servers)), isPlanned)
@@ -89,8 +90,8 @@ func (p *service) localEndpoint() Endpoint {
 	return Endpoint{Cluster: p.cluster.Path, Pods: new(p.Pods), Weight: 1, Addresses: []string{p.KubernetesHost}, Locality: localityName(p.clusterSpec)}
 }
 
-// remoteEndpoint returns another cluster, which is reached through its east-west
-// gateway. It is false when there is no address to reach it at.
+// remoteEndpoint returns the endpoint for another cluster, which is reached through its east-west gateway. It
+// returns false if the gateway has no usable address.
 func remoteEndpoint(p *service, cluster *intent.Object, out *report) (Endpoint, bool) {
 	g := remoteGateway(p, cluster, intent.EastWest, out)
 	if g == nil {
@@ -98,37 +99,39 @@ func remoteEndpoint(p *service, cluster *intent.Object, out *report) (Endpoint, 
 	}
 	path, record := cluster.Path, cluster.ClusterSpec()
 	s := Endpoint{Cluster: path, Gateway: g, Port: TLSPort(g), Network: record.Network, Weight: 1}
-	if s.Addresses = dialableAddresses(p, path, g, out); len(s.Addresses) == 0 {
+	s.Addresses = dialableAddresses(p, path, g, out)
+	if len(s.Addresses) == 0 {
 		return Endpoint{}, false
 	}
 	s.Locality = localityName(record)
 	return s, true
 }
 
-// remoteGateway returns a gateway of another cluster that has addresses, or nil.
+// remoteGateway returns the cluster's first gateway with role r that has addresses, or nil.
 func remoteGateway(p *service, cluster *intent.Object, r intent.GatewayRole, out *report) *intent.Gateway {
 	for _, g := range cluster.ClusterSpec().GatewaysOf(r) {
 		if len(g.Addresses) > 0 {
 			return g
 		}
 	}
-	out.clusterProblem(p.intent.Path, "cluster %s has no %s gateway address, so its instances can't be reached from here: add one to its gateways", cluster.Path.ClusterName(), roleNouns[r])
+	out.clusterProblem(p.intent.Path, "cluster %s has no %s gateway address, so its instances are unreachable from this cluster: add an address to its gateways", cluster.Path.ShortClusterName(), roleNouns[r])
 	return nil
 }
 
 // roleNouns names the gateway roles in messages.
 var roleNouns = map[intent.GatewayRole]string{intent.EastWest: "east-west", intent.Ingress: "ingress", intent.Egress: "egress"}
 
-// applyWeights gives each endpoint its share from the intent, and drops endpoints without one.
+// applyWeights sets each endpoint's weight from the intent, and drops endpoints that have no weight.
 func applyWeights(p *service, servers []Endpoint, weights map[string]int, out *report) []Endpoint {
 	var shared []Endpoint
 	for _, s := range servers {
-		if s.Weight = weights[s.Cluster.ClusterName()]; s.Weight > 0 {
+		s.Weight = weights[s.Cluster.ClusterName()]
+		if s.Weight > 0 {
 			shared = append(shared, s)
 		}
 	}
 	if len(shared) == 0 && len(servers) > 0 {
-		out.problem(p.intent.Path, "trafficPolicy.locality.weights gives no share to any cluster that can be reached: all get the same")
+		out.problem(p.intent.Path, "trafficPolicy.locality.weights assigns no weight to any reachable cluster, so all reachable clusters receive an equal share")
 		for i := range servers {
 			servers[i].Weight = 1
 		}
@@ -137,16 +140,16 @@ func applyWeights(p *service, servers []Endpoint, weights map[string]int, out *r
 	return shared
 }
 
-// findIngressGateways finds how callers on this cluster reach a service without a mesh.
-// Where the service runs, they call it directly. On other clusters, they call the
-// ingress gateways of the clusters where it runs, on the service's own ports. We
-// don't generate the route from there to the service, so a problem asks the
-// operator to add it.
+// findIngressGateways determines how callers on this cluster reach a service that is not in a mesh. On clusters
+// that run the service, they call it directly. On other clusters, they call the ingress gateways of the
+// clusters that run it, on the service's own ports. Meshwright does not generate the route from those gateways
+// to the service, so it reports a problem that asks the operator to add that route.
 func findIngressGateways(p *service, out *report) {
 	if p.IsLocal || len(p.Callers) == 0 {
 		return
 	}
-	if findNameConflict(p, out); p.NameConflict != "" {
+	findNameConflict(p, out)
+	if p.NameConflict != "" {
 		return
 	}
 	for _, server := range activeServers(p, out) {
@@ -160,7 +163,7 @@ func findIngressGateways(p *service, out *report) {
 			addr, err := netip.ParseAddr(a)
 			refused := err == nil && (addr.IsLoopback() || addr.IsLinkLocalUnicast())
 			if refused {
-				out.clusterProblem(p.intent.Path, "address %s of cluster %s's ingress gateway is left out: Kubernetes takes no loopback or link-local address into an EndpointSlice", a, path.ClusterName())
+				out.clusterProblem(p.intent.Path, "address %s of cluster %s's ingress gateway is omitted, because Kubernetes does not allow loopback or link-local addresses in an EndpointSlice", a, path.ShortClusterName())
 			}
 			return refused
 		})
@@ -170,15 +173,15 @@ func findIngressGateways(p *service, out *report) {
 	}
 	keepOneAddressKind(p, out)
 	for _, s := range p.Endpoints {
-		out.clusterProblem(p.intent.Path, "without a mesh, the route into cluster %s is not generated: forward the traffic that arrives there at %s on %s to service %s/%s", s.Cluster.ClusterName(), strings.Join(s.Addresses, " and "), describePorts(p.Ports), p.Namespace, p.spec.ServiceName)
+		out.clusterProblem(p.intent.Path, "the service is not in a mesh, so the route into cluster %s is not generated: forward the traffic that arrives there at %s on %s to service %s/%s", s.Cluster.ShortClusterName(), strings.Join(s.Addresses, " and "), describePorts(p.Ports), p.Namespace, p.spec.ServiceName)
 	}
 	if len(p.Endpoints) > 0 && p.spec.Headless {
-		out.problem(p.intent.Path, "clients can't call a particular instance on another cluster: the service's name leads to any of them")
+		out.problem(p.intent.Path, "clients can't call a specific instance on another cluster, because the service's name may resolve to any instance")
 	}
 }
 
-// keepOneAddressKind drops the endpoints that don't fit into one Kubernetes Service, which can
-// have either IP addresses or one host name.
+// keepOneAddressKind drops the endpoints that can't be combined in one Kubernetes Service, which can have
+// either IP addresses or a single host name.
 func keepOneAddressKind(p *service, out *report) {
 	keep := max(0, slices.IndexFunc(p.Endpoints, func(s Endpoint) bool { return !s.HasHostName() }))
 	var kept []Endpoint
@@ -187,7 +190,7 @@ func keepOneAddressKind(p *service, out *report) {
 			kept = append(kept, s)
 			continue
 		}
-		out.clusterProblem(p.intent.Path, "cluster %s is left out: one Kubernetes Service can't stand for the host name of its ingress gateway and the addresses of others too: give that gateway IP addresses", s.Cluster.ClusterName())
+		out.clusterProblem(p.intent.Path, "cluster %s is omitted, because its ingress gateway has a host name, which one Kubernetes Service can't combine with other gateways' addresses: specify IP addresses for that gateway", s.Cluster.ShortClusterName())
 	}
 	p.Endpoints = kept
 }

@@ -8,57 +8,60 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
-// An Entry is the meaning of the global name in one namespace, and becomes ServiceEntries.
-// The DestinationRule and the VirtualService for the global name follow from it.
+// An Entry defines what the global name resolves to in one namespace. It is rendered as ServiceEntries, and the
+// global name's DestinationRule and VirtualService are derived from it.
 //
-// The Kubernetes Service chooses the pods, so an entry normally contains none. See docs/design/routing.md.
+// The Kubernetes Service selects the pods, so an entry normally does not list them. See docs/design/routing.md.
 //
-// - If the service runs only on other clusters, the endpoints are their east-west gateways.
-// - If calls stay on this cluster, routes lead to the Kubernetes name. Calls that no route matches go to the ClusterIP.
-// - If both apply, the endpoints are the gateways, and [Entry.Aggregates] put the Kubernetes name before them.
+//   - If the service runs only on other clusters, the endpoints are their east-west gateways.
+//   - If calls stay on this cluster, routes send them to the Kubernetes name. Calls that match no route go to
+//     the ClusterIP.
+//   - If calls can go to both, the endpoints are the gateways, and [Entry.Aggregates] give the Kubernetes name
+//     priority over them.
 type Entry struct {
-	Host         string      // the global name, except for gateways, members and instances
-	Namespace    string      // of the ServiceEntries
-	VisibleTo    string      // the namespace that sees them, in which the other objects for the host are
-	SelectsPods  bool        // its only endpoint is the pods with the app's labels, and not the ClusterIP
-	IsForGateway bool        // it is for the east-west gateway
-	IsForIngress bool        // it is for ingress gateways, see [findIngressEntries]
-	IsMember     bool        // it is the local member of aggregates, see [planMemberEntries]
+	Host         string      // the global name, except in entries for gateways, aggregate members and instances
+	Namespace    string      // the namespace of the ServiceEntries
+	VisibleTo    string      // the namespace that they are exported to, which contains the host's other objects
+	SelectsPods  bool        // the endpoints are the pods with the app's labels, instead of the ClusterIP
+	IsForGateway bool        // the entry is for the east-west gateway
+	IsForIngress bool        // the entry is for ingress gateways; see [findIngressEntries]
+	IsMember     bool        // the entry is the local member of aggregates; see [planMemberEntries]
 	Instance     intent.Path // the cluster, if the entry belongs to an [Instance]
 	Endpoints    []Endpoint
-	Clients      []intent.Path // that need it
+	Clients      []intent.Path // the clients that need the entry
 
 	TLSMode       string // as in [intent.Management]
 	LoadBalancing *routing.LoadBalancing
-	Keepalive     *Keepalive // it may be nil
+	Keepalive     *Keepalive // may be nil
 	Subsets       []Subset
 	Aggregates    []Aggregate
-	Routes        *RouteTable // for the global name and the alias; it may be nil
+	Routes        *RouteTable // routes for the global name and the alias; may be nil
 }
 
 // An Aggregate makes a subset of an entry's host fail over between other destinations.
 // See https://www.envoyproxy.io/docs/envoy/latest/intro/arch_overview/upstream/aggregate_cluster.
 type Aggregate struct {
 	Subset  string        // "" for the whole host
-	Members []Destination // in the order of their use, without ports and weights
+	Members []Destination // in failover order, without ports and weights
 }
 
-// newEntry returns an entry for the global name with some endpoints.
+// newEntry returns an entry for the global name with the given endpoints.
 func newEntry(p *service, namespace string, endpoints []Endpoint) Entry {
 	e := Entry{Host: p.Host, Namespace: namespace, VisibleTo: namespace, Endpoints: endpoints}
-	if len(endpoints) == 1 && endpoints[0].IsLocal() { // nothing is ordered, and clusters in other zones can share the entry
+	if len(endpoints) == 1 && endpoints[0].IsLocal() { // one endpoint needs no locality, and omitting it lets clusters in other zones share the entry
 		e.Endpoints = slices.Clone(endpoints)
 		e.Endpoints[0].Locality = ""
 	}
-	// Sidecars have no list of endpoints for the Kubernetes name of such a service.
-	if !e.CrossesClusters() && (p.IsHeadless || p.usesCalledAddress() && selectsVersions(p)) {
+	// For these services, sidecars have no endpoint list for the Kubernetes name.
+	lacksEndpointList := p.IsHeadless || p.usesCalledAddress() && selectsVersions(p)
+	if !e.CrossesClusters() && lacksEndpointList {
 		e.SelectsPods, e.Namespace = true, p.Namespace
 	}
 	return e
 }
 
-// findEntries lists the entries for the global name on this cluster, in the order of the
-// namespaces that see them.
+// findEntries returns the entries for the global name on this cluster, sorted by the namespace that they are
+// visible to.
 func findEntries(p *service) []Entry {
 	if p.IsLocal && p.HasKubernetesHost() {
 		return nil // the global name is the Kubernetes name, which needs no entry
@@ -68,7 +71,8 @@ func findEntries(p *service) []Entry {
 	}
 	var out []Entry
 	for _, c := range p.Callers {
-		// The gateway must not send calls on to other clusters, and a namespace sees only one entry for a host.
+		// The gateway must not forward calls to other clusters, and a namespace can see only one entry per
+		// host.
 		isGatewayHost := p.EastWestGateway != nil && c.Namespace == p.EastWestGateway.Namespace && p.Host == p.GatewayHost
 		if len(p.Endpoints) > 0 && !isGatewayHost {
 			e := newEntry(p, c.Namespace, p.Endpoints)
@@ -79,8 +83,9 @@ func findEntries(p *service) []Entry {
 	return out
 }
 
-// planGatewayEntries returns the entries that lead from the gateway host to the Kubernetes Service, on a cluster with
-// a domain of its own and after the Service was renamed. A ClusterIP can't tell versions apart, so labels do.
+// planGatewayEntries returns the entries that map a gateway host to the Kubernetes Service. They are needed if
+// the cluster has a custom domain or the Service has been renamed. A ClusterIP can't distinguish versions, so
+// an entry selects the pods by label if routes select versions.
 func planGatewayEntries(p *service) (out []Entry) {
 	for _, host := range gatewayHosts(p) {
 		if host == p.KubernetesHost {
@@ -96,9 +101,9 @@ func planGatewayEntries(p *service) (out []Entry) {
 	return out
 }
 
-// planMemberEntries returns the entries that replace the Kubernetes name in aggregates, if sidecars have no endpoints
-// for that name. A subset of the global name would not do: when a subset of a DNS entry loses its last endpoint,
-// istiod doesn't tell the proxies.
+// planMemberEntries returns the entries that replace the Kubernetes name in aggregates when sidecars have no
+// endpoints for that name. A subset of the global name would not work, because istiod doesn't notify proxies
+// when a subset of a DNS entry loses its last endpoint.
 func planMemberEntries(p *service) (out []Entry) {
 	for _, parent := range slices.Concat(p.Entries, p.IngressEntries) {
 		isPlanned := slices.ContainsFunc(out, func(e Entry) bool { return e.VisibleTo == parent.VisibleTo })
@@ -117,7 +122,7 @@ func planMemberEntries(p *service) (out []Entry) {
 	return out
 }
 
-// memberHost returns the host of a service's [planMemberEntries].
+// memberHost returns the host of the entries that [planMemberEntries] returns for a service.
 func memberHost(name, namespace string) string {
 	return name + "." + namespace + "." + naming.PodsDomain
 }
@@ -130,9 +135,8 @@ func gatewayHosts(p *service) []string {
 	return append([]string{p.GatewayHost}, p.retained.hosts...)
 }
 
-// findIngressEntries lists the entries by which the ingress gateways of this cluster reach other
-// clusters, too. They have a host of their own, so that the routes of clients
-// in the same namespace don't apply to them.
+// findIngressEntries returns the entries that let this cluster's ingress gateways also reach other clusters.
+// They use a separate host, so that the routes for clients in the same namespace don't apply to them.
 func findIngressEntries(p *service) []Entry {
 	if !p.ingressReachesOtherClusters() {
 		return nil
@@ -146,7 +150,7 @@ func findIngressEntries(p *service) []Entry {
 	return out
 }
 
-// ingressHost returns the host of the entries for ingress gateways. No name server knows it.
+// ingressHost returns the host of the entries for ingress gateways. It does not resolve in DNS.
 func (p *service) ingressHost() string {
 	return p.Name + "." + p.Namespace + "." + naming.IngressDomain
 }
@@ -157,19 +161,24 @@ func (p *service) ingressReachesOtherClusters() bool {
 	return p.IsLocal && hasRemoteEndpoint(p.Endpoints) && p.hasSpanningIngress()
 }
 
-// hasSpanningIngress reports whether the ingress gateways of the service's clusters call it like a
-// client with a sidecar, and so on any in scope. Each cluster must expose the service itself: only then
-// do its pods have the policies that admit gateways, and that check the tokens and addresses of their callers.
+// hasSpanningIngress reports whether the ingress gateways on the service's clusters call the service like a
+// client with a sidecar, and can therefore reach it on any cluster in scope. This requires every cluster to
+// expose the service itself, because only then do its pods have the policies that allow gateways and check
+// their callers' tokens and addresses.
 func (p *service) hasSpanningIngress() bool {
 	if p.merged != nil && !p.merged.hasSpanningIngress() {
-		return false // the entries that the routes would need depend on all intents of the service
+		return false // the routes would need entries that depend on all intents for the service
 	}
 	hasPeers := len(p.servers) > 1
 	if p.isFormer {
 		hasPeers = len(p.servers) > 0 && p.visibility.Scope() != intent.ScopeDefault
 	}
-	if !hasPeers || !p.spec.HasSidecar() || p.needsSimpleTLS() ||
-		!slices.ContainsFunc(p.intents, func(in *intent.Object) bool { return p.state.ExternalHost(in) != "" }) {
+	if !hasPeers || !p.spec.HasSidecar() || p.needsSimpleTLS() {
+		return false
+	}
+
+	isExposed := slices.ContainsFunc(p.intents, func(in *intent.Object) bool { return p.state.ExternalHost(in) != "" })
+	if !isExposed {
 		return false
 	}
 	needsSecret := slices.ContainsFunc(p.intents, func(in *intent.Object) bool {
@@ -179,18 +188,19 @@ func (p *service) hasSpanningIngress() bool {
 	return !slices.ContainsFunc(p.servers, func(path intent.Path) bool {
 		cluster := p.state.Get(path)
 		spec := cluster.ClusterSpec()
-		return spec.Gateway(intent.Ingress) == nil || needsSecret && spec.Delivery == intent.DeliverXDS ||
-			p.Namespace == RootNamespace(spec) || ServedPlane(p.state, p.intent, cluster).HasZtunnel()
+		canExpose := spec.Gateway(intent.Ingress) != nil && (!needsSecret || spec.Delivery != intent.DeliverXDS)
+		return !canExpose || p.Namespace == RootNamespace(spec) || ServedPlane(p.state, p.intent, cluster).HasZtunnel()
 	})
 }
 
 // needsSimpleTLS reports whether proxies originate TLS that the app terminates.
 func (p *service) needsSimpleTLS() bool { return p.TLSMode == intent.TLSSimple && !p.HasOnlyTLSPorts() }
 
-// planEntry adds the traffic policy, the subsets and the routes to an entry. Calls between
-// clusters always use mutual TLS: east-west gateways accept nothing else.
+// planEntry adds the traffic policy, subsets and routes to e. Calls between clusters always use mutual TLS,
+// because east-west gateways accept nothing else.
 func planEntry(p *service, e *Entry, out *report) {
-	if e.TLSMode = p.TLSMode; e.CrossesClusters() {
+	e.TLSMode = p.TLSMode
+	if e.CrossesClusters() {
 		if p.needsSimpleTLS() {
 			out.problem(p.intent.Path, "management.tlsType SIMPLE applies only inside a cluster: calls between clusters use mutual TLS")
 		}
@@ -207,7 +217,7 @@ func entryLoadBalancing(p *service, e *Entry, out *report) *routing.LoadBalancin
 	switch lb := p.LoadBalancing; {
 	case lb == nil:
 	case lb.Type == "PASSTHROUGH":
-		out.problem(p.intent.Path, "trafficPolicy.loadBalancing PASSTHROUGH is not possible for %s, whose address is virtual: the default is used", p.Host)
+		out.problem(p.intent.Path, "trafficPolicy.loadBalancing PASSTHROUGH is not supported for %s, which has a virtual address: the default is used instead", p.Host)
 		return nil
 	case lb.Type == "RANDOM" && p.Locality.Mode == "weighted" && slices.Max(e.AddressWeights()) > 0:
 		out.problem(p.intent.Path, "trafficPolicy.loadBalancing RANDOM ignores weights, so calls don't follow trafficPolicy.locality.weights: use ROUND_ROBIN or LEAST_REQUEST")
@@ -215,28 +225,28 @@ func entryLoadBalancing(p *service, e *Entry, out *report) *routing.LoadBalancin
 	return p.LoadBalancing
 }
 
-// CrossesClusters reports whether calls by the entry can go to another cluster.
+// CrossesClusters reports whether calls to the entry's host can go to another cluster.
 func (e *Entry) CrossesClusters() bool { return hasRemoteEndpoint(e.Endpoints) }
 
-// CanFailOver reports whether calls by the entry have another cluster to go to when one fails.
+// CanFailOver reports whether calls to the entry's host can fail over to another cluster.
 func (e *Entry) CanFailOver() bool { return len(e.Endpoints) > 1 }
 
-// HasPodsAndGateways reports whether calls by the entry go to this cluster and to other clusters.
+// HasPodsAndGateways reports whether the entry has endpoints both on this cluster and on other clusters.
 func (e *Entry) HasPodsAndGateways() bool { return hasLocalEndpoint(e.Endpoints) && e.CanFailOver() }
 
-// NeedsDNS reports whether proxies must resolve the endpoints. An aggregate needs this too, even for IP addresses,
-// because a patch can't remove the EDS settings of a cluster.
+// NeedsDNS reports whether the entry needs DNS resolution. An aggregate needs it even for IP addresses, because
+// a patch can't remove an Envoy cluster's EDS settings.
 func (e *Entry) NeedsDNS() bool {
 	return hasLocalEndpoint(e.Endpoints) && !e.SelectsPods || hasGatewayHostName(e.Endpoints)
 }
 
-// AddressWeights returns the weight of each address of each endpoint, so that an endpoint
-// gets its share however many addresses it has. If all weights are equal, they are 0.
+// AddressWeights returns, for each endpoint, the weight of each of its addresses, so that an endpoint receives
+// its share regardless of how many addresses it has. If all weights are equal, they are all 0.
 //
-// The weights are in the endpoints and not in localityLbSetting.distribute, because
-// that distinguishes clusters only by region and zone.
+// The weights are set on the endpoints because localityLbSetting.distribute can distinguish clusters only by
+// region and zone.
 func (e *Entry) AddressWeights() []uint32 {
-	const most = 1000 // limits the common multiple; shares are rounded beyond it
+	const most = 1000 // limits the common multiple; beyond it, shares are rounded
 	multiple := 1
 	for _, s := range e.Endpoints {
 		multiple = min(most, lcm(multiple, len(s.Addresses)))

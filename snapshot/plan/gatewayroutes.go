@@ -8,9 +8,10 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// GatewayRoutes names all that callers on other clusters may ask the east-west gateways of a cluster for, to
-// reach the service of a service intent. It includes retained routes. A gateway takes every combination of a name, a
-// port and a subset, so a caller can rely on it as long as the list loses no element.
+// GatewayRoutes lists the names, ports and subsets that callers on other clusters may request from cluster's
+// east-west gateways to reach svc, including those kept by draining routes. A gateway accepts every combination
+// of a name, a port and a subset, so existing callers keep working as long as no element is removed from the
+// list.
 func GatewayRoutes(st *state.State, svc, cluster *intent.Object) (routes []string) {
 	var p *service
 	if _, isServer := slices.BinarySearch(st.ServerClusters(svc), cluster.Path); isServer {
@@ -38,8 +39,8 @@ func GatewayRoutes(st *state.State, svc, cluster *intent.Object) (routes []strin
 	return routes
 }
 
-// GatewayRoutesNeeded returns the elements of [GatewayRoutes] that a share of the calls to a port needs on another
-// cluster, and the gateway that the calls go to.
+// GatewayRoutesNeeded returns the elements of [GatewayRoutes] that the cluster server must provide for a share
+// of the calls to port, and the gateway that those calls go to.
 func (r *CallerRoutes) GatewayRoutesNeeded(server intent.Path, share *CallShare, port int) (routes []string, gateway *intent.Gateway) {
 	i := slices.IndexFunc(r.plan.Endpoints, func(e Endpoint) bool { return e.Cluster == server })
 	if i < 0 {
@@ -53,12 +54,12 @@ func (r *CallerRoutes) GatewayRoutesNeeded(server intent.Path, share *CallShare,
 	return routes, e.Gateway
 }
 
-// ServerName returns the SNI by which Istio's proxies name a port and a subset of a host.
+// ServerName returns the SNI that Istio's proxies send for a host, port and subset.
 func ServerName(host string, port int, subset string) string {
 	return fmt.Sprintf("outbound_.%d_.%s_.%s", port, subset, host)
 }
 
-// ServerName returns the SNI with which a share of the calls to a port arrives on another cluster.
+// ServerName returns the SNI that another cluster sees for a share of the calls to port.
 func (r *CallerRoutes) ServerName(share *CallShare, port int) string {
 	return ServerName(r.plan.GatewayHost, port, selectorOf(r.plan, share.Subset).on(intent.OtherClusters).name())
 }

@@ -8,14 +8,14 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
-// A Group has the objects that a group's namespace needs once. Several groups may have the same
-// namespace, and each object belongs to one of them: the Namespace to the first group with an app
-// on the cluster, the Sidecar to the first group that asks for it. When that group is deleted,
-// the object passes to the next one.
+// A Group describes the objects that are generated once for a group's namespace. Several groups may share a
+// namespace, and each object belongs to one of them: the Namespace to the first group with an app on the
+// cluster, and the Sidecar to the first group that requests one. If that group is deleted, ownership passes to
+// the next group.
 type Group struct {
 	Namespace     string
 	OwnsNamespace bool
-	SidecarScope  *SidecarScope // or nil
+	SidecarScope  *SidecarScope // may be nil
 	Waypoint      string        // the name of the group's waypoint, if it needs one
 }
 
@@ -32,7 +32,7 @@ func planGroup(st *state.State, group, cluster *intent.Object, out *report) *Gro
 			g.Waypoint = name
 		}
 	}
-	if err := ValidateAmbient(st, group, cluster); err != nil { // the cluster's record has changed
+	if err := ValidateAmbient(st, group, cluster); err != nil { // possible if the cluster record changed after the group was written
 		out.problem(group.Path, "%s", err)
 	}
 	return g

@@ -16,14 +16,15 @@ type Identity struct {
 	ServiceAccount string // or AnyAccount
 }
 
-// OwnTrustDomain stands for the trust domain of the plan's cluster, so that clusters which differ only
-// in theirs get the same policies. istiod fills it in for Envoy, but not for ztunnel.
+// OwnTrustDomain is a placeholder for the trust domain of the plan's cluster, so that clusters that differ only
+// in their trust domain receive the same policies. istiod substitutes the actual domain for Envoy, but not for
+// ztunnel.
 const OwnTrustDomain = "."
 
-// PatternTrustDomain stands for the trust domains that match [Callers.Patterns].
+// PatternTrustDomain is a placeholder for the trust domains that match [Callers.Patterns].
 const PatternTrustDomain = "*"
 
-// AnyAccount stands for every service account of a namespace.
+// AnyAccount matches every service account in a namespace.
 const AnyAccount = "*"
 
 // String returns the identity without the scheme spiffe://.
@@ -42,7 +43,7 @@ func identities(domains, namespaces []string, account string) []Identity {
 	return out
 }
 
-// trustDomains lists the trust domains of clusters, each once, in order.
+// trustDomains returns the clusters' trust domains, sorted and without duplicates.
 func trustDomains(st *state.State, clusters []intent.Path) []string {
 	var out []string
 	for _, c := range clusters {
@@ -51,7 +52,7 @@ func trustDomains(st *state.State, clusters []intent.Path) []string {
 	return sorted.Unique(out)
 }
 
-// ownTrustDomain returns the name of this cluster's trust domain in the policies of the service's pods.
+// ownTrustDomain returns the name that the policies for the service's pods use for this cluster's trust domain.
 func (p *service) ownTrustDomain() string {
 	hasZtunnel := slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return ServedPlane(p.state, o, p.cluster).HasZtunnel() })
 	if hasZtunnel || p.clusterSpec.TrustDomain == intent.IstioTrustDomain {
@@ -60,8 +61,9 @@ func (p *service) ownTrustDomain() string {
 	return OwnTrustDomain
 }
 
-// allowsPatterns reports whether patterns may replace the trust domains of a client. Without a service
-// account its principals end with a wildcard, and Istio allows only one.
+// allowsPatterns reports whether a client's trust domains may be replaced by patterns. If the client has no
+// service account, its principals already end with a wildcard, and Istio allows only one wildcard per
+// principal.
 func allowsPatterns(st *state.State, c *Client) bool {
 	spec := st.Get(c.Path.Service()).ServiceSpec()
 	return c.ServiceAccount != "" && spec.HasSidecar() && !spec.ExactPrincipals
@@ -72,12 +74,12 @@ func ClientDomains(st *state.State, client *intent.Object) state.DomainSummary {
 	return st.Visibility(st.Get(client.Path.Service())).SummarizeDomains(client, allowsPatterns(st, new(NewClient(st, client))))
 }
 
-// DomainsAt returns the trust domains in the client's policies on a cluster.
+// DomainsAt returns the trust domains in the client's policies on the cluster server.
 func (c *Client) DomainsAt(st *state.State, server intent.Path) state.CallerDomains {
 	return st.Visibility(st.Get(c.Path.Service())).CallerDomains(st.Get(c.Path), server, allowsPatterns(st, c))
 }
 
-// clientIdentities returns the identities of a client on those of its clusters that may call this one.
+// clientIdentities returns the client's identities on those of its clusters that may call this cluster.
 func clientIdentities(p *service, c *Client) Callers {
 	domains := c.DomainsAt(p.state, p.cluster.Path)
 	admitted := slices.Clone(domains.Listed)
@@ -91,9 +93,9 @@ func clientIdentities(p *service, c *Client) Callers {
 	return Callers{Identities: identities(sorted.Unique(admitted), c.Namespaces, account), Patterns: domains.Patterns}
 }
 
-// needsServerIdentities reports whether the entries must name the identities of the service's pods. They
-// can't use [OwnTrustDomain], because istiod replaces nothing in subjectAltNames. But it adds those of the
-// pods that it knows, so calls that stay on this cluster need no name.
+// needsServerIdentities reports whether the entries must list the identities of the service's pods. They can't
+// use [OwnTrustDomain], because istiod does not substitute it in subjectAltNames. However, istiod adds the
+// identities of the pods that it discovers, so calls within this cluster need no explicit identities.
 func (p *service) needsServerIdentities() bool {
 	return !p.IsLocal || hasRemoteEndpoint(p.Endpoints) || p.ownTrustDomain() != OwnTrustDomain
 }

@@ -1,14 +1,14 @@
 package plan
 
-// An Inbound has the policies and exposures of one service intent on a cluster where its service runs.
-// Each of the service intents that describe a service has its own.
+// An Inbound holds the policies and exposures of one service intent on a cluster that runs the service. If
+// several intents describe the same service, each has its own Inbound.
 type Inbound struct {
 	Pods          Pods
-	MutualTLS     *MutualTLS  // nil if the service leaves it to the policies of others
-	Access        Access      // that the pods enforce
+	MutualTLS     *MutualTLS  // nil if the service leaves mutual TLS to other policies
+	Access        Access      // the access rules that the pods enforce
 	HasZtunnel    bool        // ztunnel may enforce Access
 	PathFilter    *PathFilter // nil if no rule depends on paths
-	AuditedApp    string      // if set, the sidecars log the calls that dry-run policies would refuse, under this name
+	AuditedApp    string      // if set, sidecars log the calls that dry-run policies would refuse, under this app name
 	Ingress       *Ingress
 	NetworkPolicy *NetworkPolicy
 }
@@ -19,7 +19,7 @@ func planInbound(p *service, parts Parts, out *report) *Inbound {
 		return nil
 	}
 	in := &Inbound{Pods: p.Pods}
-	if parts.Has(RoutingPart) && p.IsInMesh && !p.isFormer { // only the ingress gateways of other clusters call a former server
+	if parts.Has(RoutingPart) && p.IsInMesh && !p.isFormer { // a cluster that no longer runs the service has no ingress, and is called only by other clusters' gateways
 		in.Ingress = planIngress(p, out)
 	}
 	if parts.Has(AccessPart) {
@@ -50,7 +50,8 @@ func planPodPolicies(p *service, in *Inbound, out *report) {
 		in.Access = accessBehindWaypoint(p, in.Access, out)
 	}
 	isAmbientByDefault := p.clusterSpec.DataPlane.HasZtunnel() || p.state.Get(p.intent.Path.Group()).GroupSpec().DataPlane.HasZtunnel()
-	if in.HasZtunnel = p.Ambient.IsServed(); !in.HasZtunnel && isAmbientByDefault {
+	in.HasZtunnel = p.Ambient.IsServed()
+	if !in.HasZtunnel && isAmbientByDefault {
 		closeToZtunnel(in.Access)
 	}
 	in.Access.Policies = append(in.Access.Policies, openPortPolicies(p, open)...)

@@ -9,45 +9,45 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// Ingress describes how clients outside the mesh reach a service, through every ingress gateway
-// of a cluster on which it runs.
+// Ingress describes how clients outside the mesh reach a service through the ingress gateways of a cluster that
+// runs it.
 type Ingress struct {
-	Source           // its others are later service intents of the same service that ask for some of the listeners, too
-	Host      string // the host name that they call
+	Source           // Others lists later intents for the same service that also request some of the listeners
+	Host      string // the host name that clients call
 	Gateways  []*intent.Gateway
 	Listeners []Listener
 
-	VirtualHost *VirtualHost // of the listener for HTTP, or nil
+	VirtualHost *VirtualHost // for the HTTP listener, or nil
 
-	Certificates *intent.Certificates // to deliver as a Secret, or nil
+	Certificates *intent.Certificates // certificates to deliver as a Secret, or nil
 	Credential   string               // the name of the Secret with the gateways' certificate, or ""
-	IsMutual     bool                 // clients must have a certificate, too
+	IsMutual     bool                 // clients must also present a certificate
 
-	ServiceName, Namespace, KubernetesHost string // of the service
+	ServiceName, Namespace, KubernetesHost string // these identify the service
 	RoutingRules                           []intent.Path
 
-	// AllowsGatewayAPI says that the group asks for the Kubernetes Gateway API, that the cluster
-	// takes bundles, which alone deliver its objects, and that the API can express the listeners.
-	// It has no field for client certificates that works in all releases, no server for several
-	// hosts, and no route that refuses.
+	// AllowsGatewayAPI is true if the group requests the Kubernetes Gateway API, the cluster accepts bundles
+	// (the only way to deliver the API's objects), and the API can express the listeners. The API has no field
+	// for client certificates that works in all releases, no server for several hosts, and no route that
+	// refuses requests.
 	AllowsGatewayAPI bool
-	// Neighbors are the ingresses with the other paths of the host, if this one allows the Gateway
-	// API. They share a Gateway, so either all of them use the API or none does.
+	// Neighbors lists the ingresses that serve the host's other paths. It is set only if this ingress allows
+	// the Gateway API. They all share a Gateway, so either all of them use the API or none does.
 	Neighbors []*Ingress
 
-	DNSRecords []DNSRecord // for the cluster's external-dns to publish
+	DNSRecords []DNSRecord // records for the cluster's external-dns to publish
 	SharesZone bool        // other clusters publish the same name in the same zone
 }
 
-// A Listener is an exposed port, with its routes to the service on the same cluster. They use
-// its Kubernetes name. Routing rules apply, except for those that are limited to declared clients.
+// A Listener is an exposed port, with its routes to the service on the same cluster. The routes use the
+// service's Kubernetes name. All routing rules apply, except those that are limited to declared clients.
 type Listener struct {
 	intent.Exposure
-	HTTP         []HTTPRoute   // on an HTTP port
-	Destinations []Destination // on any other port
+	HTTP         []HTTPRoute   // for an HTTP port
+	Destinations []Destination // for a non-HTTP port
 
-	IsClosed  bool           // on an HTTP port: gateways refuse all requests, because the pods can't judge them
-	Addresses *AddressFilter // on any other port: nil if gateways accept every address
+	IsClosed  bool           // for an HTTP port: gateways refuse all requests, because the pods can't check them
+	Addresses *AddressFilter // for a non-HTTP port; nil if gateways accept every address
 }
 
 // planIngress returns nil if clients outside the mesh can't reach the service on this cluster.
@@ -77,7 +77,7 @@ func planIngressRoutes(p *service, out *report) *Ingress {
 	if x == nil {
 		return nil
 	}
-	if ingressUsesWaypoint(p) { // it would apply the rules a second time
+	if ingressUsesWaypoint(p) { // the waypoint applies the routing rules, so the gateway must not apply them too
 		plain := *p
 		plain.rules, p = nil, &plain
 	}
@@ -93,8 +93,11 @@ func planIngressRoutes(p *service, out *report) *Ingress {
 	}
 	group := p.state.Get(p.intent.Path.Group()).GroupSpec()
 	isPrefixEnforced := p.spec.PathPrefix() == "" || p.canFilterPaths() || p.clusterSpec.PathNormalization() == intent.DecodeAndMergeSlashes
-	x.AllowsGatewayAPI = group.GatewayAPI && isPrefixEnforced && p.clusterSpec.Delivery != intent.DeliverXDS && !x.IsMutual &&
-		(x.VirtualHost == nil || !x.VirtualHost.Server.HasSeveralHosts) && !slices.ContainsFunc(x.Listeners, func(l Listener) bool { return l.IsClosed })
+	hasSeveralHosts := x.VirtualHost != nil && x.VirtualHost.Server.HasSeveralHosts
+	hasClosedListener := slices.ContainsFunc(x.Listeners, func(l Listener) bool { return l.IsClosed })
+	isExpressible := !x.IsMutual && !hasSeveralHosts && !hasClosedListener
+	isUsable := group.GatewayAPI && p.clusterSpec.Delivery != intent.DeliverXDS
+	x.AllowsGatewayAPI = isUsable && isPrefixEnforced && isExpressible
 	return x
 }
 
@@ -107,15 +110,15 @@ func newIngress(p *service, out *report) *Ingress {
 	}
 	x := &Ingress{Source: sourceOf(p.intent), Host: host, Gateways: p.clusterSpec.GatewaysOf(intent.Ingress)}
 	if len(x.Gateways) == 0 {
-		out.problem(p.intent.Path, "this cluster has no ingress gateway, so clients outside the mesh can't reach it here: add one to the cluster's gateways")
+		out.problem(p.intent.Path, "this cluster has no ingress gateway, so clients outside the mesh can't reach the service here: add an ingress gateway to the cluster record")
 		return nil
 	}
 	exposures, left := p.spec.Exposures()
 	for _, port := range left {
 		if port.Protocol == "UDP" {
-			out.problem(p.intent.Path, "port %d is UDP, which ingress gateways don't support: clients outside the mesh can't reach it", port.Port)
+			out.problem(p.intent.Path, "clients outside the mesh can't reach port %d, because ingress gateways don't support UDP", port.Port)
 		} else {
-			out.problem(p.intent.Path, "clients outside the mesh can't reach port %d: %s leads only to the first HTTP or TLS port of the service", port.Port, host)
+			out.problem(p.intent.Path, "clients outside the mesh can't reach port %d, because %s routes only to the service's first HTTP or TLS port", port.Port, host)
 		}
 	}
 	exposures = leaveToOthers(p, x, exposures)
@@ -133,9 +136,9 @@ func newIngress(p *service, out *report) *Ingress {
 	return x
 }
 
-// leaveToOthers returns the exposures without those that an earlier service intent of the same
-// service has, too: each is generated once. It notes the later service intents that have some of
-// the remaining ones.
+// leaveToOthers removes the exposures that an earlier intent for the same service also has, so that each
+// exposure is generated only once. It adds to x.Others the later intents that share any of the remaining
+// exposures.
 func leaveToOthers(p *service, x *Ingress, exposures []intent.Exposure) []intent.Exposure {
 	for _, other := range p.state.IntentsOfService(p.intent) {
 		if p.state.IsLeftOut(other, state.ExposurePart, p.cluster.Path) {
@@ -151,8 +154,7 @@ func leaveToOthers(p *service, x *Ingress, exposures []intent.Exposure) []intent
 	return exposures
 }
 
-// chooseCertificates chooses the certificate of the gateways. It returns the exposures
-// that are possible with it.
+// chooseCertificates selects the gateways' certificate, and returns the exposures that can be served with it.
 func chooseCertificates(p *service, x *Ingress, exposures []intent.Exposure, out *report) []intent.Exposure {
 	certs := p.spec.Certificates()
 	if certs == nil {
@@ -168,13 +170,13 @@ func chooseCertificates(p *service, x *Ingress, exposures []intent.Exposure, out
 	}
 	switch {
 	case len(ended) == 0:
-		out.problem(p.intent.Path, "external.externalCerts have no effect: the service terminates TLS itself")
+		out.problem(p.intent.Path, "external.externalCerts has no effect, because the service terminates TLS itself")
 		return others
 	case certs.CredentialName != "":
 		x.Credential = certs.CredentialName
 		return exposures
 	case p.clusterSpec.Delivery == intent.DeliverXDS:
-		out.problem(p.intent.Path, "the Secret with external.externalCerts can't be delivered over xDS, which is all that this cluster takes, so clients outside the mesh can't reach port %d: set the cluster's delivery to both, or name a Secret that is there in credentialName", ended[0].Port.Port)
+		out.problem(p.intent.Path, "clients outside the mesh can't reach port %d, because this cluster uses only xDS delivery, which can't deliver the Secret for external.externalCerts: set the cluster's delivery to both, or set credentialName to a Secret that exists on the cluster", ended[0].Port.Port)
 		return others
 	}
 	x.Certificates, x.Credential = certs, naming.Object(p.intent.Path, naming.External)
@@ -182,7 +184,7 @@ func chooseCertificates(p *service, x *Ingress, exposures []intent.Exposure, out
 	return exposures
 }
 
-// GatewayNamespaces lists the namespaces of gateways, each once, in order.
+// GatewayNamespaces returns the gateways' namespaces, sorted and without duplicates.
 func GatewayNamespaces(gateways []*intent.Gateway) []string {
 	var out []string
 	for _, g := range gateways {

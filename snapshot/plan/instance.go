@@ -6,18 +6,18 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
-// An Instance is the service on one cluster, which callers can choose by a name of its own. The name
-// exists on the callers' cluster alone: their proxies ask the gateway for the usual host, so the serving
-// cluster needs no further object.
+// An Instance is the service on one specific cluster, which callers can address by a per-cluster name. The name
+// exists only on the callers' cluster. Their proxies request the usual host from the gateway, so the serving
+// cluster needs no additional objects.
 type Instance struct {
 	Cluster    intent.Path
-	Addresses  []string   // that DNS answers for the name
-	Identities []Identity // of its pods, if known
-	Entries    []Entry    // one for each namespace of callers
+	Addresses  []string   // the addresses that the name resolves to
+	Identities []Identity // the identities of the instance's pods, if known
+	Entries    []Entry    // one for each caller namespace
 }
 
-// planInstances returns the instances that callers on this cluster reach by per-cluster names. Callers that
-// reach only their own cluster need none.
+// planInstances returns the instances that callers on this cluster can reach by per-cluster names. There are
+// none if callers can reach only their own cluster.
 func planInstances(p *service, out *report) (instances []Instance) {
 	if !p.spec.PerClusterNames {
 		return nil
@@ -29,7 +29,7 @@ func planInstances(p *service, out *report) (instances []Instance) {
 	for _, endpoint := range p.reachable {
 		host := naming.InstanceHost(endpoint.Cluster.ClusterName(), p.Host)
 		if msg := field.CheckHost(host); msg != "" {
-			out.clusterProblem(p.intent.Path, "the instance on cluster %s has no name of its own, which %s: choose a shorter globalName", endpoint.Cluster.ClusterName(), msg)
+			out.clusterProblem(p.intent.Path, "the instance on cluster %s has no valid per-cluster name (%s): choose a shorter globalName", endpoint.Cluster.ShortClusterName(), msg)
 			continue
 		}
 		instance := Instance{Cluster: endpoint.Cluster, Addresses: virtualAddresses(p.state.InstanceVIP(p.Host), p.IPFamilies)}
@@ -40,7 +40,8 @@ func planInstances(p *service, out *report) (instances []Instance) {
 		for _, c := range p.Callers {
 			e := newEntry(p, c.Namespace, []Endpoint{endpoint})
 			e.Host, e.Instance, e.Clients = host, endpoint.Cluster, c.Clients
-			if e.TLSMode = p.TLSMode; e.CrossesClusters() {
+			e.TLSMode = p.TLSMode
+			if e.CrossesClusters() {
 				e.TLSMode = intent.TLSMutual
 			}
 			e.LoadBalancing, e.Keepalive = entryLoadBalancing(p, &e, nil), newKeepalive(p.statedKeepalive, e.Endpoints)

@@ -8,13 +8,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// IPFamilies are the IP families of a cluster. None is set when they are unknown.
+// IPFamilies describes a cluster's IP families. No field is set if they are unknown.
 type IPFamilies struct {
 	V4, V6   bool
-	IsStated bool // the cluster's record states them; else they are those of its gateways' addresses
+	IsStated bool // true if the cluster record specifies them; false if they are inferred from gateway addresses
 }
 
-// clusterIPFamilies returns the families that a cluster's record states, else those of its
+// clusterIPFamilies returns the IP families that the cluster record specifies, or else infers them from the
 // gateways' addresses.
 func clusterIPFamilies(cluster *intent.Object) IPFamilies {
 	spec := cluster.ClusterSpec()
@@ -42,8 +42,7 @@ func isIPv4(addr netip.Addr) bool { return addr.Unmap().Is4() }
 
 func (f IPFamilies) isKnown() bool { return f.V4 || f.V6 }
 
-// canDial reports whether the cluster can dial an address. It can dial IPv4 if the
-// families are unknown.
+// canDial reports whether the cluster can dial addr. If the families are unknown, it assumes IPv4.
 func (f IPFamilies) canDial(addr netip.Addr) bool {
 	if isIPv4(addr) {
 		return f.V4 || !f.isKnown()
@@ -51,16 +50,15 @@ func (f IPFamilies) canDial(addr netip.Addr) bool {
 	return f.V6
 }
 
-// virtualAddresses returns the virtual addresses of a host on this cluster: one
-// of each family that its proxies capture.
+// virtualAddresses returns a host's virtual addresses on this cluster, one for each IP family that the
+// cluster's proxies capture.
 //
-// istiod makes a service from each address of a ServiceEntry, so proxies listen on each,
-// and their DNS proxy answers with all. (The host then has each endpoint twice, which
-// does not change the shares.) But the proxy of a dual-stack pod captures only IPv4,
-// unless its Istio has ISTIO_DUAL_STACK, which is off by default: calls to an IPv6
-// address would bypass the proxy and fail. So the global name has both addresses only if
-// the cluster's record states both families. If only the gateways' addresses show both,
-// the global name has the IPv4 address.
+// istiod creates a service for each address in a ServiceEntry, so proxies listen on all of them and their DNS
+// proxy returns all of them. (Each endpoint then appears twice for the host, which does not change the traffic
+// shares.) However, a dual-stack pod's proxy captures only IPv4 unless ISTIO_DUAL_STACK is enabled, which it is
+// not by default. Calls to an IPv6 address would then bypass the proxy and fail. The global name therefore has
+// both addresses only if the cluster record specifies both families. If both are merely inferred from the
+// gateways' addresses, it has only the IPv4 address.
 func virtualAddresses(vip intent.VIP, f IPFamilies) []string {
 	var out []string
 	v6 := f.V6 && (f.IsStated || !f.V4)
@@ -73,11 +71,11 @@ func virtualAddresses(vip intent.VIP, f IPFamilies) []string {
 	return out
 }
 
-// dialableAddresses lists the addresses of another cluster's gateway that this cluster can
-// dial, in order, each once. Host names are always among them, because their family
-// is unknown. If no address has a family of this cluster, the result depends on
-// where the families come from: the record's are certain, but pods may have
-// families that the gateways' addresses don't show, and then all are returned.
+// dialableAddresses returns the addresses of another cluster's gateway that this cluster can dial, sorted and
+// without duplicates. Host names are always included, because their IP family is unknown. If no address matches
+// this cluster's families, the result is empty if the cluster record specifies the families. If they were only
+// inferred, all addresses are returned, because pods may support families that the gateways' addresses don't
+// reveal.
 func dialableAddresses(p *service, path intent.Path, g *intent.Gateway, out *report) []string {
 	addresses := sorted.Unique(g.Addresses)
 	var kept []string
@@ -94,9 +92,9 @@ func dialableAddresses(p *service, path intent.Path, g *intent.Gateway, out *rep
 		theirs, ours = ours, theirs
 	}
 	if !p.IPFamilies.IsStated {
-		out.clusterProblem(p.intent.Path, "the gateway of cluster %s has %s addresses only, and nothing shows that this cluster has %s: state this cluster's ipFamilies", path.ClusterName(), theirs, theirs)
+		out.clusterProblem(p.intent.Path, "cluster %s's gateway has only %s addresses, and this cluster is not known to support %s: set this cluster's ipFamilies", path.ShortClusterName(), theirs, theirs)
 		return addresses
 	}
-	out.clusterProblem(p.intent.Path, "the gateway of cluster %s has %s addresses only and this cluster has %s only, so instances there can't be reached from here: give that gateway an %s address", path.ClusterName(), theirs, ours, ours)
+	out.clusterProblem(p.intent.Path, "cluster %s's gateway has only %s addresses and this cluster supports only %s, so the instances there are unreachable: add an %s address to that gateway", path.ShortClusterName(), theirs, ours, ours)
 	return nil
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// planJWT returns the token rules of a service, with the stored keys in the place of each jwksUri.
-// istiod keeps the keys that it fetches in memory only, so after a restart without a link to the
-// issuer it would refuse every token. A rule keeps its jwksUri until the store has keys for it.
+// planJWT returns the service's JWT rules, with each jwksUri replaced by the stored keys. istiod caches fetched
+// keys only in memory, so if it restarted while the issuer was unreachable, every token would be refused. A
+// rule keeps its jwksUri until the store has keys for it.
 func planJWT(p *service, out *report) []intent.JWTRule {
 	if p.isLeftOut(state.JWTPart) {
 		return nil
@@ -21,9 +21,9 @@ func planJWT(p *service, out *report) []intent.JWTRule {
 		if !rule.HasKeySet() {
 			continue
 		}
-		keys, consequence := p.state.KeySet(rule.JWKSURI), "istiod has to fetch them itself, and refuses all tokens if it can't"
+		keys, consequence := p.state.KeySet(rule.JWKSURI), "istiod must fetch the keys itself, and all tokens are refused if it can't"
 		if keys.JWKS != "" {
-			rules[i].JWKSURI, rules[i].JWKS, consequence = "", keys.JWKS, "The last good keys stay in use"
+			rules[i].JWKSURI, rules[i].JWKS, consequence = "", keys.JWKS, "The last successfully fetched keys remain in use"
 		}
 		if keys.Failure != "" {
 			out.problem(p.intent.Path, "the keys of issuer %q can't be fetched from its jwksUri: %s. %s", field.Clip(rule.Issuer), keys.Failure, consequence)
@@ -32,8 +32,8 @@ func planJWT(p *service, out *report) []intent.JWTRule {
 	return rules
 }
 
-// dropTokenAccess removes the calls that depend on a token from ALLOW policies. It is for a service whose pods
-// verify tokens with the keys of another service, which it does not trust.
+// dropTokenAccess removes the token-dependent scopes from ALLOW policies. It is used if the service's pods
+// verify tokens with another service's keys, which this service does not trust.
 func dropTokenAccess(policies []Policy) {
 	needsToken := func(s Scope) bool {
 		return len(s.Users) > 0 || slices.ContainsFunc(s.Conditions, func(c intent.Condition) bool { return strings.HasPrefix(c.Key, "request.auth.") })
@@ -44,7 +44,8 @@ func dropTokenAccess(policies []Policy) {
 		}
 		policies[i].Rules = nil
 		for _, rule := range policy.Rules {
-			if rule.Scopes = slices.DeleteFunc(slices.Clone(rule.Scopes), needsToken); len(rule.Scopes) > 0 {
+			rule.Scopes = slices.DeleteFunc(slices.Clone(rule.Scopes), needsToken)
+			if len(rule.Scopes) > 0 {
 				policies[i].Rules = append(policies[i].Rules, rule)
 			}
 		}

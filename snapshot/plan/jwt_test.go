@@ -25,8 +25,8 @@ func TestStoredKeys(t *testing.T) {
 		problem string
 	}{
 		{intent.KeySetSpec{URI: uri, JWKS: keys}, inline, ""},
-		{intent.KeySetSpec{URI: uri, JWKS: keys, Failure: "it is away"}, inline, failed + "The last good keys stay in use"},
-		{intent.KeySetSpec{URI: uri, Failure: "it is away"}, byURI, failed + "istiod has to fetch them itself, and refuses all tokens if it can't"},
+		{intent.KeySetSpec{URI: uri, JWKS: keys, Failure: "it is away"}, inline, failed + "The last successfully fetched keys remain in use"},
+		{intent.KeySetSpec{URI: uri, Failure: "it is away"}, byURI, failed + "istiod must fetch the keys itself, and all tokens are refused if it can't"},
 	} {
 		m.MustApply(t, fleettest.PutOp(t, intent.KeySetPath(uri), &c.stored))
 		st, problem := m.State(), ""

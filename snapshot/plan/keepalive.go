@@ -7,21 +7,21 @@ import (
 	"github.com/meshwright/meshwright/api/intent/routing"
 )
 
-// A Keepalive says how proxies probe a connection on which they hear nothing.
+// A Keepalive configures how proxies probe a silent connection.
 type Keepalive struct {
 	Time, Interval time.Duration
 	Probes         int
 }
 
-// defaultKeepalive keeps a connection in the tables of NAT gateways and load balancers. Its timeout of 30 s
-// outlasts a short outage, and a server that pauses reading.
+// defaultKeepalive keeps a connection in the state tables of NAT gateways and load balancers. Its 30 s timeout
+// is long enough to survive a short outage or a server that pauses reading.
 var defaultKeepalive = Keepalive{Time: 15 * time.Second, Interval: 5 * time.Second, Probes: 3}
 
-// Timeout returns the time of silence after which a connection is closed.
+// Timeout returns how long a connection may be unresponsive before it is closed.
 func (k *Keepalive) Timeout() time.Duration { return k.Time + time.Duration(k.Probes)*k.Interval }
 
-// newKeepalive returns the keepalive of connections to some endpoints, or nil for none. Those
-// that stay inside the cluster have one only if the intent states it.
+// newKeepalive returns the keepalive settings for connections to endpoints, or nil for no keepalive.
+// Connections within the cluster use keepalive only if the intent specifies it.
 func newKeepalive(stated *routing.TCPKeepalive, endpoints []Endpoint) *Keepalive {
 	if stated == nil && !hasRemoteEndpoint(endpoints) {
 		return nil

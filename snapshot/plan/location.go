@@ -7,18 +7,17 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A callerLocation describes where calls come from, which decides where they can be
-// routed.
+// A callerLocation describes where calls come from, which determines where they can be routed.
 type callerLocation struct {
-	host                 string // to which routes lead the calls
-	namespace            string // of the callers; "" is any namespace
-	reachesOtherClusters bool   // from there, the service's endpoints on other clusters can be called
-	isShared             bool   // callers of other namespaces see the same routes
+	host                 string // the host that routes send the calls to
+	namespace            string // the callers' namespace; "" means any namespace
+	reachesOtherClusters bool   // the callers can reach the service's endpoints on other clusters
+	isShared             bool   // callers in other namespaces see the same routes
 	isOutsideMesh        bool   // calls come from outside the mesh, through an ingress gateway
 }
 
-// entryLocation returns the location of callers that call the host of an entry. If the entry has
-// only the local instances, routes lead to the Kubernetes name, which has the Service's own endpoints.
+// entryLocation returns the location of the callers of an entry's host. If the entry has only local instances,
+// routes send calls to the Kubernetes name, which uses the Service's own endpoints.
 func entryLocation(p *service, e *Entry) callerLocation {
 	l := callerLocation{host: e.Host, namespace: e.VisibleTo, reachesOtherClusters: hasRemoteEndpoint(e.Endpoints)}
 	if !l.reachesOtherClusters && !p.usesCalledAddress() {
@@ -27,14 +26,14 @@ func entryLocation(p *service, e *Entry) callerLocation {
 	return l
 }
 
-// usesCalledAddress reports whether proxies send calls for the Kubernetes name to the address that
-// the app has called. They must not be routed from one name to the other then.
+// usesCalledAddress reports whether proxies send calls for the Kubernetes name to the original destination
+// address. If so, calls must not be routed between the Kubernetes name and the global name.
 func (p *service) usesCalledAddress() bool {
 	return p.IsHeadless || p.isPassthrough()
 }
 
-// hasOwnVirtualService reports whether an Istio resource routes the service's calls on this
-// cluster. The service then gets no route that would hide the resource.
+// hasOwnVirtualService reports whether an IstioResource routes the service's calls on this cluster. If so, no
+// route that would shadow the IstioResource is generated.
 func (p *service) hasOwnVirtualService() bool {
 	if len(p.rules) > 0 {
 		return p.isLeftOut(state.RoutingPart)
@@ -46,10 +45,10 @@ func (p *service) hasOwnVirtualService() bool {
 	return p.state.HasVirtualService(p.intent, p.cluster, namespaces)
 }
 
-// kubernetesHostLocations returns the locations of callers on this cluster that call the
-// service by its Kubernetes name: each namespace from which clients call, then all
-// others. If the global name leads to other clusters, too, the calls of clients are routed to
-// it. The others reach only the instances on this cluster.
+// kubernetesHostLocations returns the locations of the callers on this cluster that call the service by its
+// Kubernetes name: one for each namespace with declared clients, then one for all other namespaces. If the
+// global name also reaches other clusters, the clients' calls are routed to it. Other callers reach only the
+// instances on this cluster.
 func kubernetesHostLocations(p *service, out *report) []callerLocation {
 	visibility := map[string]bool{}
 	for _, e := range p.Entries {
@@ -66,19 +65,19 @@ func kubernetesHostLocations(p *service, out *report) []callerLocation {
 	return append(locations, callerLocation{host: p.KubernetesHost, isShared: true})
 }
 
-// canLeaveKubernetesHost reports whether calls to the Kubernetes name can be routed to the global
-// name. It reports those that can't.
+// canLeaveKubernetesHost reports whether calls to the Kubernetes name can be routed to the global name. It adds
+// a problem to out for any calls that can't.
 func canLeaveKubernetesHost(p *service, out *report) bool {
 	stay := func(calls, reason string) {
-		out.problem(p.intent.Path, "%s to %s stay on this cluster, because %s: call %s to reach other clusters, too", calls, p.KubernetesHost, reason, p.Host)
+		out.problem(p.intent.Path, "%s to %s stay on this cluster, because %s: call %s to reach other clusters as well", calls, p.KubernetesHost, reason, p.Host)
 	}
 	switch {
 	case p.usesCalledAddress():
-		stay("calls", "they go to the address that the app has chosen")
+		stay("calls", "they are sent to the address that the app dialed")
 	case p.needsSimpleTLS():
 		stay("calls", "management.tlsType is SIMPLE")
 	case p.hasOwnVirtualService():
-		stay("calls", "an Istio resource routes them")
+		stay("calls", "an IstioResource routes them")
 	default:
 		if connectionRule(p.rules) == defaultRule && slices.ContainsFunc(p.Ports, func(port intent.ServicePort) bool { return port.Protocol.IsTLS() }) {
 			stay("TLS connections", "a route would refuse unknown server names")
@@ -105,9 +104,8 @@ func (l callerLocation) sourceNamespace() string {
 	return ""
 }
 
-// report returns the report for problems of calls from a location. It discards those
-// of callers that no intent declares: any caller outside the mesh, and any
-// namespace that happens to see shared routes.
+// report returns the report that should receive problems with calls from l. It returns nil, which discards
+// problems, for undeclared callers: callers outside the mesh, and namespaces that merely see shared routes.
 func (l callerLocation) report(out *report) *report {
 	if l.isOutsideMesh || l.isShared && l.namespace == "" {
 		return nil

@@ -8,23 +8,24 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// MutualTLS says whether the pods of a service require mutual TLS or also accept plain text.
-// All service intents that select the pods have the same, so it does not matter whose policy Istio uses.
+// MutualTLS specifies whether a service's pods require mutual TLS or also accept plaintext. It is identical for
+// all service intents that select the same pods, so it does not matter which of their policies Istio uses.
 type MutualTLS struct {
 	IsRequired bool
-	PlainPorts []int         // the exceptions, if it is required
-	Origins    []intent.Path // the services of the pods that have a sidecar
+	PlainPorts []int         // ports that accept plaintext even though IsRequired is set
+	Origins    []intent.Path // the services with a sidecar that select the pods
 }
 
-// planMutualTLS requires mutual TLS at a port if one of its services does, or if no service has
-// the port or leaves it open, and some service requires it. An audited service requires nothing and
-// has no policy of its own, which would override a stricter one of the namespace or the mesh.
+// planMutualTLS returns the mutual TLS settings for a service's pods. A port requires mutual TLS if any service
+// that uses the port requires it. A port that no service uses or leaves open requires it if any service of the
+// pods does. An audited service requires nothing and gets no policy, because its policy would override a
+// stricter namespace-wide or mesh-wide policy.
 func planMutualTLS(p *service, out *report) *MutualTLS {
 	if !p.spec.HasSidecar() {
 		return nil
 	}
 	if p.inRootNamespace() {
-		out.problem(p.intent.Path, "namespace %s is the root namespace of Istio on this cluster, where policies would match workloads of every namespace: it gets no PeerAuthentication, no RequestAuthentication and no AuthorizationPolicy", p.Namespace)
+		out.problem(p.intent.Path, "no PeerAuthentication, RequestAuthentication or AuthorizationPolicy is generated for the service, because namespace %s is Istio's root namespace on this cluster, where policies would match workloads in every namespace", p.Namespace)
 		return nil
 	}
 	checkSimpleTLS(p, out)
@@ -53,30 +54,31 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 	wantsPlaintext := p.TLSMode != intent.TLSMutual || AdmitsPlaintextClient(p.state, p.intent)
 	for _, port := range append(open, allOpenPorts(p)...) {
 		if !slices.Contains(closed, port) {
-			number, _ := strconv.Atoi(port) // written by TargetPorts
+			number, _ := strconv.Atoi(port) // formatted by TargetPorts
 			m.PlainPorts = append(m.PlainPorts, number)
 		} else if wantsPlaintext && slices.Contains(p.Pods.Ports, port) {
-			out.problem(p.intent.Path, "port %s of its pods requires mutual TLS, because another service with the same pods and port does", port)
+			out.problem(p.intent.Path, "pod port %s requires mutual TLS, because another service with the same pods and port requires it", port)
 		}
 	}
 	return m
 }
 
-// AdmitsPlaintextClient reports whether the ports of a service accept plain text for one of its clients. That
-// requires enforced AuthorizationPolicies, because only they keep other callers out.
+// AdmitsPlaintextClient reports whether the service's ports accept plaintext for the sake of one of its
+// clients. This requires enforced AuthorizationPolicies, because nothing else would keep other callers out.
 func AdmitsPlaintextClient(st *state.State, svc *intent.Object) bool {
 	return intent.RestrictsCallers(svc) && st.HasPlaintextClient(svc.Path)
 }
 
-// checkSimpleTLS reports the calls that the pods' sidecars refuse because they have TLS that is not Istio's.
+// checkSimpleTLS reports the calls that the pods' sidecars refuse because they use TLS other than Istio's
+// mutual TLS.
 func checkSimpleTLS(p *service, out *report) {
 	if p.TLSMode != intent.TLSSimple || !p.Ambient.Plane.HasSidecars() {
 		return
 	}
 	if p.spec.IsHTTP() {
-		out.problem(p.intent.Path, "sidecars refuse TLS for the app on HTTP ports, so with management.tlsType SIMPLE calls inside a cluster fail there: make these ports HTTPS, or use MUTUAL")
+		out.problem(p.intent.Path, "with management.tlsType SIMPLE, calls to HTTP ports from within the cluster fail, because sidecars refuse application TLS on those ports: change the ports' protocol to HTTPS, or use MUTUAL")
 	}
 	if len(p.clients) > 0 && p.restrictsCallers() {
-		out.problem(p.intent.Path, "clients are recognized by their mutual TLS identity, and with management.tlsType SIMPLE calls inside a cluster have none: they are refused")
+		out.problem(p.intent.Path, "calls from clients in the same cluster are refused: clients are identified by mutual TLS, which management.tlsType SIMPLE does not use")
 	}
 }

@@ -10,47 +10,45 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// A NetworkPolicy says who may connect to pods without a sidecar, and to which ports.
+// A NetworkPolicy specifies who may connect to pods without a sidecar, and on which ports.
 type NetworkPolicy struct {
 	Rules   []NetworkRule
 	Origins []intent.Path
 }
 
-// A NetworkRule lets peers connect to the target ports of some service ports.
+// A NetworkRule allows Peers to connect to the target ports of Ports.
 type NetworkRule struct {
 	Peers []Peer
 	Ports []intent.ServicePort // if empty, all ports
 }
 
-// A Peer is either a CIDR, or the pods with some labels in a namespace. The zero peer is every
-// pod of the cluster.
+// A Peer is either a CIDR or the pods that match Labels in Namespace. The zero Peer matches every pod in the
+// cluster.
 type Peer struct {
 	CIDR      string
 	Namespace string
 	Labels    map[string]string
 }
 
-// planNetworkPolicy returns the policy of a workload without a sidecar, or nil. It stands in for
-// [planAccess], as far as the network can enforce access. It recognizes a
-// client by its namespace and the label of its pods, if it runs on this cluster, and
-// by its CIDRs.
+// planNetworkPolicy returns the policy for a workload without a sidecar, or nil. It replaces [planAccess], to
+// the extent that the network can enforce access. It identifies a client by its CIDRs and, if the client runs
+// on this cluster, by its namespace and pod labels.
 //
-// Without a mesh, authorization "open" accepts every pod of the cluster and the
-// clients' CIDRs. Otherwise only declared clients may connect, and nobody if there
-// are none. In a mesh, there is a policy only if the service intent limits who may call.
+// Without a mesh, authorization "open" allows every pod in the cluster plus the clients' CIDRs. Otherwise only
+// declared clients may connect, so a service without clients accepts no connections. In a mesh, the policy
+// exists only if the service restricts its callers.
 //
-// A policy applies to the pods, and closes every port that it does not open. So it
-// also opens the ports of other services of the same pods that have no policy of
-// their own, to every pod of the cluster.
+// A NetworkPolicy applies to pods and closes every port that it does not open. So if other services select the
+// same pods and have no policy of their own, this policy also opens their ports to every pod in the cluster.
 func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 	if !p.spec.HasSidecar() && p.spec.IsAudited() {
-		out.problem(p.intent.Path, "calls are neither refused nor audited, because a NetworkPolicy has no dry run: give the pods a sidecar, or set authorization to clients or open")
+		out.problem(p.intent.Path, "calls are neither refused nor audited, because a NetworkPolicy has no dry-run mode: add a sidecar to the pods, or set authorization to clients or open")
 	}
 	if !hasNetworkPolicy(p.intent) {
 		return nil
 	}
 	if p.spec.IsInMesh() {
-		out.problem(p.intent.Path, "NOT ENFORCED BY IDENTITY: with management.sidecarProxy no, no proxy authenticates callers. A NetworkPolicy in the cluster's bundle limits calls to the namespaces, pods and CIDRs of declared clients, by port only, if the network of the cluster enforces it")
+		out.problem(p.intent.Path, "NOT ENFORCED BY IDENTITY: management.sidecarProxy is no, so no proxy authenticates callers. Instead, a NetworkPolicy in the cluster's bundle limits calls to the declared clients' namespaces, pods and CIDRs. It filters by port only, and works only if the cluster's network enforces NetworkPolicies")
 	}
 	var rules []NetworkRule
 	var origins []intent.Path
@@ -68,7 +66,7 @@ func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 		rules = append(rules, networkRules(c, limited)...)
 	}
 	if g := p.clusterSpec.Gateway(intent.Ingress); g != nil && p.spec.ExternalSupport {
-		// Clients outside the mesh call through it, and it authenticates them.
+		// Clients outside the mesh call through the ingress gateway, which authenticates them.
 		from := []Peer{{Namespace: g.Namespace, Labels: g.Selector}}
 		rules = append(rules, NetworkRule{Peers: from, Ports: policyPorts(p.Ports, nil)})
 	}
@@ -80,8 +78,8 @@ func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 	return &NetworkPolicy{slices.Concat(rules, peerRules(p), openPortRules(p)), origins}
 }
 
-// unprotectedPorts finds the services that select the same pods and have no
-// NetworkPolicy, and those of their ports that no NetworkPolicy protects.
+// unprotectedPorts returns the services that select the same pods but have no NetworkPolicy, and the subset of
+// their ports that no NetworkPolicy protects.
 func unprotectedPorts(p *service) (others []intent.Path, ports []intent.ServicePort) {
 	guarded := slices.Clone(p.Ports)
 	var theirs []intent.ServicePort
@@ -100,7 +98,11 @@ func unprotectedPorts(p *service) (others []intent.Path, ports []intent.ServiceP
 // runs.
 func hasNetworkPolicy(svc *intent.Object) bool {
 	spec := svc.ServiceSpec()
-	return !spec.HasSidecar() && !spec.IsAudited() && (!spec.IsInMesh() || intent.RestrictsCallers(svc))
+	if spec.HasSidecar() || spec.IsAudited() {
+		return false
+	}
+
+	return !spec.IsInMesh() || intent.RestrictsCallers(svc)
 }
 
 // networkClient is a client as a NetworkPolicy describes it.
@@ -109,8 +111,8 @@ type networkClient struct {
 	allowed []intent.ServicePort
 	denied  []intent.ServicePort
 
-	// unlabeledIn lists the namespaces in which the client runs with unknown labels. No pod there is admitted
-	// as the client, and its denied ports apply to every pod.
+	// unlabeledIn lists the namespaces in which the client's pod labels are unknown. No pod in these namespaces
+	// is allowed as the client, and the client's denied ports apply to every pod in them.
 	unlabeledIn []string
 }
 
@@ -136,7 +138,7 @@ func newNetworkClient(p *service, c *Client, out *report) networkClient {
 	case !c.runsHere || p.spec.Authorization == intent.AuthorizeOpen:
 	case c.PodLabels == "":
 		n.unlabeledIn = c.Namespaces
-		out.problem(c.Path, "the NetworkPolicy does not admit its pods, because their labels are unknown: set apps.%s.labels in its group", c.Spec.App)
+		out.problem(c.Path, "the NetworkPolicy does not allow the client's pods, because their labels are unknown: set apps.%s.labels in the client's group", c.Spec.App)
 	default:
 		for _, ns := range c.Namespaces {
 			n.peers = append(n.peers, Peer{Namespace: ns, Labels: Labels(c.PodLabels)})
@@ -147,36 +149,35 @@ func newNetworkClient(p *service, c *Client, out *report) networkClient {
 	}
 	elsewhere := func(on intent.Path) bool { return !p.runsOn(on) }
 	if !p.spec.IsInMesh() && len(c.Spec.CIDRs) == 0 && slices.ContainsFunc(p.callersOf(c), elsewhere) {
-		out.problem(c.Path, "it also calls from other clusters, and these calls are refused: without a mesh, only addresses identify them. List in cidrs where its calls come from")
+		out.problem(c.Path, "the client's calls from other clusters are refused, because without a mesh they can be identified only by address: list their source addresses in cidrs")
 	}
 	return n
 }
 
-// allowedPorts returns the ports that an ALLOW access point opens. Only a proxy could
-// check methods, paths and tokens. An access point with methods or paths opens the
-// ports that it names, and none if it names none. One with users or conditions opens
-// none.
+// allowedPorts returns the ports that an ALLOW access point opens. Methods, paths and tokens can't be checked
+// without a proxy. An access point with methods or paths therefore opens only the ports that it lists
+// explicitly, and an access point with users or conditions opens no ports.
 func allowedPorts(p *service, ap AccessPoint, out *report) []intent.ServicePort {
 	ports := namedPorts(p, ap, out)
 	methods, paths := HTTPLimits(ap.Spec)
 	switch {
 	case len(ap.Spec.Users)+len(ap.Spec.When) > 0:
-		out.problem(ap.Path, "users and when can't be checked without a sidecar, so this access point allows nothing")
+		out.problem(ap.Path, "this rule allows nothing, because its users and when fields can't be checked without a sidecar")
 		return nil
 	case len(methods)+len(paths) == 0 && len(ap.Spec.Ports) == 0:
 		return p.Ports
 	case len(methods)+len(paths) == 0:
 		return ports
 	case len(ap.Spec.Ports) == 0:
-		out.problem(ap.Path, "methods and paths can't be checked without a sidecar, so this access point allows nothing: give ports, or only * for url and access")
+		out.problem(ap.Path, "this rule allows nothing, because methods and paths can't be checked without a sidecar: specify ports, or remove the limits on methods and paths")
 		return nil
 	}
-	out.problem(ap.Path, "methods and paths can't be checked without a sidecar: every call is allowed on ports %s", describePorts(ports))
+	out.problem(ap.Path, "methods and paths can't be checked without a sidecar, so every call is allowed on ports %s", describePorts(ports))
 	return ports
 }
 
-// deniedPorts returns the ports that a DENY access point closes. It closes them for every
-// call, even if it has methods, paths or users.
+// deniedPorts returns the ports that a DENY access point closes. The ports are closed for every call, even if
+// the access point is limited to certain methods, paths or users.
 func deniedPorts(p *service, ap AccessPoint, out *report) []intent.ServicePort {
 	ports := namedPorts(p, ap, out)
 	if len(ap.Spec.Ports) == 0 {
@@ -184,13 +185,13 @@ func deniedPorts(p *service, ap AccessPoint, out *report) []intent.ServicePort {
 	}
 	methods, paths := HTTPLimits(ap.Spec)
 	if len(methods)+len(paths)+len(ap.Spec.Users)+len(ap.Spec.When) > 0 {
-		out.problem(ap.Path, "methods, paths, users and when can't be checked without a sidecar: every call is denied on ports %s", describePorts(ports))
+		out.problem(ap.Path, "methods, paths, users and when conditions can't be checked without a sidecar, so every call is denied on ports %s", describePorts(ports))
 	}
 	return ports
 }
 
-// namedPorts returns the service's ports that an access point names, by the number of
-// the service's port or the pods'.
+// namedPorts returns the service ports that an access point lists, by either their service port or pod port
+// number.
 func namedPorts(p *service, ap AccessPoint, out *report) []intent.ServicePort {
 	var ports []intent.ServicePort
 	for _, number := range ap.Spec.Ports {
@@ -201,15 +202,15 @@ func namedPorts(p *service, ap AccessPoint, out *report) []intent.ServicePort {
 			}
 		}
 		if len(ports) == before {
-			out.problem(ap.Path, "the service has no port %d, so it has no effect here", number)
+			out.problem(ap.Path, "port %d has no effect, because the service has no such port", number)
 		}
 	}
 	return ports
 }
 
-// networkRules returns the rules for a caller: each of its peers may connect to its
-// ports, except those that are denied to a limited caller with an overlapping peer. Rules
-// can only allow, so a denied port must be missing from all of them.
+// networkRules returns the rules for caller. Each of its peers may connect to its allowed ports, except for
+// ports that are denied to a client in limited with an overlapping peer. NetworkPolicy rules can only allow, so
+// a denied port must be omitted from all of them.
 func networkRules(caller networkClient, limited []networkClient) []NetworkRule {
 	var rules []NetworkRule
 	for _, peer := range caller.peers {
@@ -242,8 +243,7 @@ func peersOverlap(a, b Peer) bool {
 	return err == nil && err2 == nil && one.Overlaps(other)
 }
 
-// policyPorts returns the service ports that are allowed and not denied, one for each port of
-// the pods.
+// policyPorts returns the service ports that are allowed and not denied, with one entry per pod port.
 func policyPorts(allowed, denied []intent.ServicePort) []intent.ServicePort {
 	key := func(p intent.ServicePort) string { return fmt.Sprintf("%s %05d", TransportProtocol(p), p.PodPort()) }
 	closed := map[string]bool{}

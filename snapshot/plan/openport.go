@@ -8,26 +8,27 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// openPorts returns the openPorts of a service, in order. It leaves out the ports of other services of
-// the pods: only their own authorization opens them.
+// openPorts returns the service's openPorts, sorted. It omits ports that belong to other services with the same
+// pods, because only those services' own authorization can open them.
 func openPorts(p *service, svc *intent.Object, out *report) []string {
 	var ports []string
 	for _, port := range svc.ServiceSpec().OpenPorts {
 		ports = append(ports, strconv.Itoa(port))
 	}
-	if ports = sorted.Unique(ports); len(ports) == 0 {
+	ports = sorted.Unique(ports)
+	if len(ports) == 0 {
 		return nil
 	}
 	for _, other := range p.podServices() {
 		if theirs := CommonPorts(ports, other); len(theirs) > 0 {
-			out.problem(svc.Path, "openPorts has no effect on ports %s of the pods, which belong to %s", strings.Join(theirs, ", "), other.Path)
+			out.problem(svc.Path, "openPorts has no effect on pod ports %s, which belong to %s", strings.Join(theirs, ", "), other.Path)
 			ports = without(ports, theirs)
 		}
 	}
 	return ports
 }
 
-// allOpenPorts returns the ports that any service of the pods leaves open, in order.
+// allOpenPorts returns the sorted ports that are left open by any service that selects the pods.
 func allOpenPorts(p *service) []string {
 	var ports []string
 	for _, in := range p.podServices() {
@@ -36,20 +37,22 @@ func allOpenPorts(p *service) []string {
 	return sorted.Unique(ports)
 }
 
-// openPortPolicies let everybody call the open ports of a service. Pods without an ALLOW policy get
-// none, because the first one closes all other ports.
+// openPortPolicies returns a policy that allows all callers on the service's open ports. It returns none if the
+// pods have no other ALLOW policy, because the first ALLOW policy would close all other ports.
 func openPortPolicies(p *service, ports []string) []Policy {
-	if len(ports) == 0 || !p.spec.HasSidecar() || p.inRootNamespace() || !hasRestrictedPods(p) {
+	canHavePolicies := p.spec.HasSidecar() && !p.inRootNamespace()
+	if len(ports) == 0 || !canHavePolicies || !hasRestrictedPods(p) {
 		return nil
 	}
 	return []Policy{{Kind: OpenPortPolicy, Owner: p.intent.Path, Action: intent.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}}}
 }
 
-// openPortRules let every pod of the cluster connect to the open ports of pods without a sidecar.
+// openPortRules returns the rules that let every pod in the cluster connect to the open ports of pods without a
+// sidecar.
 func openPortRules(p *service) []NetworkRule {
 	var ports []intent.ServicePort
 	for _, port := range allOpenPorts(p) {
-		number, _ := strconv.Atoi(port) // written by openPorts
+		number, _ := strconv.Atoi(port) // formatted by openPorts
 		ports = append(ports, intent.ServicePort{Port: number, Protocol: "TCP"})
 	}
 	if len(ports) == 0 {

@@ -9,24 +9,24 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
-// An ExternalService is a host outside the mesh that the apps of one namespace on one
-// cluster call. It has an external service for each app and port, in path order.
+// An ExternalService is a host outside the mesh, as called by the apps in one namespace on one cluster. It
+// combines the external service intents for that host, one per app and port, in path order.
 //
-// All external services of the host share a ServiceEntry and a DestinationRule, which are
-// generated for the first of them. istiod merges ServiceEntries of one host only
-// when they are alike, and uses the traffic policy of only one DestinationRule: the
-// other ports would lose their TLS, and their calls would leave in plain text.
+// All intents for the host share one ServiceEntry and one DestinationRule, which are generated for the first
+// intent. This is necessary because istiod merges ServiceEntries for the same host only if they are compatible,
+// and applies only one DestinationRule's traffic policy. The other ports would lose their TLS settings, and
+// their calls would leave in plaintext.
 type ExternalService struct {
-	Namespace string // of the apps
+	Namespace string // the apps' namespace
 	Host      string
-	Addresses []string // that apps dial; without any, proxies recognize the calls by the host's name
+	Addresses []string // the addresses that apps dial; if empty, proxies identify calls by host name
 	Outbounds []Outbound
-	Own       *Outbound // the one of the unit that is planned
+	Own       *Outbound // the element of Outbounds for the unit being planned
 
 	Gateway        *intent.Gateway // the egress gateway through which all calls leave, or nil
-	GatewayCallers []Identity      // whose calls the gateway passes on with the settings of Own
+	GatewayCallers []Identity      // the identities whose calls the gateway forwards with Own's settings
 
-	HasOnlyAmbientApps  bool // no app of Outbounds has sidecars
+	HasOnlyAmbientApps  bool // none of the apps in Outbounds has sidecars
 	hasAmbientRejection bool // see [ExternalCallRejection]
 }
 
@@ -38,7 +38,8 @@ type Outbound struct {
 	account string // the app's service account, or "" if it is unknown
 }
 
-// Ports returns the first external service of each port. The others differ from it only in their apps and credentials.
+// Ports returns the first Outbound for each port. Other Outbounds for the same port differ only in their app
+// and credentials.
 func (e *ExternalService) Ports() (out []*Outbound) {
 	for i := range e.Outbounds {
 		if o := &e.Outbounds[i]; e.firstAt(o.Spec.Port) == o {
@@ -52,8 +53,8 @@ func (e *ExternalService) firstAt(port int) *Outbound {
 	return &e.Outbounds[slices.IndexFunc(e.Outbounds, func(o Outbound) bool { return o.Spec.Port == port })]
 }
 
-// ExternalServiceFor returns the first external service with a port and an appLabel, which may be "", or nil if there
-// is none. The others have the same settings.
+// ExternalServiceFor returns the first Outbound with the given port and appLabel, which may be "", or nil if
+// there is none. Any other matching Outbounds have the same settings.
 func (e *ExternalService) ExternalServiceFor(port int, label string) *Outbound {
 	if i := slices.IndexFunc(e.Outbounds, func(o Outbound) bool { return o.Spec.Port == port && o.Spec.AppLabel == label }); i >= 0 {
 		return &e.Outbounds[i]
@@ -61,7 +62,8 @@ func (e *ExternalService) ExternalServiceFor(port int, label string) *Outbound {
 	return nil
 }
 
-// OwnsSharedObjects reports whether the planned external service is the first.
+// OwnsSharedObjects reports whether the external service being planned is the first, and therefore generates
+// the shared objects.
 func (e *ExternalService) OwnsSharedObjects() bool { return e.Own == &e.Outbounds[0] }
 
 // IsBlocked reports whether calls must fail, because they can't leave the cluster as the intents require.
@@ -70,7 +72,7 @@ func (e *ExternalService) IsBlocked() bool {
 	return lacksGateway || e.hasAmbientRejection
 }
 
-// IsPlain reports whether calls leave as the apps send them, to the addresses that the host has in DNS.
+// IsPlain reports whether calls leave unmodified, to the addresses that the host resolves to in DNS.
 func (e *ExternalService) IsPlain() bool {
 	return !slices.ContainsFunc(e.Outbounds, func(o Outbound) bool { return !o.Spec.IsPlain() })
 }
@@ -109,8 +111,9 @@ func planExternalService(st *state.State, unit, cluster *intent.Object, out *rep
 	if spec.EgressGateway {
 		e.Gateway, e.GatewayCallers = findEgressGateway(unit, cluster, out), e.gatewayCallers(out)
 	}
-	if !e.IsBlocked() && spec.HasCredentials() && spec.TLS.CredentialName == "" && record.Delivery == intent.DeliverXDS {
-		out.problem(unit.Path, "this cluster takes no bundles (delivery xds), and certificates reach it in no other way: calls fail until the Secret of its bundle is applied. Set delivery to both, or name a Secret that is there in tls.credentialName")
+	needsSecret := !e.IsBlocked() && spec.HasCredentials() && spec.TLS.CredentialName == ""
+	if needsSecret && record.Delivery == intent.DeliverXDS {
+		out.problem(unit.Path, "calls fail until the Secret in the cluster's bundle is applied, because this cluster uses only xDS delivery, which can't deliver certificates: set the cluster's delivery to both, or set tls.credentialName to a Secret that exists on the cluster")
 	}
 	return e
 }
@@ -128,30 +131,33 @@ func (e *ExternalService) addresses(st *state.State, cluster *intent.Object) (ou
 	return out
 }
 
-// gatewayCallers returns the apps whose sidecars may use the planned external service: those with its port and label.
+// gatewayCallers returns the identities of the apps whose sidecars may use the planned external service, which
+// are the apps with the same port and label.
 func (e *ExternalService) gatewayCallers(out *report) (callers []Identity) {
 	if reason := e.Own.gatewayRejection(); reason != "" {
 		out.problem(e.Own.Path, "%s", reason)
 	}
 	for _, o := range e.Outbounds {
 		id := Identity{OwnTrustDomain, e.Namespace, cmp.Or(o.account, AnyAccount)}
-		if o.Spec.Port == e.Own.Spec.Port && o.Spec.AppLabel == e.Own.Spec.AppLabel && o.gatewayRejection() == "" && !slices.Contains(callers, id) {
+		sharesSettings := o.Spec.Port == e.Own.Spec.Port && o.Spec.AppLabel == e.Own.Spec.AppLabel
+		if sharesSettings && o.gatewayRejection() == "" && !slices.Contains(callers, id) {
 			callers = append(callers, id)
 		}
 	}
 	return callers
 }
 
-// gatewayRejection returns why an egress gateway refuses the app's calls, or "". An app of which neither
-// label nor service account is known stands for its whole namespace, so it gets no client certificate.
+// gatewayRejection returns the reason why the egress gateway refuses the app's calls, or "". An app with
+// neither a known label nor a known service account is indistinguishable from the rest of its namespace, so it
+// may not use a client certificate.
 func (o *Outbound) gatewayRejection() string {
 	if o.account != "" || o.Spec.AppLabel != "" || !o.Spec.HasClientCertificate() {
 		return ""
 	}
-	return "the egress gateway refuses its calls, because nothing says which pods may use the client certificate: set appLabel, or apps." + o.Spec.App + ".serviceAccount in its group"
+	return "the egress gateway refuses the app's calls, because no setting identifies the pods that may use the client certificate: set appLabel, or set apps." + o.Spec.App + ".serviceAccount in the group"
 }
 
-// CredentialRejection returns why the app of an external service can't use its credentials, or "".
+// CredentialRejection returns the reason why an external service's app can't use its credentials, or "".
 func CredentialRejection(st *state.State, unit *intent.Object) string {
 	spec := unit.ExternalServiceSpec()
 	if !spec.EgressGateway {
@@ -161,8 +167,9 @@ func CredentialRejection(st *state.State, unit *intent.Object) string {
 	return external.gatewayRejection()
 }
 
-// ExternalCallRejection returns why ambient mode prevents the calls of an external service on a cluster, or "".
-// The external services of a namespace share one ServiceEntry for a host, so one ambient app blocks them all.
+// ExternalCallRejection returns the reason why ambient mode prevents calls to an external service from cluster,
+// or "". All external services for a host in one namespace share a ServiceEntry, so a single ambient app blocks
+// them all.
 func ExternalCallRejection(st *state.State, unit, cluster *intent.Object) string {
 	if !st.MayUseAmbient() {
 		return ""
@@ -173,14 +180,14 @@ func ExternalCallRejection(st *state.State, unit, cluster *intent.Object) string
 		needsSidecar := spec.EgressGateway || spec.OriginatesTLS()
 		if isDelivered && needsSidecar && st.DataPlane(other.Path.Group(), spec.App, cluster).HasZtunnel() {
 			return "ambient mode does not support tls or egressGateway for an external service, so app " + spec.App +
-				" needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app open TLS itself"
+				" needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app originate TLS itself"
 		}
 	}
 	return ""
 }
 
-// EgressGateway returns the egress gateway through which calls of an external service leave a cluster, or nil if
-// they leave it directly. canLeave is false if the gateway is missing, so that the calls fail.
+// EgressGateway returns the egress gateway through which calls to an external service leave cluster, or nil if
+// they leave directly. canLeave is false if a required gateway is missing, in which case the calls fail.
 func EgressGateway(unit, cluster *intent.Object) (gateway *intent.Gateway, canLeave bool) {
 	if !unit.ExternalServiceSpec().EgressGateway {
 		return nil, true
@@ -194,9 +201,9 @@ func findEgressGateway(o, cluster *intent.Object, out *report) *intent.Gateway {
 	g := cluster.ClusterSpec().Gateway(intent.Egress)
 	switch {
 	case g == nil:
-		out.problem(o.Path, "this cluster has no egress gateway, so calls can't leave it: add one to its gateways")
+		out.problem(o.Path, "calls can't leave this cluster, because it has no egress gateway: add an egress gateway to the cluster record")
 	case naming.DNSLabel(g.Name) != g.Name:
-		out.problem(o.Path, "this cluster has an egress gateway %q, which can't be the name of a Kubernetes service, so calls can't leave it: rename the gateway to its Kubernetes service", g.Name)
+		out.problem(o.Path, "calls can't leave this cluster, because its egress gateway's name %q is not a valid Kubernetes Service name: rename the gateway to match its Service", g.Name)
 	default:
 		return g
 	}

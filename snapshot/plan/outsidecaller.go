@@ -9,31 +9,31 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// Callers outside the mesh arrive with the identity of an ingress gateway. If a client has CIDRs, they
-// must be such a client, and its access points apply to them.
+// Callers outside the mesh arrive with an ingress gateway's identity. If any client has CIDRs, an outside
+// caller must match such a client, and that client's access points apply to it.
 //
-// The pods judge HTTP requests. A gateway appends the address of its peer to X-Forwarded-For, and a
-// sidecar or waypoint takes the last entry as remote.ip, so a caller can't forge it. (A policy at
-// the gateway would have to be a DENY, which Istio applies without its HTTP conditions to
-// the connections of all other services there.) Other protocols don't carry the
-// address, so the gateways judge these connections.
+// HTTP requests are checked at the pods. The gateway appends its peer's address to X-Forwarded-For, and the
+// sidecar or waypoint uses the last entry as remote.ip, so a caller can't forge the address. (A policy at the
+// gateway would have to be a DENY policy, which Istio would apply without its HTTP conditions to all other
+// services' connections on that gateway.) Other protocols don't carry the caller's address, so their
+// connections are checked at the gateways.
 
 const remoteIPKey = "remote.ip"
 
-// An AddressFilter says from which addresses gateways accept the connections of a listener.
+// An AddressFilter specifies the source addresses from which gateways accept connections to a listener.
 type AddressFilter struct {
 	Allowed, Denied []string      // CIDRs; a denied address is refused even if it is allowed
 	Origins         []intent.Path // the clients
 }
 
-// An outsidePort is a port of the pods that callers outside the mesh reach.
+// An outsidePort is a pod port that callers outside the mesh can reach.
 type outsidePort struct {
 	number string
 	isHTTP bool
-	users  []string // the request principals of the service that exposes it
+	users  []string // the request principals accepted by the service that exposes the port
 }
 
-// outsidePorts returns the ports of a service intent that any service intent of its service exposes.
+// outsidePorts returns the ports of svc that are exposed by any intent for the same service.
 func outsidePorts(st *state.State, svc *intent.Object) (ports []outsidePort) {
 	own := TargetPorts(svc.ServiceSpec().AllPorts())
 	for _, in := range st.IntentsOfService(svc) {
@@ -54,7 +54,7 @@ func hasPort(ports []outsidePort, number string) bool {
 	return slices.ContainsFunc(ports, func(port outsidePort) bool { return port.number == number })
 }
 
-// limitingServices returns those of some services that admit only their clients' CIDRs to the port of an exposure.
+// limitingServices returns the subset of services that allow only their clients' CIDRs on the exposure's port.
 func limitingServices(st *state.State, services []*intent.Object, e *intent.Exposure) (out []*intent.Object) {
 	for _, in := range services {
 		if st.RestrictsAddresses(in) && hasPort(outsidePorts(st, in), podPort(e)) {
@@ -64,31 +64,32 @@ func limitingServices(st *state.State, services []*intent.Object, e *intent.Expo
 	return out
 }
 
-// checksRemoteIP reports whether the pods of a service need the addresses of callers outside the mesh.
+// checksRemoteIP reports whether the service's pods need to see the addresses of callers outside the mesh.
 func checksRemoteIP(st *state.State, svc *intent.Object) bool {
 	return slices.ContainsFunc(outsidePorts(st, svc), func(port outsidePort) bool { return port.isHTTP }) && st.RestrictsAddresses(svc)
 }
 
-// guardListener closes or filters a listener as far as the pods can't judge its callers. It
-// returns false if the listener must not exist.
+// guardListener closes l or adds an address filter to it if the pods can't check its callers themselves. It
+// returns false if the listener must not be generated at all.
 func guardListener(p *service, x *Ingress, l *Listener, out *report) bool {
 	if l.Port.Protocol.IsHTTP() {
 		isLimited := p.spec.NeedsOutsideToken() || len(limitingServices(p.state, p.podServices(), &l.Exposure)) > 0
-		if l.IsClosed = isLimited && (p.spec.TLSMode() != intent.TLSMutual || p.inRootNamespace()); l.IsClosed {
-			out.problem(p.intent.Path, "all requests from outside the mesh are refused: to check cidrs and tokens, the pods need a sidecar, management.tlsType %s, and another namespace than the root namespace of Istio", intent.TLSMutual)
+		l.IsClosed = isLimited && (p.spec.TLSMode() != intent.TLSMutual || p.inRootNamespace())
+		if l.IsClosed {
+			out.problem(p.intent.Path, "all requests from outside the mesh are refused: to check cidrs and tokens, the pods must have a sidecar, use management.tlsType %s, and run outside Istio's root namespace", intent.TLSMutual)
 		}
 		return true
 	}
 	limiting := limitingServices(p.state, p.state.IntentsOfService(p.intent), &l.Exposure)
 	if len(limiting) == 0 {
 		if p.spec.NeedsOutsideToken() {
-			out.problem(p.intent.Path, "calls from outside the mesh to port %d are refused: they need a token (jwt), and only HTTP has tokens", l.Port.Port)
+			out.problem(p.intent.Path, "calls from outside the mesh to port %d are refused, because they require a token (jwt) and only HTTP can carry tokens", l.Port.Port)
 		}
 		return !p.spec.NeedsOutsideToken()
 	}
 	for _, g := range x.Gateways {
 		if l.IngressPort == intent.IngressServicePort && g.TargetPort(l.Port.Port) == 0 {
-			out.problem(p.intent.Path, "port %d is not exposed: to check cidrs, a policy needs its targetPort in the Service of gateway %s. Add it to the gateway's tcpPorts in the cluster's record", l.Port.Port, g.Name)
+			out.problem(p.intent.Path, "port %d is not exposed, because checking cidrs requires the port's targetPort in the Service of gateway %s: add the port to the gateway's tcpPorts in the cluster record", l.Port.Port, g.Name)
 			return false
 		}
 	}
@@ -96,9 +97,9 @@ func guardListener(p *service, x *Ingress, l *Listener, out *report) bool {
 	return true
 }
 
-// addressFilter returns the addresses from which the clients of some services may connect to a port that is
-// not HTTP. A gateway can't evaluate the conditions of access points: an ALLOW with any
-// admits nobody, and a DENY applies without them.
+// addressFilter returns the addresses from which the services' clients may connect to a non-HTTP port. A
+// gateway can't evaluate access point conditions, so an ALLOW access point with conditions allows nothing, and
+// a DENY access point applies regardless of its conditions.
 func addressFilter(p *service, services []*intent.Object, port string) *AddressFilter {
 	f := &AddressFilter{}
 	covers := func(s Scope) bool { return len(s.operationsAt(port)) > 0 }
@@ -125,8 +126,8 @@ func addressFilter(p *service, services []*intent.Object, port string) *AddressF
 	return f
 }
 
-// operationsAt returns those operations of a scope that are about a port of the pods. A scope
-// without any has an unlimited one.
+// operationsAt returns the scope's operations that apply to the given pod port. A scope without operations is
+// treated as having one unrestricted operation.
 func (s Scope) operationsAt(port string) []Operation {
 	if len(s.Operations) == 0 {
 		return []Operation{{}}
@@ -136,9 +137,9 @@ func (s Scope) operationsAt(port string) []Operation {
 	})
 }
 
-// outsideRules returns the rule for the requests that a client makes through ingress gateways within
-// some scopes, if it can make any. A client without ALLOW access points needs a token if the
-// service accepts any. Otherwise its access points say which requests need one.
+// outsideRules returns the rule for the requests that client c makes through ingress gateways within scopes, or
+// nil if it can make none. A client without ALLOW access points must present a token if the service accepts
+// tokens. Otherwise its access points determine which requests need a token.
 func outsideRules(p *service, c *Client, action intent.Action, scopes []Scope) []AccessRule {
 	if len(c.Spec.CIDRs) == 0 || c.Spec.Plaintext {
 		return nil
@@ -153,7 +154,7 @@ func outsideRules(p *service, c *Client, action intent.Action, scopes []Scope) [
 				continue
 			}
 			if action == intent.Deny {
-				kept = append(kept, s) // it holds at any port of the pods
+				kept = append(kept, s) // a DENY scope is not limited to the gateway's port
 				break
 			}
 			part := s
@@ -170,7 +171,7 @@ func outsideRules(p *service, c *Client, action intent.Action, scopes []Scope) [
 	return nil
 }
 
-// atGatewayPort returns the methods and paths of some operations at the port to which gateways lead.
+// atGatewayPort returns the operations' methods and paths, restricted to the port that gateways forward to.
 func atGatewayPort(p *service, port string, all []Operation) (out []Operation) {
 	for _, op := range all {
 		op.Ports, op.NotPorts = nil, nil
@@ -185,28 +186,28 @@ func atGatewayPort(p *service, port string, all []Operation) (out []Operation) {
 	return out
 }
 
-// IsOutsideRule reports whether a rule judges the address of the gateway's caller, which ztunnel can't see.
+// IsOutsideRule reports whether r checks the address of the gateway's caller, which ztunnel can't see.
 func IsOutsideRule(r AccessRule) bool {
 	return slices.ContainsFunc(r.Scopes[0].Conditions, func(c intent.Condition) bool { return c.Key == remoteIPKey })
 }
 
-// ingressCallers recognizes the ingress gateways by their namespaces, because a cluster's record does
-// not have their service accounts.
+// ingressCallers returns the Callers for the ingress gateways. They are identified by namespace, because a
+// cluster record does not include their service accounts.
 func ingressCallers(p *service) Callers {
 	return Callers{Identities: addRemoteIngresses(p, identities([]string{p.ownTrustDomain()}, GatewayNamespaces(p.clusterSpec.GatewaysOf(intent.Ingress)), AnyAccount))}
 }
 
-// ingressPolicies let the ingress gateways call the exposed ports of a service that restricts its
-// callers, except for the HTTP ports that only clients may call.
+// ingressPolicies returns the policy that lets the ingress gateways call the exposed ports of a service that
+// restricts its callers. It excludes the HTTP ports that only declared clients may call.
 func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 	if x == nil {
 		return nil
 	}
 	if p.spec.TLSMode() != intent.TLSMutual {
-		out.problem(p.intent.Path, "ingress gateways are recognized by their mutual TLS identity, and with management.tlsType %s they have none: calls from outside the mesh are refused. Use MUTUAL, or set authorization to open", p.spec.TLSMode())
+		out.problem(p.intent.Path, "calls from outside the mesh are refused: ingress gateways are identified by mutual TLS, which management.tlsType %s does not use. Use MUTUAL, or set authorization to open", p.spec.TLSMode())
 	}
 	var scopes []Scope
-	var ports []string // that need no token
+	var ports []string // the ports that require no token
 	for _, l := range x.Listeners {
 		limiting, users := limitingServices(p.state, p.podServices(), &l.Exposure), ingressUsers(p.spec)
 		if p.spec.IsAudited() && p.state.ListsAddresses(p.intent) {
@@ -218,7 +219,7 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 		case len(limiting) > 0:
 			for _, other := range limiting {
 				if other.Path != p.intent.Path && (!intent.IsSameService(other, p.intent) || other.ServiceSpec().ExternalSupport) {
-					out.problem(p.intent.Path, "%s exposes port %s of the same pods, which can't tell the two apart: only clients with cidrs may call from outside the mesh, and those of either may call both. Limit their calls with allow", other.Path, port)
+					out.problem(p.intent.Path, "%s exposes port %s of the same pods, and the pods can't distinguish the two services: only clients with cidrs may call from outside the mesh, and a client of either service may call both. Use allow to limit their calls", other.Path, port)
 				}
 			}
 		case len(users) > 0:
@@ -247,14 +248,15 @@ func ingressUsers(spec *intent.ServiceSpec) []string {
 	return sorted.Unique(out)
 }
 
-// callsOnlyThroughIngress reports whether a client can't connect to the pods itself: it runs outside the
-// mesh, and they require mutual TLS. Workloads of the mesh are not this client, whatever their address.
+// callsOnlyThroughIngress reports whether c can't connect to the pods directly, because it runs outside the
+// mesh and the pods require mutual TLS. Workloads in the mesh never count as this client, regardless of their
+// address.
 func (p *service) callsOnlyThroughIngress(c *Client) bool {
 	return p.spec.TLSMode() == intent.TLSMutual && !c.Spec.Plaintext && p.state.IsOutsideClient(p.state.Get(c.Path))
 }
 
-// gatewayConditions returns the conditions under which gateways pass calls to a listener on to the
-// service. isRefused is true if they pass none.
+// gatewayConditions returns the conditions that calls to listener l must meet for gateways to forward them to
+// the service. isRefused is true if gateways forward no calls.
 func gatewayConditions(p *service, l *Listener) (conditions []intent.Condition, isRefused bool) {
 	if f := l.Addresses; f != nil {
 		return []intent.Condition{{Key: remoteIPKey, Values: f.Allowed, NotValues: f.Denied}}, len(f.Allowed) == 0
@@ -275,7 +277,8 @@ func gatewayConditions(p *service, l *Listener) (conditions []intent.Condition, 
 	return conditions, l.IsClosed
 }
 
-// IsIngressClient reports whether all calls of a client are among those from outside the mesh.
+// IsIngressClient reports whether all of a client's calls arrive from outside the mesh through an ingress
+// gateway.
 func IsIngressClient(st *state.State, client *intent.Object) bool {
 	if client.ClientSpec().Plaintext {
 		return false

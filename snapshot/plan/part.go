@@ -7,13 +7,13 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Parts selects some of the objects and problems of a unit. The parts of a service can be planned separately,
-// because they change at different times and vary differently: each server of a region has its own list of
-// endpoints, but all of them admit the same callers.
+// Parts selects a subset of a unit's objects and problems. A service's parts can be planned separately, because
+// they change at different times and vary differently between clusters. For example, each cluster in a region
+// has its own endpoint list, but all of them allow the same callers.
 type Parts uint8
 
 const (
-	// AccessPart contains the policies of a service's pods. It is empty for other kinds of units.
+	// AccessPart contains the policies for a service's pods. It is empty for other kinds of units.
 	AccessPart Parts = 1 << iota
 	// RoutingPart contains everything else, including the policies of waypoints and gateways.
 	RoutingPart

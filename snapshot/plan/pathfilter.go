@@ -11,11 +11,11 @@ import (
 // A PathFilter makes the sidecars of a service reject encoded slashes and merge repeated slashes.
 // Without it, /items/..%2Fadmin would pass a rule that allows /items/*, and the app might decode it.
 type PathFilter struct {
-	Ports []string // of the pods; empty means all ports
+	Ports []string // pod ports; empty means all ports
 }
 
-// planPathFilter returns the filter for the ports with enforced rules on paths, or nil if there are none.
-// Waypoints rely on the mesh's path normalization instead.
+// planPathFilter returns the filter for the ports that have enforced path-based rules, or nil if there are
+// none. Waypoints rely on the mesh's path normalization instead.
 func planPathFilter(p *service, access Access) *PathFilter {
 	if !p.canFilterPaths() {
 		return nil
@@ -28,7 +28,7 @@ func planPathFilter(p *service, access Access) *PathFilter {
 			}
 		}
 	}
-	// A route of the Gateway API can't reject the requests that leave its prefix.
+	// A Gateway API route can't reject requests that escape its prefix.
 	if e := p.spec.HTTPExposure(); e != nil && p.spec.PathPrefix() != "" && p.state.Get(p.intent.Path.Group()).GroupSpec().GatewayAPI {
 		if hasNoTargetPort(e.Port) {
 			return &PathFilter{}
@@ -55,7 +55,7 @@ func (p *service) canFilterPaths() bool {
 	return hasSidecars && !p.spec.IsAudited() && !p.inRootNamespace()
 }
 
-// pathOperations returns the operations of the scope for which the path of a request matters.
+// pathOperations returns the scope's operations that depend on the request path.
 func (s Scope) pathOperations() []Operation {
 	isOnPath := func(c intent.Condition) bool { return strings.EqualFold(c.Key, "request.headers[:path]") }
 	switch {

@@ -8,17 +8,17 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// PeerAccess says whether the pods of a service may call each other while the service restricts its callers.
+// PeerAccess describes whether the pods of a service that restricts its callers may call each other.
 type PeerAccess struct {
 	IsAllowed bool
-	Obstacle  string // why they may not, unless the intents ask for that
+	Obstacle  string // the reason why they may not; empty if they may, or if the intents explicitly deny it
 }
 
-// PeerAccessOf evaluates the peers field of a service. Sidecars recognize peers by their service account, so the
-// default allows them only if that admits no other app.
+// PeerAccessOf evaluates a service's peers field. Sidecars identify peers by their service account, so by
+// default peers are allowed only if that would not also allow another app.
 func PeerAccessOf(st *state.State, svc *intent.Object) PeerAccess {
 	spec, account := svc.ServiceSpec(), st.ServerAccount(svc)
-	isRecognizable := account.Name != "" || !spec.HasSidecar() // a NetworkPolicy selects labels
+	isRecognizable := account.Name != "" || !spec.HasSidecar() // a NetworkPolicy selects pods by label
 	switch {
 	case spec.Peers == intent.PeersAllow && isRecognizable:
 		return PeerAccess{IsAllowed: true}
@@ -27,13 +27,13 @@ func PeerAccessOf(st *state.State, svc *intent.Object) PeerAccess {
 	case account.Name == "":
 		return PeerAccess{Obstacle: "the service account of app " + spec.App + " is unknown"}
 	case account.Name == "default" || isAccountShared(st, svc, account):
-		return PeerAccess{Obstacle: "other apps may also run under the service account " + account.Name}
+		return PeerAccess{Obstacle: "other apps may also use the service account " + account.Name}
 	}
 	return PeerAccess{IsAllowed: true}
 }
 
-// limitsPeers reports whether any service of the group with common pods denies peers, or has its own app as a client.
-// The default covers all ports of the pods, so it would bypass that limit.
+// limitsPeers reports whether any service in the group that shares pods with svc denies peers or declares its
+// own app as a client. Default peer access covers all of the pods' ports, so it would bypass that restriction.
 func limitsPeers(st *state.State, svc *intent.Object) bool {
 	for _, other := range append(slices.Collect(st.ServicesWithCommonPods(svc)), svc) {
 		if other.Path.Group() != svc.Path.Group() {
@@ -51,7 +51,7 @@ func limitsPeers(st *state.State, svc *intent.Object) bool {
 	return false
 }
 
-// isOwnApp reports whether a client is the app that runs a service.
+// isOwnApp reports whether client is the app that runs svc.
 func isOwnApp(svc, client *intent.Object) bool {
 	return client.ClientSpec().App == svc.ServiceSpec().App && intent.ClientGroup(client) == svc.Path.Group()
 }
@@ -68,7 +68,8 @@ func isAccountShared(st *state.State, svc *intent.Object, account state.AppAccou
 	return len(st.AppsSharing(account)) > 0
 }
 
-// peerPolicies let the pods of a service call each other, on all ports except those of other services.
+// peerPolicies returns the policy that lets a service's pods call each other on all ports, except those that
+// belong to other services.
 func peerPolicies(p *service) []Policy {
 	if !PeerAccessOf(p.state, p.intent).IsAllowed {
 		return nil
@@ -78,7 +79,7 @@ func peerPolicies(p *service) []Policy {
 	return []Policy{{Kind: PeerPolicy, Owner: p.intent.Path, Action: intent.Allow, Rules: []AccessRule{{peers, scopes}}}}
 }
 
-// peerRules let pods without a sidecar connect to each other, on all ports.
+// peerRules returns the rule that lets pods without a sidecar connect to each other on all ports.
 func peerRules(p *service) []NetworkRule {
 	if !PeerAccessOf(p.state, p.intent).IsAllowed {
 		return nil

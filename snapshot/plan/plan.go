@@ -9,26 +9,26 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
-// A Unit is the plan of one unit on one cluster. Only the fields for the unit's kind are set.
-// It shares memory with the intents, so nobody may change it.
+// A Unit is the plan for one unit on one cluster. Only the fields for the unit's kind are set. It shares memory
+// with the intents, so it must not be modified.
 type Unit struct {
 	Source
 	Cluster  Cluster
-	Problems []Problem // in no order, and possibly repeated
+	Problems []Problem // unordered, and may contain duplicates
 
 	Group      *Group
-	Service    *Service // of the service intents that describe one service, only the first has it
+	Service    *Service // if several intents describe one service, set only for the first
 	Inbound    *Inbound
 	External   *ExternalService
 	RawObjects []RawObject
 	Retained   []RetainedInbound
 }
 
-// A Source is the intent that gives objects their names and their creation time.
+// A Source is the intent that objects take their names and creation time from.
 type Source struct {
 	Path      intent.Path
 	CreatedAt time.Time
-	Others    []intent.Path // further intents that all these objects come from
+	Others    []intent.Path // other intents that contribute to all these objects
 }
 
 func sourceOf(o *intent.Object) Source { return Source{Path: o.Path, CreatedAt: o.Metadata.CreatedAt} }
@@ -38,7 +38,7 @@ func Build(st *state.State, unit, cluster *intent.Object) *Unit {
 	return BuildParts(st, unit, cluster, AllParts)
 }
 
-// BuildParts is like [Build] for some parts of the unit.
+// BuildParts is like [Build], but plans only the given parts of the unit.
 func BuildParts(st *state.State, unit, cluster *intent.Object, parts Parts) *Unit {
 	u := &Unit{Source: sourceOf(unit), Cluster: newCluster(cluster)}
 	if !parts.Has(PartsOn(st, unit, cluster)) {
@@ -81,7 +81,7 @@ func BuildParts(st *state.State, unit, cluster *intent.Object, parts Parts) *Uni
 			p = newServiceWithoutEndpoints(st, unit, cluster, nil)
 		}
 		u.Inbound = planInbound(p.ofIntent(), parts, out)
-		if len(p.intents) > 1 { // the others report their own problems
+		if len(p.intents) > 1 { // the other intents report their own problems
 			out.problems = slices.DeleteFunc(out.problems, func(problem Problem) bool { return !problem.Intent.IsWithin(unit.Path) })
 		}
 	}

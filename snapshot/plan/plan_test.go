@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestUnitIsPlainData checks that a renderer can't reach the store through a plan, by a field or
-// by a function.
+// TestUnitIsPlainData checks that a renderer can't reach the store through a plan, either through a field or
+// through a function.
 func TestUnitIsPlainData(t *testing.T) {
 	seen := map[reflect.Type]bool{}
 	var visit func(typ reflect.Type, path string)

@@ -9,18 +9,17 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// Several service intents of one namespace may select the same pods. Istio applies policies
-// to pods, not to services: it adds up the AuthorizationPolicies of all these
-// service intents, and uses the oldest of their PeerAuthentications. So each service intent's
-// AuthorizationPolicies are limited to its own ports, and all these service intents have
-// the same PeerAuthentication.
+// Several service intents in one namespace may select the same pods. Istio applies policies to pods, not to
+// services: it combines the AuthorizationPolicies of all these intents, and uses the oldest of their
+// PeerAuthentications. Each intent's AuthorizationPolicies are therefore limited to its own ports, and all the
+// intents generate the same PeerAuthentication.
 
-// Pods are the pods of a service on this cluster, with all their known ports.
+// Pods describes a service's pods on this cluster, with all their known ports.
 type Pods struct {
 	Namespace    string
 	Labels       map[string]string
-	Ports        []string // to which the service leads
-	ForeignPorts []string // to which only other services lead
+	Ports        []string // the ports that this service targets
+	ForeignPorts []string // the ports that only other services target
 }
 
 func newPods(p *service) Pods {
@@ -32,8 +31,8 @@ func newPods(p *service) Pods {
 	return pods
 }
 
-// Labels returns the selector for labels in the form of [intent.FormatLabels]. The selector is never empty,
-// which would select every pod: for "" it contains the empty key, which no pod has.
+// Labels parses labels, in the format of [intent.FormatLabels], into a selector. It never returns an empty
+// selector, which would select every pod. For "", the selector contains the empty key, which no pod has.
 func Labels(labels string) map[string]string {
 	selector := map[string]string{}
 	for pair := range strings.SplitSeq(labels, ",") {
@@ -64,7 +63,8 @@ func (p *service) podServices() []*intent.Object {
 	return append([]*intent.Object{p.intent}, p.overlapping...)
 }
 
-// servicesWithCommonPods is like podServices, and includes the services that select a subset or a superset of the pods.
+// servicesWithCommonPods is like podServices, but also includes the services that select a subset or superset
+// of the pods.
 func (p *service) servicesWithCommonPods() []*intent.Object {
 	services := []*intent.Object{p.intent}
 	for other := range p.state.ServicesWithCommonPods(p.intent) {
@@ -75,12 +75,13 @@ func (p *service) servicesWithCommonPods() []*intent.Object {
 	return services
 }
 
-// inRootNamespace reports whether the service runs in the root namespace of Istio on
-// this cluster. Policies there apply to matching pods in all namespaces, so none is
-// generated: it would affect other workloads.
+// inRootNamespace reports whether the service runs in Istio's root namespace on this cluster. Policies in that
+// namespace apply to matching pods in all namespaces, so none are generated, to avoid affecting other
+// workloads.
 func (p *service) inRootNamespace() bool { return p.Namespace == RootNamespace(p.clusterSpec) }
 
-// hasAccessPoint reports whether any service of the pods has such an access point.
+// hasAccessPoint reports whether any service that selects the pods has an access point that satisfies the
+// predicate.
 func (p *service) hasAccessPoint(is func(*intent.AccessPointSpec) bool) bool {
 	for _, in := range p.podServices() {
 		for o := range p.state.List(intent.KindAccessPoint, in.Path) {
@@ -92,12 +93,12 @@ func (p *service) hasAccessPoint(is func(*intent.AccessPointSpec) bool) bool {
 	return false
 }
 
-// restrictToOwnPorts takes the ports of other service intents out of the scopes of a client. ALLOW
-// applies to the service's own ports, and to ports that the access point names and
-// no other service intent has. DENY applies to all ports except those of other service intents.
+// restrictToOwnPorts removes other services' ports from a client's scopes. ALLOW scopes apply to the service's
+// own ports, plus any ports that the access point lists and no other service uses. DENY scopes apply to all
+// ports except those of other services.
 //
-// Without other service intents on the same pods, ALLOW covers all ports if the service's own are unknown, or if the
-// client is the service's app, whose pods often replicate over unlisted ports.
+// If no other service selects the same pods, ALLOW scopes cover all ports in two cases: the service's pod ports
+// are unknown, or the client is the service's own app, whose pods often replicate over unlisted ports.
 func restrictToOwnPorts(p *service, action intent.Action, c *Client, scopes []Scope, out *report) []Scope {
 	if action == intent.Deny && len(p.Pods.ForeignPorts) == 0 {
 		return scopes
@@ -120,7 +121,7 @@ func restrictToOwnPorts(p *service, action intent.Action, c *Client, scopes []Sc
 			}
 			for _, other := range p.overlapping {
 				if theirs := CommonPorts(op.Ports, other); len(theirs) > 0 {
-					out.problem(c.Path, "its access points have no effect on ports %s of the pods, which belong to %s", strings.Join(theirs, ", "), other.Path)
+					out.problem(c.Path, "the client's rules have no effect on pod ports %s, which belong to %s", strings.Join(theirs, ", "), other.Path)
 				}
 			}
 		}
@@ -131,7 +132,8 @@ func restrictToOwnPorts(p *service, action intent.Action, c *Client, scopes []Sc
 	return kept
 }
 
-// restrict returns an operation without the foreign ports. It is false if it names only these.
+// restrict returns op without the ports that belong to other services. It returns false if op lists only such
+// ports.
 func (pods *Pods) restrict(action intent.Action, op Operation) (Operation, bool) {
 	switch {
 	case len(op.Ports) > 0:
@@ -145,7 +147,7 @@ func (pods *Pods) restrict(action intent.Action, op Operation) (Operation, bool)
 	return op, true
 }
 
-// hasAddressClient reports whether any service of the pods has a client with cidrs.
+// hasAddressClient reports whether any service that shares the pods has a client with cidrs.
 func (p *service) hasAddressClient() bool {
 	for _, in := range p.servicesWithCommonPods() {
 		for o := range p.state.List(intent.KindClient, in.Path) {

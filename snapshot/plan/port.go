@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// TargetPorts returns the target ports of a service's ports, each once, in order.
+// TargetPorts returns the target ports of ports, sorted and without duplicates.
 func TargetPorts(ports []intent.ServicePort) []string {
 	var out []string
 	for _, port := range ports {
@@ -19,7 +19,7 @@ func TargetPorts(ports []intent.ServicePort) []string {
 	return sorted.Unique(out)
 }
 
-// CommonPorts returns the ports that another service has, too.
+// CommonPorts returns the subset of ports that the service other also targets.
 func CommonPorts(ports []string, other *intent.Object) []string {
 	theirs := TargetPorts(other.ServiceSpec().AllPorts())
 	return slices.DeleteFunc(slices.Clone(ports), func(port string) bool { return !slices.Contains(theirs, port) })
@@ -33,7 +33,7 @@ func TransportProtocol(p intent.ServicePort) string {
 	return "TCP"
 }
 
-// describePorts lists ports for a message.
+// describePorts formats ports for use in a message.
 func describePorts(ports []intent.ServicePort) string {
 	words := make([]string, len(ports))
 	for i, port := range ports {

@@ -11,19 +11,19 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Problem says why a cluster could not be given an intent in full, or warns of a
-// setting that is legal but unwise.
+// Problem explains why an intent could not be fully applied to a cluster, or warns about a setting that is
+// valid but inadvisable.
 type Problem struct {
 	Intent  intent.Path `json:"intent"`
 	Message string      `json:"message"`
 
-	// Other is another intent that Message names, or "". It may belong to a
-	// tenant whose intents the reader may not see, see [Problem.For].
+	// Other is another intent that Message mentions, or "". It may belong to a tenant whose intents the reader
+	// may not see; see [Problem.For].
 	Other intent.Path `json:"-"`
 }
 
-// NewProblem formats a message about an intent. It writes a path among the
-// arguments as [ShortName] does. There can be one such path at most.
+// NewProblem formats a message about an intent. An argument of type [intent.Path] is formatted with
+// [ShortName]. There may be at most one such argument.
 func NewProblem(about intent.Path, format string, args ...any) Problem {
 	p := Problem{Intent: about}
 	for i, arg := range args {
@@ -35,19 +35,19 @@ func NewProblem(about intent.Path, format string, args ...any) Problem {
 	return p
 }
 
-// ConflictProblem describes a conflict because of which a part of an intent is left out on a cluster.
+// ConflictProblem describes a conflict that causes part of an intent to be omitted on a cluster.
 func ConflictProblem(unit intent.Path, c *state.Conflict) Problem {
 	if c.Part == state.PolicyNamePart {
-		return NewProblem(unit, "the policy has a generated name on this cluster, because %s conflicts with %s, which is older: rename one of them", c.Field(), c.Other)
+		return NewProblem(unit, "the policy uses a generated name on this cluster, because %s conflicts with %s, which is older: rename one of them", c.Field(), c.Other)
 	}
 	if c.Other == "" {
-		return NewProblem(unit, "%s is left out on this cluster, because %s conflicts with a port of the ingress gateway: change one of them", c.Part, c.Field())
+		return NewProblem(unit, "%s is omitted on this cluster, because %s conflicts with a port of the ingress gateway: change one of them", c.Part, c.Field())
 	}
-	return NewProblem(unit, "%s is left out on this cluster, because %s conflicts with %s, which is older: change one of them, or place them on different clusters", c.Part, c.Field(), c.Other)
+	return NewProblem(unit, "%s is omitted on this cluster, because %s conflicts with %s, which is older: change one of them, or place them on different clusters", c.Part, c.Field(), c.Other)
 }
 
-// For returns the problem for a reader who may read only some intents. The message does not
-// name an intent that canRead refuses.
+// For returns a copy of the problem for a reader with limited access. The message does not mention an intent
+// for which canRead returns false.
 func (p Problem) For(canRead func(intent.Path) bool) Problem {
 	if p.Other != "" && !canRead(p.Other) {
 		p.Message = strings.ReplaceAll(p.Message, ShortName(p.Other, p.Intent), "an intent that you may not read")
@@ -56,13 +56,17 @@ func (p Problem) For(canRead func(intent.Path) bool) Problem {
 	return p
 }
 
-// ShortName returns the name of an intent for a message about another one. Within a traffic group, it omits
-// the names that both have in common, as in "access point read". Otherwise it returns the [document.Name].
+// ShortName returns the name of the intent at p for use in a message about the intent at about. If both are in
+// the same traffic group, it omits the path elements that they share, as in "access point read". Otherwise it
+// returns the [document.Name].
 func ShortName(p, about intent.Path) string {
-	name := p.Name()
+	noun, name := p.Kind().Noun(), p.Name()
+	if document.IsAllowRule(p) {
+		noun = document.RuleNoun
+	}
 	for above := p.Parent(); above != "" && above != p.Group(); above = above.Parent() {
 		if about.IsWithin(above) {
-			return p.Kind().Noun() + " " + name
+			return noun + " " + name
 		}
 		name = above.Name() + "/" + name
 	}
@@ -79,14 +83,14 @@ func SortProblems(list []Problem) {
 // A report collects problems. A nil report discards them.
 type report struct {
 	problems []Problem
-	series   map[Problem]*series // by the intent and the format of the message
+	series   map[Problem]*series // by intent and message format
 }
 
-// A series has problems that differ only in the other cluster that they name.
+// A series tracks problems that differ only in the other cluster that they mention.
 type series struct {
 	messages map[string]bool
-	last     int    // the index of the last one that is listed
-	message  string // of that one
+	last     int    // the index in report.problems of the last listed problem
+	message  string // that problem's original message
 }
 
 func (r *report) problem(p intent.Path, format string, args ...any) {
@@ -95,8 +99,9 @@ func (r *report) problem(p intent.Path, format string, args ...any) {
 	}
 }
 
-// clusterProblem adds a problem with one of the other clusters. It lists only the first few of a
-// format, and counts the rest: else each site of a fleet would have a problem for each other one.
+// clusterProblem adds a problem that concerns another cluster. It lists only the first few problems with the
+// same format and counts the rest. Otherwise every cluster in a fleet could have a problem for every other
+// cluster.
 func (r *report) clusterProblem(p intent.Path, format string, args ...any) {
 	if r == nil {
 		return
@@ -115,12 +120,12 @@ func (r *report) clusterProblem(p intent.Path, format string, args ...any) {
 	}
 	s.messages[found.Message] = true
 	if more := len(s.messages) - maxSeries; more > 0 {
-		r.problems[s.last].Message = fmt.Sprintf("%s (and the same for %d more)", s.message, more)
+		r.problems[s.last].Message = fmt.Sprintf("%s (and %d more like this)", s.message, more)
 		return
 	}
 	s.last, s.message = len(r.problems), found.Message
 	r.problems = append(r.problems, found)
 }
 
-// maxSeries is the number of problems of a series that are listed.
+// maxSeries is the maximum number of problems listed per series.
 const maxSeries = 3

@@ -25,7 +25,7 @@ func TestShortNames(t *testing.T) {
 		{opsIntents.Group(), "", "group ops/watch/v1/prod"},
 		{client + "/access-points/read", shopIntents.Group(), "accesspoint shop/store/v1/prod/main/reviews/web/read"},
 		{client, client, "client web"},
-		{"/v2/cluster-providers/edge/clusters/a", client, "cluster edge/a"},
+		{"/v2/cluster-providers/edge/clusters/a", client, "cluster a"},
 	} {
 		if got := ShortName(test.path, test.about); got != test.want {
 			t.Errorf("ShortName(%s, %s) = %q, want %q", test.path, test.about, got, test.want)

@@ -8,10 +8,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// RemoteCallers are callers through the east-west gateway, selected by the beginning of their identities.
+// RemoteCallers identifies callers that arrive through the east-west gateway by the prefix of their identity.
 type RemoteCallers struct {
-	Hosts          []string // in the SNI of calls through the gateway
-	Prefixes       []string // none means all callers
+	Hosts          []string // the hosts in the SNI of calls through the gateway
+	Prefixes       []string // empty means all callers
 	ExceptPrefixes []string
 }
 
@@ -20,10 +20,12 @@ func AdmitsAnyIdentity(service *intent.Object) bool {
 	return service.ServiceSpec().IsAudited() || !intent.RestrictsCallers(service)
 }
 
-// quarantinePolicies returns the policy that keeps stolen clusters from a service that admits any identity.
+// quarantinePolicies returns the policy that blocks quarantined clusters from calling a service that allows any
+// identity.
 //
-// A stolen CA can spell its trust domain in many ways, or omit it, so the policy lists the trust domains that may call.
-// It denies the others only at the east-west gateway's names. An ALLOW policy would also close the pods' other ports.
+// A stolen CA can spell its trust domain in many ways or omit it, so the policy lists the trust domains that
+// may call. It denies all others, but only for the east-west gateway's server names. It is a DENY policy
+// because an ALLOW policy would also close the pods' other ports.
 func quarantinePolicies(p *service) []Policy {
 	if p.EastWestGateway == nil || !AdmitsAnyIdentity(p.intent) || p.Ambient.IsServed() { // ztunnel does not see the SNI
 		return nil
@@ -33,7 +35,7 @@ func quarantinePolicies(p *service) []Policy {
 		return nil
 	}
 
-	listed := []string{intent.IstioTrustDomain + "/"} // the pods of a cluster that is still joining have it
+	listed := []string{intent.IstioTrustDomain + "/"} // pods in a cluster that is still joining the mesh use this trust domain
 	for _, domain := range domains.Listed {
 		listed = append(listed, domain+"/")
 	}

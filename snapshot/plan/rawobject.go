@@ -13,14 +13,14 @@ type RawObject struct {
 	Object    *intent.KubernetesObject
 	Namespace string
 	CreatedAt time.Time
-	Author    intent.Path // the Istio resource or the generator
+	Author    intent.Path // the IstioResource or generator that supplied the object
 	Origins   []intent.Path
-	Owner     intent.Path // an intent or a preceding generator that has the same object, which is then left out
+	Owner     intent.Path // an intent or higher-priority generator that produces the same object; if set, this object is omitted
 
-	GeneratedName string // replaces the name of a policy if an older intent has that name
+	GeneratedName string // replaces a policy's name if an older intent already uses that name
 }
 
-// IstioResource returns the object of an Istio resource.
+// IstioResource returns the object that an IstioResource intent contains.
 func IstioResource(st *state.State, unit *intent.Object) RawObject {
 	return RawObject{
 		Object: &unit.IstioResourceSpec().Resource, Namespace: st.ResourceNamespace(unit),
@@ -28,7 +28,7 @@ func IstioResource(st *state.State, unit *intent.Object) RawObject {
 	}
 }
 
-// GeneratedObjects returns the objects in the result of an external generator.
+// GeneratedObjects returns the objects in an external generator's result.
 func GeneratedObjects(result *intent.Object) (out []RawObject) {
 	generator := result.Path.Parent()
 	for _, o := range result.GeneratorResultSpec().Objects {

@@ -12,24 +12,24 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// A RouteTable says where the calls to some hosts go. The first route that matches a call applies.
+// A RouteTable holds the routes for calls to Hosts. The first route that matches a call applies.
 type RouteTable struct {
 	Hosts       []string
-	ExportTo    []string // limits a table that several namespaces share to these; empty means no limit
+	ExportTo    []string // the namespaces that may see a shared table; empty means all
 	HTTP        []HTTPRoute
 	Connections []ConnectionRoute
 }
 
-// An HTTPRoute is a routing rule as it applies to some callers of a port.
+// An HTTPRoute is a routing rule as applied to one port and one set of callers.
 type HTTPRoute struct {
-	RoutingRule // its spec has the actions, such as timeout and redirect
+	RoutingRule // its spec holds the actions, such as timeout and redirect
 
-	Matches      []RouteMatch  // a call must satisfy one of them; none: every call matches
-	Destinations []Destination // none for a redirect
-	Mirror       *Destination  // it gets copies of the calls
+	Matches      []RouteMatch  // a call must satisfy one of these; if empty, every call matches
+	Destinations []Destination // empty for a redirect
+	Mirror       *Destination  // receives copies of the calls
 }
 
-// A RouteMatch has the conditions that a call must satisfy. An empty field matches all calls.
+// A RouteMatch holds the conditions that a call must satisfy. An empty field matches all calls.
 type RouteMatch struct {
 	Path                 routing.StringMatch
 	Methods              []string
@@ -39,19 +39,19 @@ type RouteMatch struct {
 	SourceLabels         map[string]string
 }
 
-// A ConnectionRoute says where connections go on a port where proxies don't parse HTTP.
+// A ConnectionRoute routes connections to a non-HTTP port.
 type ConnectionRoute struct {
 	Port            int
-	SourceNamespace string   // "" is any namespace
+	SourceNamespace string   // "" means any namespace
 	ServerNames     []string // on a TLS port only
 	Destinations    []Destination
 }
 
-// entryRoutes returns the routes of a caller namespace for the global name and the alias.
-// Without routing rules the global name has routes only if its entry alone would not do, and
-// users have not written their own as an Istio resource.
+// entryRoutes returns a caller namespace's routes for the global name and the alias. Without routing rules, the
+// global name gets routes only if its entry alone is insufficient and no IstioResource already routes it.
 //
-// Calls to the alias are routed to the global name, so that proxies track the load and the ejections of each endpoint once.
+// Calls to the alias are routed to the global name, so that proxies track each endpoint's load and ejections
+// only once.
 func entryRoutes(p *service, e *Entry, out *report) *RouteTable {
 	var hosts []string
 	caller := entryLocation(p, e)
@@ -65,8 +65,8 @@ func entryRoutes(p *service, e *Entry, out *report) *RouteTable {
 	return routeTable(p, hosts, []callerLocation{caller}, out)
 }
 
-// kubernetesHostRoutes returns the routes that sidecars have for the Kubernetes name where
-// the service runs. There are none if no routing rule applies and all calls stay on this cluster.
+// kubernetesHostRoutes returns the sidecars' routes for the Kubernetes name on a cluster that runs the service.
+// It returns nil if no routing rule applies and all calls stay on this cluster.
 func kubernetesHostRoutes(p *service, out *report) *RouteTable {
 	if p.isLeftOut(state.RoutingPart) {
 		return nil
@@ -80,7 +80,7 @@ func kubernetesHostRoutes(p *service, out *report) *RouteTable {
 	}
 	hosts := []string{p.KubernetesHost}
 	if len(p.rules) > 0 && !p.IsHTTP && slices.ContainsFunc(p.Ports, func(port intent.ServicePort) bool { return port.Protocol.IsTLS() }) {
-		// TLS is routed by its server name only, and callers may use a shorter one.
+		// TLS is routed only by server name, and callers may use a shorter form of the name.
 		hosts = append(hosts, p.Name+"."+p.Namespace+".svc", p.Name+"."+p.Namespace)
 	}
 	t := routeTable(p, hosts, from, out)
@@ -90,12 +90,13 @@ func kubernetesHostRoutes(p *service, out *report) *RouteTable {
 	return t
 }
 
-// admittedNamespaces returns the namespaces of the service and of its clients on this cluster.
-// It returns nil if the intents may admit callers from other namespaces, too.
+// admittedNamespaces returns the service's namespace and its clients' namespaces on this cluster. It returns
+// nil if the intents may also allow callers from other namespaces.
 func admittedNamespaces(p *service) []string {
 	isOpen := slices.ContainsFunc(p.intents, func(o *intent.Object) bool { return !intent.RestrictsCallers(o) })
 	hasAddresses := slices.ContainsFunc(p.clients, func(c Client) bool { return len(c.Spec.CIDRs) > 0 })
-	if isOpen || hasAddresses || !p.spec.HasSidecar() || p.inRootNamespace() {
+	isUnenforced := !p.spec.HasSidecar() || p.inRootNamespace()
+	if isOpen || hasAddresses || isUnenforced {
 		return nil
 	}
 
@@ -106,8 +107,8 @@ func admittedNamespaces(p *service) []string {
 	return sorted.Unique(namespaces)
 }
 
-// routeTable returns the routes for hosts, or nil when there is nothing to route. The last
-// location is the broadest: its routes are not repeated for the others.
+// routeTable returns the routes for hosts, or nil if there is nothing to route. The last location in from is
+// the broadest, and its routes are not repeated for the other locations.
 func routeTable(p *service, hosts []string, from []callerLocation, out *report) *RouteTable {
 	if len(hosts) == 0 {
 		return nil
@@ -118,7 +119,7 @@ func routeTable(p *service, hosts []string, from []callerLocation, out *report) 
 		case port.Protocol.IsHTTP():
 			t.HTTP = append(t.HTTP, httpRoutes(p, from, port, out)...)
 		case port.Protocol == "UDP":
-			// Istio routes no datagrams.
+			// Istio does not route UDP.
 		case port.Protocol.IsTLS():
 			for _, route := range connectionRoutes(p, from, port, out) {
 				if route.ServerNames = tlsHosts(p, hosts, &route); len(route.ServerNames) > 0 {
@@ -135,9 +136,10 @@ func routeTable(p *service, hosts []string, from []callerLocation, out *report) 
 	return t
 }
 
-// tlsHosts returns the hosts that need a TLS route. Without a routing rule for connections,
-// the Kubernetes name needs none, and the global name only for weights: proxies then accept any
-// server name at their addresses, and a route would accept only the listed ones.
+// tlsHosts returns the hosts that need a TLS route. Without a routing rule for connections, the Kubernetes name
+// needs no route, and the global name needs one only to apply weights. Unneeded routes are avoided because
+// proxies without a route accept any server name at the host's addresses, whereas a route accepts only the
+// listed names.
 func tlsHosts(p *service, hosts []string, route *ConnectionRoute) []string {
 	if connectionRule(p.rules) != defaultRule || hosts[0] == p.Host && len(route.Destinations) > 1 {
 		return hosts
@@ -145,7 +147,7 @@ func tlsHosts(p *service, hosts []string, route *ConnectionRoute) []string {
 	return slices.DeleteFunc(slices.Clone(hosts), func(h string) bool { return h != p.Alias() })
 }
 
-// connectionRoutes returns the routes of a port on which proxies don't parse HTTP.
+// connectionRoutes returns the routes for a non-HTTP port.
 func connectionRoutes(p *service, from []callerLocation, port intent.ServicePort, out *report) []ConnectionRoute {
 	var routes []ConnectionRoute
 	for _, caller := range from {
@@ -158,8 +160,8 @@ func connectionRoutes(p *service, from []callerLocation, port intent.ServicePort
 	})
 }
 
-// httpRoutes returns the routes of an HTTP port: for each rule, those of the locations where it
-// can match. The order of the rules is the same for every caller.
+// httpRoutes returns the routes for an HTTP port. Each rule produces routes for the locations from which it can
+// match. The rules are in the same order for every caller.
 func httpRoutes(p *service, from []callerLocation, port intent.ServicePort, out *report) []HTTPRoute {
 	var routes []HTTPRoute
 	all := from[len(from)-1]
@@ -177,8 +179,8 @@ func httpRoutes(p *service, from []callerLocation, port intent.ServicePort, out 
 	return routes
 }
 
-// equalExceptNamespace reports whether the route of a namespace equals that of all callers,
-// apart from being limited to the namespace.
+// equalExceptNamespace reports whether the route own, for namespace, equals the route general, for all callers,
+// apart from being limited to that namespace.
 func equalExceptNamespace(own, general *HTTPRoute, namespace string) bool {
 	inNamespace := func(r HTTPRoute) HTTPRoute {
 		r.Matches = slices.DeleteFunc(slices.Clone(r.Matches), func(m RouteMatch) bool { return cmp.Or(m.SourceNamespace, namespace) != namespace })
@@ -206,10 +208,9 @@ func httpRoute(p *service, caller callerLocation, r RoutingRule, port intent.Ser
 	return route
 }
 
-// httpMatches returns the match blocks of a route; a call must satisfy one of them.
-// Each names the port, because the Kubernetes service may have ports that no
-// intent declares. Calls from outside the mesh arrive at the gateway's own port,
-// and from no declared client.
+// httpMatches returns a route's match blocks, of which a call must satisfy one. Each block specifies the port,
+// because the Kubernetes Service may have ports that no intent declares. Calls from outside the mesh are an
+// exception: they arrive on the gateway's own port, and never come from a declared client.
 func httpMatches(p *service, caller callerLocation, r RoutingRule, port intent.ServicePort) []RouteMatch {
 	blocks := r.Spec.Match
 	if len(blocks) == 0 {
@@ -234,8 +235,8 @@ func httpMatches(p *service, caller callerLocation, r RoutingRule, port intent.S
 	return out
 }
 
-// sourceMatches returns a match for each client that a match block of a rule names and that calls
-// from the location. Without names it returns one match for all callers.
+// sourceMatches returns a match for each client that block lists and that calls from the given location. If
+// block lists no clients, it returns a single match for all callers.
 func sourceMatches(p *service, caller callerLocation, r RoutingRule, block routing.Match) []RouteMatch {
 	if len(block.Clients) == 0 {
 		return []RouteMatch{{SourceNamespace: caller.sourceNamespace()}}

@@ -10,14 +10,14 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// RoutingRule is a routing rule of a service.
+// RoutingRule is one of a service's routing rules.
 type RoutingRule struct {
 	Path intent.Path // "" for the default rule
 	Spec *intent.RoutingRuleSpec
 }
 
-// namesClient reports whether a match block of the rule names a client. Names are those below the rule's
-// own service intent: another service intent of the service may have a client of the same name.
+// namesClient reports whether the match block m lists client c. Client names are resolved within the rule's own
+// service intent, because another intent for the same service may have a client with the same name.
 func (r RoutingRule) namesClient(m routing.Match, c *Client) bool {
 	return c.Path.Service() == r.Path.Service() && slices.Contains(m.Clients, c.Path.Name())
 }
@@ -25,9 +25,8 @@ func (r RoutingRule) namesClient(m routing.Match, c *Client) bool {
 // defaultRule sends every call to the whole service.
 var defaultRule = RoutingRule{Spec: &intent.RoutingRuleSpec{}}
 
-// RoutingRules lists the routing rules of a service's service intents in the order in which proxies try them:
-// by priority (highest first), then by specificity (most specific first), then by
-// name.
+// RoutingRules returns the routing rules of all the given service intents, in the order in which proxies try
+// them: by priority (highest first), then by specificity (most specific first), then by name.
 func RoutingRules(st *state.State, services []*intent.Object) []RoutingRule {
 	var out []RoutingRule
 	for _, in := range services {
@@ -41,11 +40,10 @@ func RoutingRules(st *state.State, services []*intent.Object) []RoutingRule {
 	return out
 }
 
-// specificity ranks a rule by its match: an exact path is more specific than
-// a prefix, a long prefix than a short one, then comes a regular expression, then
-// any path. Among equals, the rule with more conditions is more specific. If a rule
-// has several match blocks, its broadest one counts. A rule without match is the
-// least specific.
+// specificity ranks a rule by its match. From most to least specific, the order is: an exact path, a long
+// prefix, a short prefix, a regular expression, any path. Ties are broken in favor of the rule with more
+// conditions. If a rule has several match blocks, the broadest one counts. A rule without a match is the least
+// specific.
 func specificity(r *intent.RoutingRuleSpec) []int {
 	broadest := []int{math.MaxInt}
 	for _, m := range r.Match {
@@ -71,8 +69,8 @@ func specificity(r *intent.RoutingRuleSpec) []int {
 	return broadest
 }
 
-// httpRules returns the rules for ports on which proxies parse HTTP: all up to the first one
-// that matches every call, which may be the default rule.
+// httpRules returns the rules for HTTP ports: all rules up to and including the first that matches every call,
+// which may be the default rule.
 func httpRules(rules []RoutingRule) []RoutingRule {
 	if i := slices.IndexFunc(rules, func(r RoutingRule) bool { return len(r.Spec.Match) == 0 }); i >= 0 {
 		return rules[:i+1]
@@ -80,8 +78,8 @@ func httpRules(rules []RoutingRule) []RoutingRule {
 	return append(slices.Clip(rules), defaultRule)
 }
 
-// connectionRule returns the rule for the other ports: the first one that matches every call
-// and has a split, else the default rule.
+// connectionRule returns the rule for non-HTTP ports: the first rule that matches every call and has a split,
+// or else the default rule.
 func connectionRule(rules []RoutingRule) RoutingRule {
 	for _, r := range rules {
 		if len(r.Spec.Match) == 0 && len(r.Spec.Split) > 0 {

@@ -10,17 +10,17 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// A Scope describes the calls that an access rule applies to, apart from who calls. A call
-// has to match every field. The zero scope matches every call.
+// A Scope describes the calls that an access rule applies to, independently of the caller. A call must match
+// every field. The zero Scope matches every call.
 type Scope struct {
 	Users      []string           // one of these request principals; if empty, no token is needed
 	Conditions []intent.Condition // all of these
 	Operations []Operation        // one of these; if empty, any
 
-	isHTTP bool // it has conditions on HTTP requests
+	isHTTP bool // the scope has conditions on HTTP requests
 }
 
-// An Operation limits calls by method, path and port. An empty list is no limit.
+// An Operation restricts calls by method, path and port. An empty list imposes no restriction.
 type Operation struct {
 	Methods, Paths  []string
 	Ports, NotPorts []string
@@ -38,19 +38,20 @@ func operations(methods, paths, ports, notPorts []string) []Operation {
 	return nil
 }
 
-// portScopes match all calls to some ports.
+// portScopes returns scopes that match all calls to ports.
 func portScopes(ports []string) []Scope {
 	return []Scope{{Operations: operations(nil, nil, ports, nil)}}
 }
 
-// AccessPointProblems lists the parts of an access point that the ports of a service can't enforce.
+// AccessPointProblems returns a problem for each part of an access point that can't be enforced on the
+// service's ports.
 func AccessPointProblems(service *intent.ServiceSpec, ap AccessPoint) []Problem {
 	var out report
 	mergedScopes(service, []AccessPoint{ap}, &out)
 	return out.problems
 }
 
-// mergedScopes returns the scopes of access points that have the same action.
+// mergedScopes returns the merged scopes of points, which must all have the same action.
 func mergedScopes(service *intent.ServiceSpec, points []AccessPoint, out *report) []Scope {
 	var scopes []Scope
 	for _, ap := range points {
@@ -63,12 +64,11 @@ func mergedScopes(service *intent.ServiceSpec, points []AccessPoint, out *report
 	return mergeScopes(scopes)
 }
 
-// mergeScopes merges the scopes that have only operations into two: one with conditions
-// on HTTP requests and one without. They stay apart because istiod drops a whole
-// ALLOW rule from a TCP port when any part of it needs HTTP. If one of the scopes
-// matches every call, it is the only result.
+// mergeScopes merges all scopes that contain only operations into two scopes: one with conditions on HTTP
+// requests and one without. They are kept separate because istiod drops a whole ALLOW rule from a TCP port if
+// any part of it requires HTTP. If any scope matches every call, that scope is the only result.
 func mergeScopes(scopes []Scope) []Scope {
-	var plain [2]Scope // of HTTP, of any protocol
+	var plain [2]Scope // the HTTP scope and the protocol-independent scope
 	plain[0].isHTTP = true
 	var limited []Scope
 	for _, s := range scopes {
@@ -87,10 +87,9 @@ func mergeScopes(scopes []Scope) []Scope {
 	return append(out, limited...)
 }
 
-// allowScopes returns the scopes of an ALLOW access point. A rule for a TCP port can't
-// have conditions on HTTP requests. If the intent names a TCP port, methods and
-// paths are left out there. End users and request conditions are never left out, so
-// an access point that has them allows nothing on TCP ports.
+// allowScopes returns the scopes for an ALLOW access point. A rule for a TCP port can't have conditions on HTTP
+// requests, so if the access point lists a TCP port, methods and paths are ignored on that port. End users and
+// request conditions are never ignored, so an access point that has them allows nothing on TCP ports.
 func allowScopes(service *intent.ServiceSpec, ap *AccessPoint, out *report) []Scope {
 	ports := WorkloadPorts(service, ap.Spec)
 	methods, paths := HTTPLimits(ap.Spec)
@@ -98,15 +97,15 @@ func allowScopes(service *intent.ServiceSpec, ap *AccessPoint, out *report) []Sc
 	everyPort := len(ap.Spec.Ports) == 0
 	switch {
 	case limited && !needsHTTP && len(ports.TCP) > 0:
-		out.problem(ap.Path, "methods and paths have no effect on TCP and TLS ports: every call is allowed on ports %s", strings.Join(ports.TCP, ", "))
+		out.problem(ap.Path, "methods and paths have no effect on TCP and TLS ports, so every call is allowed on ports %s", strings.Join(ports.TCP, ", "))
 	case limited && !needsHTTP && !service.IsHTTP():
-		out.problem(ap.Path, "methods and paths don't exist in a TCP or TLS service, so this access point allows nothing: set the service's protocol to HTTP if it speaks that, or give ports, or only * for url and access")
+		out.problem(ap.Path, "this rule allows nothing, because a TCP or TLS service has no methods or paths: set the service's protocol to HTTP if it uses HTTP, specify ports, or remove the limits on methods and paths")
 	case needsHTTP && !service.IsHTTP():
-		out.problem(ap.Path, "conditions on HTTP requests can't be checked in a TCP or TLS service, so this access point allows nothing: take them out of when")
+		out.problem(ap.Path, "this rule allows nothing, because conditions on HTTP requests can't be checked for a TCP or TLS service: remove them from the when field")
 	case needsHTTP && len(ports.TCP) > 0:
-		out.problem(ap.Path, "users and conditions on requests can't be checked on TCP and TLS ports: this access point allows nothing on ports %s", strings.Join(ports.TCP, ", "))
+		out.problem(ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports %s", strings.Join(ports.TCP, ", "))
 	case needsHTTP && everyPort && len(tcpPorts(service)) > 0:
-		out.problem(ap.Path, "users and conditions on requests can't be checked on TCP and TLS ports: this access point allows nothing on ports %s", strings.Join(tcpPorts(service), ", "))
+		out.problem(ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports %s", strings.Join(tcpPorts(service), ", "))
 	}
 	if !limited && !needsHTTP {
 		return []Scope{{Conditions: conditions(ap.Spec, true), Operations: operations(nil, nil, append(ports.HTTP, ports.TCP...), nil)}}
@@ -121,10 +120,9 @@ func allowScopes(service *intent.ServiceSpec, ap *AccessPoint, out *report) []Sc
 	return scopes
 }
 
-// denyScopes returns the scopes of a DENY access point. On a TCP port, Istio ignores the
-// HTTP conditions of a DENY rule, and so denies every call. This access point
-// does so on TCP ports that the intent names, and on a service with only TCP
-// ports. On other TCP ports it has no effect.
+// denyScopes returns the scopes for a DENY access point. On a TCP port, Istio ignores a DENY rule's HTTP
+// conditions and therefore denies every call. The scopes behave that way on TCP ports that the access point
+// lists, and for a service that has only TCP ports. They have no effect on other TCP ports.
 func denyScopes(service *intent.ServiceSpec, ap *AccessPoint, out *report) []Scope {
 	ports := WorkloadPorts(service, ap.Spec)
 	methods, paths := HTTPLimits(ap.Spec)
@@ -135,11 +133,11 @@ func denyScopes(service *intent.ServiceSpec, ap *AccessPoint, out *report) []Sco
 	}
 	switch onTCP := len(ports.TCP) > 0 || !service.IsHTTP(); {
 	case onTCP && needsHTTP:
-		out.problem(ap.Path, "users and conditions on requests can't be checked on TCP and TLS ports: every call of the client is denied there")
+		out.problem(ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so all of the client's calls to those ports are denied")
 	case onTCP:
-		out.problem(ap.Path, "methods and paths have no effect on TCP and TLS ports: every call is denied there")
+		out.problem(ap.Path, "methods and paths have no effect on TCP and TLS ports, so all of the client's calls to those ports are denied")
 	case needsHTTP && everyPort && len(sparedTCPPorts(service)) > 0:
-		out.problem(ap.Path, "users and conditions on requests can't be checked on TCP and TLS ports: nothing is denied on ports %s. List them in ports to deny every call of the client there", strings.Join(sparedTCPPorts(service), ", "))
+		out.problem(ap.Path, "users and request conditions can't be checked on TCP and TLS ports, so nothing is denied on ports %s: list them in the ports field to deny all of the client's calls to them", strings.Join(sparedTCPPorts(service), ", "))
 	}
 	if everyPort && !service.IsHTTP() {
 		return []Scope{{Conditions: conditions(ap.Spec, false)}}
@@ -156,9 +154,8 @@ func denyScopes(service *intent.ServiceSpec, ap *AccessPoint, out *report) []Sco
 	return scopes
 }
 
-// requestScopes returns the scopes of an access point on HTTP ports: one for all users
-// that a request principal identifies, and one for each other user, who has
-// separate conditions.
+// requestScopes returns an access point's scopes for HTTP ports: one shared scope for all users that a request
+// principal alone identifies, and a separate scope for each user that needs additional conditions.
 func requestScopes(ap *intent.AccessPointSpec, to []Operation) []Scope {
 	base := Scope{Conditions: conditions(ap, true), Operations: to, isHTTP: true}
 	if len(ap.Users) == 0 {
@@ -183,11 +180,10 @@ func requestScopes(ap *intent.AccessPointSpec, to []Operation) []Scope {
 	return append([]Scope{base}, others...)
 }
 
-// userIdentity returns how to recognize a user's token: request principals, which are
-// issuer/subject, and conditions on claims. Principals don't cover two cases. Istio
-// splits a principal at its last slash, so a subject with a slash needs a condition.
-// And issuer/* does not match a token without a subject. That is right for ALLOW,
-// but would let such a token past a DENY.
+// userIdentity returns the request principals (issuer/subject) and claim conditions that identify a user's
+// token. Principals alone are insufficient in two cases. First, Istio splits a principal at its last slash, so
+// a subject that contains a slash needs a condition. Second, issuer/* does not match a token without a subject,
+// which is correct for ALLOW but would let such a token bypass a DENY.
 func userIdentity(u *intent.User, action intent.Action) (principals []string, when []intent.Condition) {
 	demand := func(claim string, values []string) {
 		when = append(when, intent.Condition{Key: intent.ClaimKey(claim), Values: sorted.Unique(values)})
@@ -212,8 +208,7 @@ func userIdentity(u *intent.User, action intent.Action) (principals []string, wh
 	return principals, when
 }
 
-// conditions returns the conditions of an access point: all of them, or only those
-// that don't need HTTP.
+// conditions returns the access point's conditions. If http is false, it omits those that require HTTP.
 func conditions(ap *intent.AccessPointSpec, http bool) []intent.Condition {
 	var out []intent.Condition
 	for _, c := range ap.When {
@@ -247,10 +242,9 @@ func HTTPLimits(ap *intent.AccessPointSpec) (methods, paths []string) {
 	return sorted.Unique(methods), sorted.Unique(paths)
 }
 
-// deniedPatterns returns Istio's patterns for a path that a DENY access point names. They
-// include the path with a slash at its end, with parameters as in /admin;x=1, and
-// everything below it, because servers often treat these as the same page. Package lint
-// warns of spellings that no pattern can express.
+// deniedPatterns returns the Istio patterns for a path in a DENY access point. They also cover the path with a
+// trailing slash, the path with parameters as in /admin;x=1, and everything below the path, because servers
+// often treat these as the same page. Package lint warns about spellings that no pattern can express.
 func deniedPatterns(path string) []string {
 	base := strings.TrimRight(path, "/")
 	switch {
@@ -267,7 +261,7 @@ func deniedPatterns(path string) []string {
 		return []string{path}
 	case strings.HasSuffix(path, "*"):
 		return []string{path}
-	case strings.Contains(path, "{**}"): // Istio takes no wildcard after it
+	case strings.Contains(path, "{**}"): // Istio allows no further wildcard after {**}
 		return []string{base}
 	case strings.Contains(path, "{"):
 		return []string{base, base + "/{**}"}
@@ -275,13 +269,12 @@ func deniedPatterns(path string) []string {
 	return []string{base, base + "/*", base + ";*"}
 }
 
-// AccessPointPorts are the workload's ports that an access point names, by whether the proxy
-// parses HTTP on them.
+// AccessPointPorts holds the workload ports that an access point lists, split into HTTP and non-HTTP ports.
 type AccessPointPorts struct{ HTTP, TCP []string }
 
-// WorkloadPorts returns the workload's ports for the ports of an access point. A port of
-// the service stands for its target port, any other for itself. A port that the
-// service does not have counts as HTTP if the service has an HTTP port.
+// WorkloadPorts maps an access point's ports to workload ports. A service port maps to its target port, and any
+// other port maps to itself. A port that the service does not declare counts as HTTP if the service has any
+// HTTP port.
 func WorkloadPorts(service *intent.ServiceSpec, ap *intent.AccessPointSpec) AccessPointPorts {
 	var out AccessPointPorts
 	if len(ap.Ports) == 0 {

@@ -9,8 +9,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A Service is a service as one cluster sees it. Several service intents may describe one service,
-// see [state.State.IntentsOfService]: it has the ports, clients and routing rules of them all.
+// A Service is a service as seen from one cluster. If several intents describe the same service (see
+// [state.State.IntentsOfService]), it combines their ports, clients and routing rules.
 type Service struct {
 	Source
 	Name, Namespace string
@@ -20,38 +20,38 @@ type Service struct {
 	Addresses       []string // the virtual addresses of the global name
 	Ports           []intent.ServicePort
 	Pods            Pods
-	Identities      []Identity  // of its pods on the clusters in scope, if known
-	IPFamilies      IPFamilies  // of this cluster
+	Identities      []Identity  // the identities of its pods on the clusters in scope, if known
+	IPFamilies      IPFamilies  // this cluster's IP families
 	NameConflict    intent.Path // another service intent on this cluster whose service has the same Kubernetes name
 
-	IsLocal    bool // it runs on this cluster
+	IsLocal    bool // the service runs on this cluster
 	IsInMesh   bool
 	IsHeadless bool
-	IsHTTP     bool // it has an HTTP port
-	IsAudited  bool // all of its service intents are audited
+	IsHTTP     bool // the service has an HTTP port
+	IsAudited  bool // all intents for the service are audited
 
-	AdmitsAddresses bool // a service of its pods on this cluster has a client with cidrs
+	AdmitsAddresses bool // a service that shares its pods on this cluster has a client with cidrs
 
-	TLSMode           string // of calls inside a cluster, as in [intent.Management]
+	TLSMode           string // for calls within a cluster, as in [intent.Management]
 	LoadBalancing     *routing.LoadBalancing
 	CircuitBreaking   *routing.CircuitBreaking
-	Keepalive         *Keepalive       // of connections to the Kubernetes name; it may be nil
+	Keepalive         *Keepalive       // for connections to the Kubernetes name; may be nil
 	IdleTimeout       string           // a duration, or ""
-	HasHTTP2Keepalive bool             // the Istio release of this cluster supports it
+	HasHTTP2Keepalive bool             // this cluster's Istio release supports HTTP/2 keepalive
 	Locality          routing.Locality // how callers choose between clusters; its mode is always set
 
 	Callers         []CallerNamespace // on this cluster, in namespace order
-	Endpoints       []Endpoint        // where their calls can go: this cluster first, then in path order
+	Endpoints       []Endpoint        // the callers' possible destinations: this cluster first, then in path order
 	Entries         []Entry           // for the global name
-	IngressEntries  []Entry           // by which ingress gateways reach other clusters, too
+	IngressEntries  []Entry           // entries that let ingress gateways reach other clusters
 	MemberEntries   []Entry           // for aggregates that can't contain the Kubernetes name
-	GatewayEntries  []Entry           // for the hosts of the east-west gateway that no Kubernetes Service has
-	Instances       []Instance        // that callers reach by per-cluster names
-	EastWestGateway *intent.Gateway   // through which sidecars on other clusters call it here, or nil
+	GatewayEntries  []Entry           // for east-west gateway hosts that match no Kubernetes Service
+	Instances       []Instance        // the instances that callers reach by per-cluster names
+	EastWestGateway *intent.Gateway   // the gateway through which sidecars on other clusters call the service here, or nil
 
 	RoutingRules []intent.Path
-	Subsets      []Subset    // of the Kubernetes name
-	Routes       *RouteTable // of the Kubernetes name, for sidecars where the service runs; it may be nil
+	Subsets      []Subset    // for the Kubernetes name
+	Routes       *RouteTable // sidecar routes for the Kubernetes name, on clusters that run the service; may be nil
 
 	Ambient Ambient
 }
@@ -72,13 +72,13 @@ func (s *Service) isPassthrough() bool {
 	return s.LoadBalancing != nil && s.LoadBalancing.Type == "PASSTHROUGH"
 }
 
-// HasKubernetesHost reports whether the global name is the Kubernetes host name. Then
-// callers reach the service by it without an [Entry] wherever it runs.
+// HasKubernetesHost reports whether the global name is the same as the Kubernetes host name. If so, callers on
+// clusters that run the service need no [Entry].
 func (s *Service) HasKubernetesHost() bool { return s.Host == s.KubernetesHost }
 
-// Alias returns the service's Kubernetes name on a cluster where the service does not run.
-// Clients may still call it by that name, as they did when the service ran there. It is ""
-// where the name needs no object of ours.
+// Alias returns the service's Kubernetes name on a cluster that does not run the service. Clients can keep
+// calling that name, as they did when the service ran there. Alias returns "" if no objects need to be
+// generated for the name.
 func (s *Service) Alias() string {
 	if s.IsLocal || s.HasKubernetesHost() || s.NameConflict != "" {
 		return ""
@@ -91,13 +91,13 @@ func (s *Service) HasOnlyTLSPorts() bool {
 	return !slices.ContainsFunc(s.Ports, func(port intent.ServicePort) bool { return !port.Protocol.IsTLS() })
 }
 
-// service is a Service that is being planned, with the intents that it is made from.
+// service is a Service that is being planned, together with its source intents.
 type service struct {
 	Service
 
 	state       *state.State
 	intent      *intent.Object
-	intents     []*intent.Object    // that describe the service, in path order
+	intents     []*intent.Object    // all intents that describe the service, in path order
 	overlapping []*intent.Object    // other services on this cluster that select the same pods, in path order
 	spec        *intent.ServiceSpec // the merged spec of the intents
 	cluster     *intent.Object
@@ -105,25 +105,25 @@ type service struct {
 	merged      *service // set by ofIntent: the service with all its intents
 
 	visibility state.Visibility
-	servers    []intent.Path // that are in scope for callers on this cluster
-	reachable  []Endpoint    // for per-cluster names: it also has those without a weight
+	servers    []intent.Path // the service's clusters that are in scope for callers on this cluster
+	reachable  []Endpoint    // for per-cluster names; unlike Endpoints, includes endpoints without a weight
 
-	clients          []Client      // in the order of their services, then in path order
+	clients          []Client      // ordered by service intent, then by path
 	rules            []RoutingRule // in the order in which proxies try them
 	statedKeepalive  *routing.TCPKeepalive
 	hasRemoteClients bool // sidecars on other clusters reach the service on this one
 
 	retained retainedNames
-	isFormer bool // the app has left this cluster, and the plan is only for the calls that still arrive
+	isFormer bool // the app is no longer placed on this cluster, and the plan covers only the calls that still arrive
 }
 
-// newService finds the clients and the endpoints of a service intent's service. It leaves out
-// missing parts, such as the address of another cluster's gateway, and reports them.
+// newService returns the service that svc describes, with its clients and endpoints. It omits anything that is
+// unavailable, such as a cluster whose gateway has no address, and reports it to out.
 func newService(st *state.State, svc, cluster *intent.Object, out *report) *service {
 	p := newServiceWithoutEndpoints(st, svc, cluster, out)
 	switch {
 	case len(st.ServerClusters(svc)) == 0:
-		out.problem(svc.Path, "the service runs on no cluster: add app %s to the placements of its group", p.spec.App)
+		out.problem(svc.Path, "the service does not run on any cluster: add app %s to its group's placements", p.spec.App)
 	case len(p.servers) == 0:
 		reportEmptyScope(p, out)
 	case !p.IsInMesh:
@@ -133,7 +133,7 @@ func newService(st *state.State, svc, cluster *intent.Object, out *report) *serv
 		findNameConflict(p, out)
 		checkHeadless(p, out)
 	case p.IsLocal && p.hasSpanningIngress():
-		findEndpoints(p, nil) // an ingress works without the other clusters
+		findEndpoints(p, nil) // report no problems, because an ingress also works without the other clusters
 	}
 	if account := serviceAccountOf(st, svc.Path.Group(), p.spec.App); account != "" && p.needsServerIdentities() {
 		p.Identities = identities(trustDomains(st, p.servers), []string{p.Namespace}, account)
@@ -141,7 +141,7 @@ func newService(st *state.State, svc, cluster *intent.Object, out *report) *serv
 	return p
 }
 
-// newServiceWithoutEndpoints returns as much of a service as the policies of its pods depend on.
+// newServiceWithoutEndpoints returns only the parts of a service that its pods' policies depend on.
 func newServiceWithoutEndpoints(st *state.State, svc, cluster *intent.Object, out *report) *service {
 	p := describeService(st, svc, cluster)
 	if p.IsLocal {
@@ -157,8 +157,8 @@ func newServiceWithoutEndpoints(st *state.State, svc, cluster *intent.Object, ou
 	return p
 }
 
-// newFormerService is like newService for a cluster on which a draining route keeps the service. The callers on
-// that cluster are not in the plan: they follow the app.
+// newFormerService is like newService, but for a cluster on which a draining route keeps the service. The plan
+// omits that cluster's own callers, because they are routed to the app's new location.
 func newFormerService(st *state.State, svc, cluster *intent.Object) *service {
 	p := describeService(st, svc, cluster)
 	p.IsLocal, p.isFormer, p.Callers = true, true, nil
@@ -204,8 +204,8 @@ func describeService(st *state.State, svc, cluster *intent.Object) *service {
 	return p
 }
 
-// planService completes a service with its entries and routes. It returns nil unless the
-// service's service intent is the first that describes it; the problems concern all of them.
+// planService adds the entries and routes to p and returns the Service. It returns nil unless p's intent is the
+// first that describes the service. The problems that it reports may concern any of the service's intents.
 func planService(p *service, out *report) *Service {
 	planRoutes(p, out)
 	if p.intents[0].Path != p.intent.Path || p.isLeftOut(state.ServicePart) {
@@ -221,12 +221,12 @@ func planService(p *service, out *report) *Service {
 	return &s
 }
 
-// isLeftOut reports whether a conflict leaves out a part of the service on this cluster.
+// isLeftOut reports whether the given part of the service is omitted on this cluster because of a conflict.
 func (p *service) isLeftOut(part state.Part) bool {
 	return p.state.IsLeftOut(p.intent, part, p.cluster.Path)
 }
 
-// planRoutes adds the entries and the routes that sidecars get.
+// planRoutes adds the entries and routes for sidecars.
 func planRoutes(p *service, out *report) {
 	if p.IsInMesh {
 		p.Addresses, p.RoutingRules = virtualAddresses(p.state.VIP(p.Host), p.IPFamilies), rulePaths(p.rules)
@@ -246,8 +246,8 @@ func planRoutes(p *service, out *report) {
 	}
 }
 
-// ofIntent returns the service with the ports, clients and exposure of its service intent alone. The
-// others that describe the service count as service intents with the same pods.
+// ofIntent returns a view of the service with only the ports, clients and exposure of p's own intent. The other
+// intents that describe the service are treated as separate services with the same pods.
 func (p *service) ofIntent() *service {
 	if len(p.intents) == 1 {
 		return p
@@ -263,34 +263,35 @@ func (p *service) ofIntent() *service {
 	return &own
 }
 
-// findEastWestGateway finds the gateway through which the clients and the ingress gateways of other
-// clusters call, if there are any.
+// findEastWestGateway sets the gateway through which other clusters' clients and ingress gateways call the
+// service, if there are any such callers.
 func findEastWestGateway(p *service, out *report) {
 	if !p.Ambient.Plane.HasSidecars() {
 		return
 	}
-	if p.hasRemoteClients = p.hasRemoteClient(); !p.hasRemoteClients {
-		if p.hasRemoteClients = len(remoteIngressClusters(p)) > 0; !p.hasRemoteClients {
-			return
-		}
+	p.hasRemoteClients = p.hasRemoteClient() || len(remoteIngressClusters(p)) > 0
+	if !p.hasRemoteClients {
+		return
 	}
 	if !p.spec.HasSidecar() {
 		p.hasRemoteClients = false
-		out.problem(p.intent.Path, "clients on other clusters can't reach it: they call with mutual TLS, and with management.sidecarProxy no nothing terminates it")
+		out.problem(p.intent.Path, "clients on other clusters can't reach the service: they use mutual TLS, but management.sidecarProxy is no, so there is no sidecar to terminate it")
 		return
 	}
-	if p.EastWestGateway = p.clusterSpec.Gateway(intent.EastWest); p.EastWestGateway == nil {
-		out.problem(p.intent.Path, "this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add one to the cluster's gateways")
+	p.EastWestGateway = p.clusterSpec.Gateway(intent.EastWest)
+	if p.EastWestGateway == nil {
+		out.problem(p.intent.Path, "this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add an east-west gateway to the cluster record")
 		return
 	}
 	if p.isPassthrough() && p.EastWestGateway.Namespace == p.Namespace {
-		out.problem(p.intent.Path, "clients on other clusters can't reach it, because PASSTHROUGH load balancing also applies to the east-west gateway in namespace %s: move the service to another namespace", p.Namespace)
+		out.problem(p.intent.Path, "clients on other clusters can't reach the service, because PASSTHROUGH load balancing also applies to the east-west gateway in namespace %s: move the service to another namespace", p.Namespace)
 	}
 	p.retained = findRetainedNames(p.state, p.intent, p.state.DrainingRoutes(p.intent))
 }
 
-// remoteIngressClusters lists the other clusters whose ingress gateways may call the service on this one.
-// Among the clusters that run a service, each is in the scope of those in its own.
+// remoteIngressClusters returns the other clusters whose ingress gateways may call the service on this cluster.
+// Scope is symmetric among the clusters that run a service, so these are the clusters in this cluster's own
+// scope.
 func remoteIngressClusters(p *service) []*intent.Object {
 	if !HasEastWestGateway(p.cluster) || !p.hasSpanningIngress() {
 		return nil
@@ -304,7 +305,8 @@ func remoteIngressClusters(p *service) []*intent.Object {
 	return out
 }
 
-// addRemoteIngresses adds to some identities those of the ingress gateways that fail over to this cluster.
+// addRemoteIngresses appends to known the identities of the ingress gateways that can fail over to this
+// cluster.
 func addRemoteIngresses(p *service, known []Identity) []Identity {
 	for _, cluster := range remoteIngressClusters(p) {
 		spec := cluster.ClusterSpec()
@@ -321,23 +323,24 @@ func addRemoteIngresses(p *service, known []Identity) []Identity {
 	return known
 }
 
-// findNameConflict looks for another service intent that concerns this cluster and whose
-// service has the same Kubernetes name. Calls to that name can't be routed then,
-// because they may be meant for the other service.
+// findNameConflict looks for a different service with the same Kubernetes name that applies to this cluster. If
+// there is one, calls to that name can't be routed, because they may be meant for the other service.
 func findNameConflict(p *service, out *report) {
 	if p.Alias() == "" {
 		return
 	}
-	switch p.NameConflict = namesake(p.state, p.intent, p.cluster); {
+	p.NameConflict = namesake(p.state, p.intent, p.cluster)
+	switch {
 	case p.NameConflict == "":
 	case !p.spec.IsInMesh():
-		out.problem(p.intent.Path, "clients on this cluster can't reach it: %s has a service %s/%s on this cluster, too", p.NameConflict, p.Namespace, p.spec.ServiceName)
+		out.problem(p.intent.Path, "clients on this cluster can't reach the service, because %s also uses the name %s/%s on this cluster", p.NameConflict, p.Namespace, p.spec.ServiceName)
 	default:
-		out.problem(p.intent.Path, "clients on this cluster reach it as %s only: %s has a service %s/%s on this cluster, too", p.Host, p.NameConflict, p.Namespace, p.spec.ServiceName)
+		out.problem(p.intent.Path, "clients on this cluster can reach the service only as %s, because %s also uses the name %s/%s on this cluster", p.Host, p.NameConflict, p.Namespace, p.spec.ServiceName)
 	}
 }
 
-// namesake returns a service intent of another service with the same Kubernetes name that concerns a cluster, or "".
+// namesake returns the path of an intent for a different service that has the same Kubernetes name as svc and
+// applies to cluster, or "".
 func namesake(st *state.State, svc, cluster *intent.Object) intent.Path {
 	for other := range st.ServicesWithSameName(svc) {
 		if !intent.IsSameService(svc, other) && !st.AreVersions(svc, other) && Concerns(st, other, cluster) {
@@ -347,21 +350,21 @@ func namesake(st *state.State, svc, cluster *intent.Object) intent.Path {
 	return ""
 }
 
-// A headless service has no address of its own: Kubernetes answers its name, and
-// {instance}.{name}, with the addresses of pods. Inside a cluster where the service runs,
-// clients call each instance that way. This needs no object of ours: istiod routes such a
-// call to that pod, with the TLS mode of the DestinationRule for the Kubernetes name.
+// A headless service has no address of its own. Kubernetes resolves its name, and {instance}.{name}, to pod
+// addresses. On a cluster that runs the service, clients use these names to call individual instances. This
+// needs no additional objects, because istiod routes such a call to the pod, using the TLS mode from the
+// Kubernetes name's DestinationRule.
 //
-// The global name leads to any instance.
+// The global name may route to any instance.
 //
-// Clients can't call a particular instance on another cluster. The SNI of *.{host}
-// would be outbound_.{port}_.{subset}_.*.{host}. Envoy refuses a filter chain with a
-// wildcard in the middle, and with it the whole listener and every other service on it.
-// An entry for each instance would need to know how many there are.
+// Clients can't call a specific instance on another cluster. The SNI for *.{host} would be
+// outbound_.{port}_.{subset}_.*.{host}. Envoy rejects a filter chain with a wildcard in the middle of a name,
+// and with it the whole listener, including every other service on it. Generating an entry per instance would
+// require knowing the number of instances.
 
-// checkHeadless reports the limits of a headless service for callers on this cluster.
+// checkHeadless reports the limitations of a headless service for callers on this cluster.
 func checkHeadless(p *service, out *report) {
 	if p.IsHeadless && hasRemoteEndpoint(p.Endpoints) {
-		out.problem(p.intent.Path, "clients can't call a particular instance on another cluster: %s leads to any of them", p.Host)
+		out.problem(p.intent.Path, "clients can't call a specific instance on another cluster, because %s may route to any instance", p.Host)
 	}
 }

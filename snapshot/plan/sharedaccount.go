@@ -7,14 +7,14 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A SharedAccount is a service account that a service admits, and that other apps use as well.
+// A SharedAccount is a service account that a service allows and that other apps also use.
 type SharedAccount struct {
 	state.AppAccount
-	AdmittedBy intent.Path // a client, or the service itself for its peers
-	Others     []state.App // the placed apps that gain access
+	AdmittedBy intent.Path // the client that the account is allowed for, or the service itself for peer access
+	Others     []state.App // the other placed apps that gain access as a result
 }
 
-// SharedAccounts returns the accounts through which a service admits more apps than its intents name.
+// SharedAccounts returns the service accounts through which svc allows more apps than its intents declare.
 func SharedAccounts(st *state.State, svc *intent.Object) (shared []SharedAccount) {
 	if !intent.RestrictsCallers(svc) || !svc.ServiceSpec().HasSidecar() {
 		return nil
@@ -33,7 +33,7 @@ func SharedAccounts(st *state.State, svc *intent.Object) (shared []SharedAccount
 		add(st.ServerAccount(svc), svc.Path)
 		hasFullAccess[st.ServerAccount(svc).App] = true
 	}
-	var clients []*intent.Object // that may make some calls
+	var clients []*intent.Object // the clients that may make at least some calls
 	for client := range st.List(intent.KindClient, svc.Path) {
 		if !st.RestrictsClient(client) {
 			hasFullAccess[state.App{Group: intent.ClientGroup(client), Name: client.ClientSpec().App}] = true

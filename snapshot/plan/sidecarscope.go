@@ -7,18 +7,18 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A SidecarScope lists the hosts that the proxies of a namespace know. It applies to all workloads
-// there, so it has the services of the clients of all groups in the namespace.
+// A SidecarScope lists the hosts that a namespace's proxies are configured with. It applies to all workloads in
+// the namespace, so it includes the services called by the clients of every group there.
 type SidecarScope struct {
 	Hosts          []string      // as namespace/host
-	ServiceEntries []RawObject   // that users have written for the namespace; their hosts are known, too
-	Origins        []intent.Path // the groups that ask for it
+	ServiceEntries []RawObject   // user-written ServiceEntries in the namespace, whose hosts are also included
+	Origins        []intent.Path // the groups that request the Sidecar
 }
 
 func planSidecarScope(st *state.State, group, cluster *intent.Object, out *report) *SidecarScope {
 	namespace, root := group.GroupSpec().Namespace, RootNamespace(cluster.ClusterSpec())
 	if namespace == root {
-		out.problem(group.Path, "sidecarScope has no effect here: %s is the root namespace of this cluster, where a Sidecar would hold for the whole mesh: give the group a namespace of its own", root)
+		out.problem(group.Path, "sidecarScope has no effect, because %s is Istio's root namespace on this cluster, where a Sidecar would apply to the whole mesh: use a different namespace for the group", root)
 		return nil
 	}
 	var origins []intent.Path
@@ -40,9 +40,8 @@ func planSidecarScope(st *state.State, group, cluster *intent.Object, out *repor
 	return scope
 }
 
-// sidecarHosts collects the hosts that one namespace of a cluster may call, in the form of
-// Sidecar.egress.hosts: namespace/host, with the namespace of the host's
-// configuration.
+// sidecarHosts collects the hosts that one namespace on a cluster may call. They use the Sidecar.egress.hosts
+// format, namespace/host, where namespace is the one that contains the host's configuration.
 type sidecarHosts struct {
 	state     *state.State
 	namespace string
@@ -50,7 +49,7 @@ type sidecarHosts struct {
 	hosts     []string
 }
 
-// add adds a host whose configuration is in a namespace.
+// add adds a host whose configuration is in the given namespace.
 func (s *sidecarHosts) add(namespace, host string) {
 	if namespace == s.namespace {
 		namespace = "."
@@ -58,8 +57,8 @@ func (s *sidecarHosts) add(namespace, host string) {
 	s.hosts = append(s.hosts, namespace+"/"+host)
 }
 
-// addServices adds the services of which clients in the namespace are declared. Every
-// host name that a service intent generates must be added here.
+// addServices adds the services that have declared clients in the namespace. Every host name that a service
+// intent generates must be added here.
 func (s *sidecarHosts) addServices() {
 	seen := map[intent.Path]bool{}
 	for _, client := range s.state.ClientsInNamespace(s.namespace, s.cluster.Path) {
@@ -70,8 +69,8 @@ func (s *sidecarHosts) addServices() {
 	}
 }
 
-// addPeerServices adds the Kubernetes names of the namespace's services whose pods may call each other.
-// A proxy sends plain text to a host that it does not know, and the peer would refuse that.
+// addPeerServices adds the Kubernetes names of the namespace's services whose pods may call each other. A proxy
+// sends plaintext to an unknown host, and the peer would refuse such a call.
 func (s *sidecarHosts) addPeerServices() {
 	for _, group := range s.state.GroupsInNamespace(s.namespace, s.cluster.Path) {
 		for svc := range s.state.List(intent.KindService, group.Path) {
@@ -84,9 +83,8 @@ func (s *sidecarHosts) addPeerServices() {
 	}
 }
 
-// addService adds the names by which callers on this cluster reach one service: its
-// global name and its Kubernetes name. Where the service does not run, the latter is
-// the [Service.Alias].
+// addService adds the names that callers on this cluster use to reach svc: its global name and its Kubernetes
+// name. On a cluster that does not run the service, the Kubernetes name is the [Service.Alias].
 func (s *sidecarHosts) addService(svc *intent.Object) {
 	servers := s.state.Visibility(svc).ServersFor(s.cluster.Path)
 	if len(servers) == 0 {
@@ -95,7 +93,7 @@ func (s *sidecarHosts) addService(svc *intent.Object) {
 	spec, namespace := intent.MergeServiceSpecs(s.state.IntentsOfService(svc)), s.state.Namespace(svc.Path)
 	host := s.state.Host(svc)
 	kubernetesHost := spec.ServiceName + "." + namespace + ".svc." + s.cluster.ClusterSpec().ClusterDomain
-	if !spec.IsInMesh() { // a Kubernetes Service leads to it on every cluster
+	if !spec.IsInMesh() { // it is reached through a Kubernetes Service on every cluster
 		s.add(namespace, kubernetesHost)
 		return
 	}
@@ -106,7 +104,7 @@ func (s *sidecarHosts) addService(svc *intent.Object) {
 	if isLocal {
 		s.add(namespace, kubernetesHost)
 		if ServedPlane(s.state, svc, s.cluster) == intent.Ambient {
-			s.add(namespace, "*") // for the Services of its versions
+			s.add(namespace, "*") // for its per-version Services
 		}
 		if len(servers) > 1 {
 			s.add("*", memberHost(spec.ServiceName, namespace))
@@ -121,13 +119,13 @@ func (s *sidecarHosts) addService(svc *intent.Object) {
 		return
 	}
 	s.add(s.namespace, kubernetesHost)
-	if !spec.IsHTTP() { // the cluster may have a Service of that name
+	if !spec.IsHTTP() { // the cluster may have a Service with that name
 		s.add(namespace, kubernetesHost)
 	}
 }
 
-// addExternalServices adds the services outside the mesh that apps in the namespace may call.
-// An egress gateway needs no host of its own: the service's entry leads there.
+// addExternalServices adds the services outside the mesh that apps in the namespace may call. An egress
+// gateway's host need not be added, because the service's entry points to the gateway.
 func (s *sidecarHosts) addExternalServices() {
 	for _, group := range s.state.GroupsInNamespace(s.namespace, s.cluster.Path) {
 		for o := range s.state.List(intent.KindExternalService, group.Path) {

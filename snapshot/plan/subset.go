@@ -9,19 +9,18 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
-// A Subset selects some endpoints of a host. One without selectors has them all.
+// A Subset selects some of a host's endpoints. A Subset without selectors selects all of them.
 type Subset struct {
 	Name    string
 	Labels  map[string]string // selects the pods with these labels
 	Cluster string            // selects the gateway of provider/cluster
 
-	IsForGateway  bool   // the east-west gateway uses it for calls from other clusters
-	IsMutual      bool   // it uses mutual TLS, although its host does not
-	GatewaySubset string // if the endpoints are gateways: the subset that callers ask them for
+	IsForGateway  bool   // the east-west gateway uses the subset for calls from other clusters
+	IsMutual      bool   // the subset uses mutual TLS even though its host does not
+	GatewaySubset string // if the endpoints are gateways, the subset that callers request from them
 }
 
-// A subsetSelector selects the instances for a share of a routing rule: those of a version,
-// of a cluster, or of a version on a cluster.
+// A subsetSelector selects the instances for one share of a routing rule, by version, by cluster, or by both.
 type subsetSelector struct {
 	version *routing.Version
 	cluster string // provider/cluster
@@ -30,10 +29,11 @@ type subsetSelector struct {
 // name returns the subset's name, or "" when every instance is selected.
 func (s subsetSelector) name() string { return naming.Subset(s.version, s.cluster) }
 
-// on returns the selector for the same version on another cluster, or on all clusters for "".
+// on returns a selector for the same version on the given cluster, or on all clusters if cluster is "".
 func (s subsetSelector) on(cluster string) subsetSelector { return subsetSelector{s.version, cluster} }
 
-// subsetSelectors lists the selectors that routes can name, some of them repeatedly. The first selects all instances.
+// subsetSelectors returns the selectors that routes can refer to, possibly with duplicates. The first one
+// selects all instances.
 func subsetSelectors(p *service) []subsetSelector {
 	out := []subsetSelector{{}}
 	for _, r := range p.rules {
@@ -44,7 +44,8 @@ func subsetSelectors(p *service) []subsetSelector {
 	return out
 }
 
-// gatewaySelectors lists the selectors that clients on any cluster may ask for, also if their cluster lacks a change.
+// gatewaySelectors returns the selectors that clients on any cluster may request, including clients on clusters
+// that have not yet received the latest configuration.
 func gatewaySelectors(p *service) []subsetSelector {
 	return append(subsetSelectors(p), p.retained.subsets...)
 }
@@ -54,7 +55,7 @@ func selectsVersions(p *service) bool {
 	return slices.ContainsFunc(gatewaySelectors(p), func(selector subsetSelector) bool { return selector.version != nil })
 }
 
-// podSubset returns the subset of the pods that have a selector's version.
+// podSubset returns the subset that selects the pods with the selector's version.
 func podSubset(selector subsetSelector) Subset {
 	s := Subset{Name: selector.name()}
 	if selector.version != nil {
@@ -63,7 +64,8 @@ func podSubset(selector subsetSelector) Subset {
 	return s
 }
 
-// uniqueSubsets sorts subsets by name. It removes duplicates, and the subset that stands for the whole host.
+// uniqueSubsets sorts subsets by name, and removes duplicates and the unnamed subset that represents the whole
+// host.
 func uniqueSubsets(subsets []Subset) []Subset {
 	subsets = slices.DeleteFunc(subsets, func(s Subset) bool { return s.Name == "" })
 	slices.SortFunc(subsets, func(a, b Subset) int { return strings.Compare(a.Name, b.Name) })
@@ -84,7 +86,7 @@ func serviceSubsets(p *service) (out []Subset) {
 	return uniqueSubsets(out)
 }
 
-// localMember returns the member of an [Aggregate] that leads to a selector's version on this cluster.
+// localMember returns the [Aggregate] member that routes to the selector's version on this cluster.
 func localMember(p *service, selector subsetSelector) Destination {
 	if p.usesCalledAddress() {
 		return Destination{Host: memberHost(p.Name, p.Namespace), Subset: selector.on("").name()}
@@ -103,8 +105,8 @@ func memberSubset(p *service, selector subsetSelector) Subset {
 	return s
 }
 
-// gatewaySubsets returns the subsets that other clusters may ask the east-west gateway for. They are separate from
-// the subsets of local callers, whose limits and TLS mode must not apply to the gateway.
+// gatewaySubsets returns the subsets that other clusters may request from the east-west gateway. They are
+// separate from the local callers' subsets, whose limits and TLS mode must not apply to the gateway.
 func gatewaySubsets(p *service) (out []Subset) {
 	for _, selector := range gatewaySelectors(p) {
 		s := podSubset(selector.on(intent.OtherClusters))
@@ -114,7 +116,7 @@ func gatewaySubsets(p *service) (out []Subset) {
 	return uniqueSubsets(out)
 }
 
-// planSubsets adds the subsets and the aggregates that the routes of an entry's callers can name.
+// planSubsets adds to e the subsets and aggregates that its callers' routes can refer to.
 func planSubsets(p *service, e *Entry) {
 	caller, isPlanned := entryLocation(p, e), map[string]bool{}
 	for _, selector := range subsetSelectors(p) {
@@ -134,8 +136,8 @@ func planSubsets(p *service, e *Entry) {
 	slices.SortFunc(e.Aggregates, func(a, b Aggregate) int { return strings.Compare(a.Subset, b.Subset) })
 }
 
-// addSubset adds a subset to an entry, and returns it as a destination. A gateway has no version labels:
-// it learns the version from the server name.
+// addSubset adds a subset to e and returns it as a destination. A gateway endpoint has no version labels; the
+// gateway reads the version from the server name.
 func addSubset(p *service, e *Entry, selector subsetSelector) Destination {
 	s := Subset{Name: selector.name(), GatewaySubset: selector.on(intent.OtherClusters).name()}
 	switch {
@@ -154,7 +156,7 @@ func addSubset(p *service, e *Entry, selector subsetSelector) Destination {
 	return Destination{Host: e.Host, Subset: s.Name}
 }
 
-// selectorOf returns the selector of a subset that a route names.
+// selectorOf returns the selector for a subset name that a route refers to.
 func selectorOf(p *service, subset string) subsetSelector {
 	for _, s := range subsetSelectors(p) {
 		for _, candidate := range []subsetSelector{s, s.on(""), s.on(intent.OtherClustersFirst)} {

@@ -8,20 +8,21 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// Policies match the ports of pods, and the app's own Service decides to which of them its ports lead.
-// Without a targetPort that is unknown. A rule that admits callers then has the number that the intent
-// gives, so it opens no port that nobody named. A rule that refuses calls covers each port that may be meant.
+// Policies match pod ports, and the app's own Service determines which pod port each service port maps to.
+// Without a targetPort, that mapping is unknown. In that case, an ALLOW rule uses the port number from the
+// intent, so that it never opens a port that the user did not specify. A DENY rule covers every port that could
+// be meant.
 
-// hasNoTargetPort reports whether it is unknown to which port of the pods a port leads.
+// hasNoTargetPort reports whether the pod port that port maps to is unknown.
 func hasNoTargetPort(port intent.ServicePort) bool { return port.TargetPort == 0 }
 
-// HasKnownPodPorts reports whether it is certain to which ports of its pods a service leads. Callers of a headless
-// service connect to the pods directly.
+// HasKnownPodPorts reports whether all of a service's pod ports are known. This is always true for a headless
+// service, whose callers connect to the pods directly.
 func HasKnownPodPorts(spec *intent.ServiceSpec) bool {
 	return spec.Headless || !slices.ContainsFunc(spec.AllPorts(), hasNoTargetPort)
 }
 
-// splitPorts separates the ports of a service that lead to some ports of its pods from the others.
+// splitPorts separates the service ports that map to one of podPorts from the others.
 func splitPorts(ports []intent.ServicePort, podPorts []string) (matching, others []intent.ServicePort) {
 	for _, port := range ports {
 		if slices.Contains(podPorts, strconv.Itoa(port.PodPort())) {
@@ -33,8 +34,8 @@ func splitPorts(ports []intent.ServicePort, podPorts []string) (matching, others
 	return matching, others
 }
 
-// denyOperations returns the operations of a DENY rule for some ports of a service's pods. If one of
-// them is unknown, the rule spares only the ports that are known to be others.
+// denyOperations returns the operations for a DENY rule on podPorts. If any of those ports is unknown, the rule
+// applies to all ports except those known to be different.
 func denyOperations(service *intent.ServiceSpec, methods, paths, podPorts []string) []Operation {
 	denied, others := splitPorts(service.AllPorts(), podPorts)
 	if !slices.ContainsFunc(denied, hasNoTargetPort) {
@@ -43,8 +44,9 @@ func denyOperations(service *intent.ServiceSpec, methods, paths, podPorts []stri
 	return operations(methods, paths, nil, TargetPorts(slices.DeleteFunc(others, hasNoTargetPort)))
 }
 
-// sparedTCPPorts returns the ports that a DENY rule for all HTTP ports leaves out. The number of a TCP
-// port without a targetPort may be that of an unknown HTTP port.
+// sparedTCPPorts returns the TCP ports to exclude from a DENY rule for all HTTP ports. A TCP port without a
+// targetPort is not excluded if an HTTP port is also unknown, because its number could be that HTTP port's pod
+// port.
 func sparedTCPPorts(service *intent.ServiceSpec) []string {
 	tcp, http := splitPorts(service.AllPorts(), tcpPorts(service))
 	if slices.ContainsFunc(http, hasNoTargetPort) {
@@ -53,9 +55,9 @@ func sparedTCPPorts(service *intent.ServiceSpec) []string {
 	return TargetPorts(tcp)
 }
 
-// gatewayOperations returns the operations of a rule that admits ingress gateways to some ports of the
-// pods. A gateway calls only the ports that it exposes. So if these are unknown and all other ports
-// are known, the rule has the others as its exceptions.
+// gatewayOperations returns the operations for a rule that allows ingress gateways to call podPorts. A gateway
+// calls only the ports that it exposes. So if those ports are unknown and all other ports are known, the rule
+// allows every port except the other ports.
 func gatewayOperations(p *service, podPorts []string) []Operation {
 	exposed, others := splitPorts(p.Ports, podPorts)
 	for _, in := range p.overlapping {
@@ -71,8 +73,9 @@ func gatewayOperations(p *service, podPorts []string) []Operation {
 	return operations(nil, nil, nil, without(TargetPorts(others), podPorts))
 }
 
-// nonWaypointOperations returns the operations of the DENY rule for callers that go around a waypoint. If
-// a port of the service is unknown, it spares only the ports of other service intents and the open ones.
+// nonWaypointOperations returns the operations of the DENY rule for callers that bypass a waypoint. If any of
+// the service's pod ports is unknown, the rule applies to all ports except other services' ports and the open
+// ports.
 func nonWaypointOperations(p *service) []Operation {
 	if !slices.ContainsFunc(p.Ports, hasNoTargetPort) {
 		return operations(nil, nil, p.Pods.Ports, nil)
@@ -80,8 +83,8 @@ func nonWaypointOperations(p *service) []Operation {
 	return operations(nil, nil, nil, sorted.Unique(slices.Concat(p.Pods.ForeignPorts, allOpenPorts(p))))
 }
 
-// OverdeniedPorts returns the ports of a service on which a DENY access point refuses calls only because
-// a targetPort is missing.
+// OverdeniedPorts returns the service ports on which a DENY access point refuses calls only because a
+// targetPort is missing.
 func OverdeniedPorts(service *intent.ServiceSpec, ap *intent.AccessPointSpec) []string {
 	named := WorkloadPorts(service, ap)
 	meant := append(named.HTTP, named.TCP...)
@@ -98,7 +101,7 @@ func OverdeniedPorts(service *intent.ServiceSpec, ap *intent.AccessPointSpec) []
 	return PortsWithoutTarget(others)
 }
 
-// PortsWithoutTarget returns the numbers of those ports of a service that have no targetPort, in order.
+// PortsWithoutTarget returns the sorted numbers of the ports that have no targetPort.
 func PortsWithoutTarget(ports []intent.ServicePort) []string {
 	var out []string
 	for _, port := range ports {

@@ -8,13 +8,14 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// UnitKinds are the kinds of intents for which objects are generated: a service
-// together with everything below it, an external service, an Istio resource, and a group,
-// which has the objects that its namespace needs once. The result of an external generator
-// and a draining route are treated like intents. After a change, units or their [Parts] are generated again.
+// UnitKinds lists the kinds of intents for which objects are generated: a service with all its child intents,
+// an external service, an IstioResource, and a group, which owns the objects that are generated once per
+// namespace. External generator results and draining routes are treated like intents. After a change, the
+// affected units or their [Parts] are regenerated.
 var UnitKinds = []intent.Kind{intent.KindGroup, intent.KindService, intent.KindExternalService, intent.KindIstioResource, intent.KindGeneratorResult, intent.KindDrainingRoute}
 
-// UnitClusters lists the clusters that get objects of a unit, in path order. Callers must not modify the list.
+// UnitClusters returns the clusters that receive objects from unit, in path order. Callers must not modify the
+// result.
 func UnitClusters(st *state.State, unit *intent.Object) []intent.Path {
 	switch spec := unit.Spec.(type) {
 	case *intent.GroupSpec:
@@ -40,7 +41,7 @@ func GroupClusters(st *state.State, group *intent.Object) []intent.Path {
 	return state.UniteClusters(lists...)
 }
 
-// Concerns reports whether a cluster is among the [UnitClusters], without listing them.
+// Concerns reports whether cluster is one of unit's [UnitClusters], without listing them.
 func Concerns(st *state.State, unit, cluster *intent.Object) bool {
 	if cluster == nil {
 		return false
@@ -67,9 +68,8 @@ func Concerns(st *state.State, unit, cluster *intent.Object) bool {
 	return unit.Path.ResultCluster() == cluster.Path
 }
 
-// ClusterUnits lists the units that have objects on a cluster, in path order. It is the
-// reverse of [UnitClusters]. Its cost depends on the apps on the cluster, not on the
-// size of the State.
+// ClusterUnits returns the units that have objects on cluster, in path order. It is the inverse of
+// [UnitClusters]. Its cost depends on the number of apps on the cluster, not on the size of the State.
 func ClusterUnits(st *state.State, cluster intent.Path) []intent.Path {
 	record := st.Get(cluster)
 	if record == nil {
@@ -143,8 +143,8 @@ func appsOn(group *intent.GroupSpec, cluster *intent.Object) map[string]bool {
 	return apps
 }
 
-// UnitsOfIntent lists the units whose objects on a cluster belong to an intent or to
-// anything below it.
+// UnitsOfIntent returns the units that generate objects on cluster for the intent at the given path or its
+// descendants.
 func UnitsOfIntent(st *state.State, cluster, of intent.Path) []intent.Path {
 	var units []intent.Path
 	for _, unit := range unitsWithObjectsOf(st, of) {
@@ -155,8 +155,7 @@ func UnitsOfIntent(st *state.State, cluster, of intent.Path) []intent.Path {
 	return sorted.Unique(units)
 }
 
-// ClustersOf lists the clusters that get objects of an intent or of anything below it,
-// in path order.
+// ClustersOf returns the clusters that receive objects from the intent at p or its descendants, in path order.
 func ClustersOf(st *state.State, p intent.Path) []intent.Path {
 	var lists [][]intent.Path
 	for _, unit := range unitsWithObjectsOf(st, p) {
@@ -168,7 +167,8 @@ func ClustersOf(st *state.State, p intent.Path) []intent.Path {
 	return slices.Concat(lists...)
 }
 
-// unitsWithObjectsOf returns the [UnitsAt] a path and their draining routes, which have their policies on former servers.
+// unitsWithObjectsOf returns the [UnitsAt] p, plus their draining routes, which generate the services' policies
+// on the clusters that used to run them.
 func unitsWithObjectsOf(st *state.State, p intent.Path) []*intent.Object {
 	units := UnitsAt(st, p)
 	for _, unit := range units {
@@ -179,7 +179,7 @@ func unitsWithObjectsOf(st *state.State, p intent.Path) []*intent.Object {
 	return units
 }
 
-// UnitOf returns the service that p is or is below, else p itself.
+// UnitOf returns the path of the service that contains p, or p itself if p is not below a service.
 func UnitOf(p intent.Path) intent.Path {
 	if in := p.Service(); in != "" {
 		return in
@@ -187,13 +187,15 @@ func UnitOf(p intent.Path) intent.Path {
 	return p
 }
 
-// UnitsAt lists the units that p is, is below, or contains.
+// UnitsAt returns the units that are at p, contain p, or are below p.
 func UnitsAt(st *state.State, p intent.Path) []*intent.Object {
 	var units []*intent.Object
 	if o := st.Get(UnitOf(p)); o != nil && slices.Contains(UnitKinds, o.Kind()) {
 		units = append(units, o)
 	}
-	if p.Service() != "" || p.Group() == "" && p.Kind() != intent.KindGenerator && (p == "" || p != p.Project()) {
+	isProject := p != "" && p == p.Project()
+	canContainUnits := p.Group() != "" || p.Kind() == intent.KindGenerator || isProject
+	if p.Service() != "" || !canContainUnits {
 		return units
 	}
 	for _, kind := range UnitKinds {
@@ -202,9 +204,9 @@ func UnitsAt(st *state.State, p intent.Path) []*intent.Object {
 	return units
 }
 
-// OwnerOf returns the unit that generates the objects which a unit shares with others on a
-// cluster. External services with the same host share objects, and so do service intents of the same
-// service. The first of them generates these objects. Every other unit is its own owner.
+// OwnerOf returns the unit that generates the objects that unit shares with other units on cluster. External
+// services with the same host share objects, as do intents for the same service, and the first of them
+// generates those objects. Any other unit is its own owner.
 func OwnerOf(st *state.State, unit, cluster *intent.Object) intent.Path {
 	switch unit.Spec.(type) {
 	case *intent.ExternalServiceSpec:

@@ -10,32 +10,32 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// A VirtualHost is a service's part of the requests for an external host. Istio joins the routes
-// of a host's services in the order of their age, so no two parts may have a request in common.
+// A VirtualHost describes the requests for an external host that belong to one service. Istio concatenates the
+// routes of a host's services in order of age, so no request may match two services.
 type VirtualHost struct {
-	PathPrefix     string   // "" is every path
-	ExceptPrefixes []string // the longer prefixes of other services
-	// RedirectsToHTTPS is set for the first service of the host only, which generates the redirect.
+	PathPrefix     string   // "" means every path
+	ExceptPrefixes []string // other services' longer prefixes
+	// RedirectsToHTTPS is set only for the host's first service, which generates the redirect.
 	RedirectsToHTTPS bool
 	Server           Server
 }
 
-// IsPartial reports whether some requests for the host don't lead to the service.
+// IsPartial reports whether some requests for the host are not routed to the service.
 func (h *VirtualHost) IsPartial() bool { return h.PathPrefix != "" || len(h.ExceptPrefixes) > 0 }
 
-// A Server accepts the connections for virtual hosts at a gateway. For plain HTTP each host has one. For
-// HTTPS all hosts with the same certificate share one: a client may send the requests for any of them over
-// a connection that it has opened for another, and a server routes only its own hosts.
+// A Server accepts connections for virtual hosts at a gateway. For plain HTTP, each host has its own server.
+// For HTTPS, all hosts with the same certificate share a server, because a client may reuse a connection opened
+// for one host to send requests for another, and a server routes only its own hosts.
 type Server struct {
-	Owner           intent.Path // the first of its services on this cluster, which generates it
+	Owner           intent.Path // the server's first service on this cluster, which generates the server
 	HasSeveralHosts bool
 
-	// Only the owner's plan has these.
+	// These fields are set only in the owner's plan.
 	Hosts    []string
 	Services []intent.Path
 }
 
-// planVirtualHost adds the virtual host of the HTTP exposure to an ingress.
+// planVirtualHost sets x.VirtualHost for the HTTP exposure e.
 func planVirtualHost(p *service, x *Ingress, e *intent.Exposure, out *report) {
 	all := p.state.ServicesOfHost(p.intent)
 	local := p.exposedServices(all)
@@ -46,7 +46,7 @@ func planVirtualHost(p *service, x *Ingress, e *intent.Exposure, out *report) {
 	}
 	for _, other := range all {
 		if prefix := pathPrefixOf(other); !isServed[prefix] {
-			out.problem(p.intent.Path, "requests for %s%s/ get 404 on this cluster, because they belong to %s, which does not run here: place the apps of a host on the same clusters", x.Host, prefix, other.Path)
+			out.problem(p.intent.Path, "requests for %s%s/ return 404 on this cluster, because they belong to %s, which does not run here: place all apps that share a host on the same clusters", x.Host, prefix, other.Path)
 		}
 	}
 	h.ExceptPrefixes = longerPrefixes(p)
@@ -78,7 +78,8 @@ func planVirtualHost(p *service, x *Ingress, e *intent.Exposure, out *report) {
 	x.VirtualHost = h
 }
 
-// longerPrefixes returns the parts of a service's paths that other services of its host have.
+// longerPrefixes returns the path prefixes below the service's own prefix that belong to other services with
+// the same host.
 func longerPrefixes(p *service) (prefixes []string) {
 	for _, other := range p.state.ServicesOfHost(p.intent) {
 		if prefix := pathPrefixOf(other); strings.HasPrefix(prefix, p.spec.PathPrefix()+"/") {
@@ -88,8 +89,8 @@ func longerPrefixes(p *service) (prefixes []string) {
 	return sorted.Unique(prefixes)
 }
 
-// withoutCoveredHosts leaves out the hosts that a wildcard among them covers. Istio would add
-// the wildcard's routes to theirs.
+// withoutCoveredHosts removes the hosts that are covered by a wildcard in hosts. Otherwise Istio would add the
+// wildcard's routes to those hosts' routes.
 func withoutCoveredHosts(hosts []string) []string {
 	for _, wildcard := range slices.Clone(hosts) {
 		if strings.HasPrefix(wildcard, "*") {
@@ -103,7 +104,8 @@ func pathPrefixOf(svc *intent.Object) string {
 	return svc.ServiceSpec().PathPrefix()
 }
 
-// isExposedHere reports whether an exposed service runs on this cluster, and no conflict leaves it out.
+// isExposedHere reports whether an exposed service runs on this cluster and its exposure is not omitted because
+// of a conflict.
 func (p *service) isExposedHere(svc *intent.Object) bool {
 	return p.state.IsAppOnCluster(svc.Path.Group(), svc.ServiceSpec().App, p.cluster) &&
 		!p.state.IsLeftOut(svc, state.ExposurePart, p.cluster.Path)

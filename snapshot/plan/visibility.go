@@ -7,36 +7,43 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// callersOf lists the clusters from which a client may reach the service on this one. There may be
-// thousands, and few plans need them.
+// callersOf returns the clusters from which client c may reach the service on this cluster. It is computed on
+// demand, because there may be thousands and few plans need them.
 func (p *service) callersOf(c *Client) []intent.Path {
 	return p.visibility.CallersOf(p.state.Get(c.Path), p.cluster.Path)
 }
 
-// isOutOfScope reports whether a client runs on clusters, and may reach the service on this one from none of them.
+// isOutOfScope reports whether client c is placed on at least one cluster, but none of its clusters may reach
+// the service on this cluster.
 func (p *service) isOutOfScope(c *Client) bool {
-	return p.IsLocal && !c.runsHere && len(p.state.ClientClusters(p.state.Get(c.Path))) > 0 && len(p.callersOf(c)) == 0
+	if !p.IsLocal || c.runsHere {
+		return false
+	}
+
+	isPlaced := len(p.state.ClientClusters(p.state.Get(c.Path))) > 0
+	return isPlaced && len(p.callersOf(c)) == 0
 }
 
-// runsOn reports whether the service runs on a cluster, in scope or not.
+// runsOn reports whether the service runs on cluster, regardless of scope.
 func (p *service) runsOn(cluster intent.Path) bool {
 	_, ok := slices.BinarySearch(p.state.ServerClusters(p.intent), cluster)
 	return ok
 }
 
-// reportEmptyScope tells the clients on this cluster that the service runs only outside their scope.
+// reportEmptyScope reports a problem for each client on this cluster, because the service runs only outside
+// their scope.
 func reportEmptyScope(p *service, out *report) {
 	scope := p.visibility.Scope()
-	reason, remedy := "the service does not run on this cluster", fmt.Sprintf("place app %s here", p.spec.App)
+	reason, remedy := "the service does not run on this cluster", fmt.Sprintf("place app %s on this cluster", p.spec.App)
 	if _, ok := scope.ValueOf(p.cluster); ok {
-		reason = "the service runs on no cluster that has the same value as this one"
-		remedy = fmt.Sprintf("place app %s on one", p.spec.App)
+		reason = "no cluster that runs the service has the same value for that scope as this cluster"
+		remedy = fmt.Sprintf("place app %s on a cluster with the same value", p.spec.App)
 	} else if scope.IsShared() {
-		reason, remedy = reason+", which has no value for it", "give the cluster one"
+		reason, remedy = reason+", which has no value for that scope", "set the value in the cluster record"
 	}
 	for _, c := range p.clients {
 		if c.runsHere {
-			out.problem(c.Path, "its calls fail, because the scope is %s and %s: %s, or widen the scope", scope, reason, remedy)
+			out.problem(c.Path, "the client's calls fail, because the service's scope is %s and %s: %s, or widen the scope", scope, reason, remedy)
 		}
 	}
 }

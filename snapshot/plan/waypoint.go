@@ -10,49 +10,50 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
-// A Waypoint is the proxy that handles the calls to a service in ambient mode. A group has one on
-// a cluster if any of its intents needs more there than ztunnel can do. Only the services of these
-// intents use it.
+// A Waypoint is the proxy that handles calls to a service in ambient mode. A group has a waypoint on a cluster
+// if any of its intents needs features there that ztunnel lacks. Only those intents' services use the waypoint.
 //
-// It enforces the access that sidecars would (see [planAccess]). The pods keep the policies that
-// callers need who don't pass it (see [accessBehindWaypoint]).
+// The waypoint enforces the same access rules as sidecars would (see [planAccess]). The pods keep the policies
+// that are needed for callers that don't go through the waypoint (see [accessBehindWaypoint]).
 type Waypoint struct {
 	Name            string   // "" if the service has none
-	IsUsedByIngress bool     // ingress gateways call it, too
-	Access          []Access // of each service intent of the pods, with the ports of the service
+	IsUsedByIngress bool     // ingress gateways also send calls through the waypoint
+	Access          []Access // one for each service intent that selects the pods, translated to service ports
 
-	// Routes has the routing rules as one table that sidecars can share. It may be nil.
+	// Routes holds the routing rules as a single table that sidecars can also use. It may be nil.
 	Routes *RouteTable
-	// HasPortRoutes says that PortRoutes can replace Routes: no sidecar is left, and no rule divides connections.
+	// HasPortRoutes is true if PortRoutes can replace Routes, which requires that no sidecars remain and no
+	// rule splits non-HTTP connections.
 	HasPortRoutes bool
 	PortRoutes    []PortRoutes
 }
 
-// PortRoutes are the routes of one HTTP port for all callers.
+// PortRoutes holds the routes for one HTTP port, for all callers.
 type PortRoutes struct {
 	Port int
 	HTTP []HTTPRoute
 }
 
-// A ZtunnelMode says how ztunnel treats a policy of pods that are behind a waypoint. It can't see
-// requests, and must not admit a call that it can't judge.
+// A ZtunnelMode specifies how a policy is adapted for ztunnel when its pods are behind a waypoint. ztunnel
+// can't inspect requests, and must not allow a call that it can't evaluate.
 type ZtunnelMode int
 
-// The modes.
+// The ztunnel modes.
 const (
-	ZtunnelUnchanged         ZtunnelMode = iota // it gets the policy as sidecars do
-	ZtunnelOnly                                 // no pod has a sidecar, so the DENY policy has no conditions on requests
-	ZtunnelDeniesConnections                    // it denies all connections that may have a denied request
-	ZtunnelAllowsNobody                         // the ALLOW policy has an effect at sidecars only
+	ZtunnelUnchanged         ZtunnelMode = iota // ztunnel receives the same policy as sidecars
+	ZtunnelOnly                                 // no pod has a sidecar, so the DENY policy omits conditions on requests
+	ZtunnelDeniesConnections                    // ztunnel denies every connection that could carry a denied request
+	ZtunnelAllowsNobody                         // the ALLOW policy takes effect only at sidecars
 )
 
-// ztunnelKeys are the conditions that ztunnel evaluates.
+// ztunnelKeys lists the condition keys that ztunnel can evaluate.
 var ztunnelKeys = []string{"source.ip", "source.namespace", "source.principal", "destination.ip", "destination.port"}
 
-// IsL4Condition reports whether ztunnel evaluates conditions with a key.
+// IsL4Condition reports whether ztunnel can evaluate conditions with the given key.
 func IsL4Condition(key string) bool { return slices.Contains(ztunnelKeys, key) }
 
-// UsedWaypoint is like [WaypointOf], but returns "" if a conflict leaves out the objects that would use the waypoint.
+// UsedWaypoint is like [WaypointOf], but returns "" if the objects that would use the waypoint are omitted
+// because of a conflict.
 func UsedWaypoint(st *state.State, unit, cluster *intent.Object) string {
 	name := WaypointOf(st, unit, cluster)
 	if name == "" || st.IsLeftOut(unit, state.ServicePart, cluster.Path) {
@@ -76,10 +77,12 @@ func WaypointOf(st *state.State, unit, cluster *intent.Object) string {
 	return naming.Object(group, naming.Waypoint)
 }
 
-// NeedsL7 reports whether a service asks for anything that only Envoy can do.
+// NeedsL7 reports whether svc uses any feature that requires Envoy.
 func NeedsL7(st *state.State, svc *intent.Object) bool {
 	spec := svc.ServiceSpec()
-	if t := spec.TrafficPolicy; len(spec.JWT) > 0 || spec.TLSMode() == intent.TLSSimple || t != nil && (t.LoadBalancing != nil || t.CircuitBreaking != nil) {
+	t := spec.TrafficPolicy
+	hasL7TrafficPolicy := t != nil && (t.LoadBalancing != nil || t.CircuitBreaking != nil)
+	if len(spec.JWT) > 0 || spec.TLSMode() == intent.TLSSimple || hasL7TrafficPolicy {
 		return true
 	}
 	if checksRemoteIP(st, svc) {
@@ -96,31 +99,31 @@ func NeedsL7(st *state.State, svc *intent.Object) bool {
 	return false
 }
 
-// isL7 reports whether ztunnel can't enforce an access point of a service.
+// isL7 reports whether enforcing ap requires more than ztunnel can do.
 func isL7(ap *intent.AccessPointSpec, service *intent.ServiceSpec) bool {
 	methods, paths := HTTPLimits(ap)
 	return service.IsHTTP() && len(methods)+len(paths)+len(ap.Users) > 0 ||
 		slices.ContainsFunc(ap.When, func(c intent.Condition) bool { return !IsL4Condition(c.Key) })
 }
 
-// checksTokens reports whether calls to the pods must have their tokens checked.
+// checksTokens reports whether the tokens in calls to the pods must be validated.
 func (p *service) checksTokens() bool {
 	return slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return len(o.ServiceSpec().JWT) > 0 })
 }
 
-// waypointIdentity returns the identity of the waypoint of a service intent in the service's namespace.
+// waypointIdentity returns the identity of svc's waypoint, which runs in p's namespace.
 func waypointIdentity(p *service, svc *intent.Object) Identity {
 	return Identity{p.clusterSpec.TrustDomain, p.Namespace, naming.Object(svc.Path.Group(), naming.Waypoint)}
 }
 
-// ingressUsesWaypoint reports whether ingress gateways call the waypoint. They route by themselves, so
-// they need it only for tokens and the addresses of callers.
+// ingressUsesWaypoint reports whether ingress gateways send calls through the waypoint. Gateways do their own
+// routing, so they need the waypoint only to check tokens and caller addresses.
 func ingressUsesWaypoint(p *service) bool {
 	return p.Ambient.Waypoint.Name != "" &&
 		(p.checksTokens() || slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return checksRemoteIP(p.state, o) }))
 }
 
-// planWaypoint adds the access and the routes to the waypoint of a service.
+// planWaypoint adds the access rules and routes to the service's waypoint.
 func planWaypoint(p *service) {
 	w := &p.Ambient.Waypoint
 	w.IsUsedByIngress, w.Access = ingressUsesWaypoint(p), waypointAccess(p)
@@ -141,9 +144,9 @@ func planWaypoint(p *service) {
 	}
 }
 
-// waypointAccess gives the waypoint the access of all service intents of the pods, as a sidecar has it.
-// Otherwise an open service would be a way around a closed one with the same pods. access.go
-// makes that access of the clients and their access points.
+// waypointAccess returns the waypoint's access rules. As with a sidecar, they cover all service intents that
+// select the pods. Otherwise an open service could be used to bypass a restricted service with the same pods.
+// The rules are derived from the clients and their access points in access.go.
 func waypointAccess(p *service) (all []Access) {
 	ports := servicePorts{}
 	for _, port := range p.Ports {
@@ -154,7 +157,8 @@ func waypointAccess(p *service) (all []Access) {
 		atPods := SidecarAccess(p.state, in, p.cluster).Inbound.Access
 		access := Access{Inbound: in.Path, JWT: atPods.JWT}
 		for _, policy := range atPods.Policies {
-			if policy.Rules = ports.translateRules(policy.Rules); len(policy.Rules) > 0 || policy.Action == intent.Allow {
+			policy.Rules = ports.translateRules(policy.Rules)
+			if len(policy.Rules) > 0 || policy.Action == intent.Allow {
 				access.Policies = append(access.Policies, policy)
 			}
 		}
@@ -163,11 +167,12 @@ func waypointAccess(p *service) (all []Access) {
 	return all
 }
 
-// servicePorts has, for each port of the pods, the ports of a service that lead to it. A sidecar
-// sees the former, and a waypoint the latter.
+// servicePorts maps each pod port to the service ports that target it. A sidecar sees pod ports, whereas a
+// waypoint sees service ports.
 type servicePorts map[string][]string
 
-// translateRules replaces the ports in rules, and leaves out those that no call to the service matches.
+// translateRules converts the pod ports in rules to service ports, and drops the rules that no call to the
+// service can match.
 func (s servicePorts) translateRules(rules []AccessRule) (out []AccessRule) {
 	for _, rule := range rules {
 		var scopes []Scope
@@ -216,9 +221,9 @@ func (s servicePorts) leadingTo(podPorts []string) (out []string) {
 	return out
 }
 
-// accessBehindWaypoint returns the access to pods that have a waypoint, so that nobody goes around
-// it. While some pods have sidecars it keeps all policies, and ztunnel refuses the calls that it
-// can't judge.
+// accessBehindWaypoint returns the access rules for pods that have a waypoint, which prevent callers from
+// bypassing it. While some pods still have sidecars, all policies are kept, and ztunnel refuses the calls that
+// it can't evaluate.
 func accessBehindWaypoint(p *service, access Access, out *report) Access {
 	var waypoints []Identity
 	for _, in := range p.podServices() {
@@ -231,15 +236,18 @@ func accessBehindWaypoint(p *service, access Access, out *report) Access {
 		access.JWT, access.Policies = nil, directPolicies(p, access.Policies, out)
 	}
 	for i := range access.Policies {
-		switch policy := &access.Policies[i]; {
-		case policy.Action == intent.Deny: // it stays, because the ALLOW policy that it limits may be deleted later
-			if policy.Ztunnel = ZtunnelDeniesConnections; isAmbient {
+		policy := &access.Policies[i]
+		isForClients := policy.Kind == ClientPolicy || policy.Kind == PeerPolicy
+		switch {
+		case policy.Action == intent.Deny: // kept, because the ALLOW policy that it restricts may be deleted later
+			policy.Ztunnel = ZtunnelDeniesConnections
+			if isAmbient {
 				policy.Ztunnel = ZtunnelOnly
 			}
 			for j := range policy.Rules {
-				policy.Rules[j].Callers.Except = waypoints // the client may be their whole namespace
+				policy.Rules[j].Callers.Except = waypoints // the client's identity may cover the waypoints' whole namespace
 			}
-		case !isAmbient && (checksTokens || slices.Contains([]PolicyKind{ClientPolicy, PeerPolicy}, policy.Kind) && deniesByL7Condition(p)):
+		case !isAmbient && (checksTokens || isForClients && deniesByL7Condition(p)):
 			policy.Ztunnel = ZtunnelAllowsNobody
 		}
 	}
@@ -254,8 +262,8 @@ func accessBehindWaypoint(p *service, access Access, out *report) Access {
 	return access
 }
 
-// closeToZtunnel protects pods that should have sidecars but are ambient by mistake. ztunnel would ignore their
-// rules that deny requests or check tokens, so it must then admit nobody.
+// closeToZtunnel protects pods that should have sidecars but are ambient by mistake. ztunnel would ignore rules
+// that deny requests or check tokens, so if there are such rules, it must allow no callers.
 func closeToZtunnel(access Access) {
 	deniesRequests := func(p Policy) bool { return p.Kind == ClientPolicy && p.Action == intent.Deny }
 	if len(access.JWT) == 0 && !slices.ContainsFunc(access.Policies, deniesRequests) {
@@ -268,14 +276,15 @@ func closeToZtunnel(access Access) {
 	}
 }
 
-// directPolicies leaves out the policies of callers whose requests only the waypoint can check. The other callers
-// may bypass it, so their calls keep working while a new waypoint starts.
+// directPolicies removes the ALLOW policies for callers whose requests only the waypoint can check. Other
+// callers may bypass the waypoint, so their calls keep working while a new waypoint starts.
 func directPolicies(p *service, policies []Policy, out *report) []Policy {
 	usesWaypoint := map[intent.Path]bool{}
 	for _, c := range p.clients {
-		isDirect := len(c.Spec.CIDRs) > 0 && !p.callsOnlyThroughIngress(&c) || c.runsHere && p.planeOf(&c).HasSidecars()
+		callsByAddress := len(c.Spec.CIDRs) > 0 && !p.callsOnlyThroughIngress(&c)
+		isDirect := callsByAddress || c.runsHere && p.planeOf(&c).HasSidecars()
 		if isDirect && needsWaypointFor(p, &c) {
-			out.problem(c.Path, "its calls from sidecars and from outside the mesh are refused, because they don't pass the waypoint that checks requests: move app %s to ambient first, and keep app %s on sidecars until then", c.Spec.App, p.spec.App)
+			out.problem(c.Path, "the client's calls from sidecars and from outside the mesh are refused, because they don't go through the waypoint that checks requests: move app %s to ambient first, and keep app %s on sidecars until then", c.Spec.App, p.spec.App)
 		}
 		usesWaypoint[c.Path] = needsWaypointFor(p, &c)
 	}
@@ -289,19 +298,21 @@ func directPolicies(p *service, policies []Policy, out *report) []Policy {
 	})
 }
 
-// needsWaypointFor reports whether ztunnel alone can't judge the calls of a client.
+// needsWaypointFor reports whether evaluating client c's calls requires a waypoint.
 func needsWaypointFor(p *service, c *Client) bool {
 	return p.checksTokens() || intent.RestrictsCallers(p.state.Get(c.Path.Service())) && slices.ContainsFunc(c.AccessPoints, func(ap AccessPoint) bool { return isL7(ap.Spec, p.spec) })
 }
 
-// deniesByL7Condition reports whether the pods have a DENY rule that ztunnel never matches.
+// deniesByL7Condition reports whether the pods have a DENY rule with a condition that ztunnel can't evaluate,
+// and therefore never matches.
 func deniesByL7Condition(p *service) bool {
 	return p.hasAccessPoint(func(ap *intent.AccessPointSpec) bool {
 		return ap.Action != intent.Allow && slices.ContainsFunc(ap.When, func(c intent.Condition) bool { return !IsL4Condition(c.Key) })
 	})
 }
 
-// hasRestrictedPods reports whether the pods have an ALLOW policy, and so refuse whom none allows.
+// hasRestrictedPods reports whether the pods have an ALLOW policy, and therefore refuse any call that no policy
+// allows.
 func hasRestrictedPods(p *service) bool {
 	return slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool {
 		return o.ServiceSpec().HasSidecar() && intent.RestrictsCallers(o)

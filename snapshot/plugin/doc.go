@@ -1,16 +1,15 @@
-// Package plugin asks external generators for the objects that they give clusters.
+// Package plugin calls external generators to obtain additional objects for clusters.
 //
-// An external generator is a gRPC server that an administrator has registered, see
-// [intent.GeneratorSpec]. Package generatorpb is its contract, and docs/integrations/generators.md the
-// guide for authors.
+// An external generator is a gRPC server that an administrator has registered; see [intent.GeneratorSpec].
+// Package generatorpb defines the protocol, and docs/integrations/generators.md is the guide for generator
+// authors.
 //
-// Nodes must all serve the same objects, and an answer may differ each time. So only the
-// leader of the store asks, and writes each answer to the store, as an object of kind
-// [intent.KindGeneratorResult] for each generator and cluster. All nodes deliver the stored
-// answers: package snapshot/generate treats them like intents. An answer that is
-// late or wrong changes nothing.
+// All nodes must serve the same objects, but a generator may respond differently each time. Only the leader
+// therefore calls generators. It writes each response to the store, as one [intent.KindGeneratorResult] object
+// per generator and cluster. All nodes deliver the stored results, which package snapshot/generate treats like
+// intents. A late or invalid response changes nothing.
 //
-// The [Updater] has a worker for each generator, so that a slow one delays no other. The
-// worker has a queue of clusters: those that a change of the store concerns, and, from
-// time to time, all others. A new leader asks for every cluster once.
+// The [Updater] runs one worker per generator, so that a slow generator does not delay the others. Each worker
+// has a queue of clusters, which receives the clusters affected by each store change and, periodically, all
+// other clusters. A new leader sends one request for every cluster.
 package plugin

@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Failure tells why a cluster has no current objects from a generator. It keeps those of
-// the last good answer.
+// Failure describes why a generator has not provided up-to-date objects for a cluster. The cluster keeps the
+// objects from the last valid response.
 type Failure struct {
 	Generator intent.Path `json:"generator"`
 	Cluster   intent.Path `json:"cluster"`
@@ -17,25 +17,25 @@ type Failure struct {
 	Since     time.Time   `json:"since"`
 }
 
-// Query asks about one generator, about one cluster, or about the whole fleet.
+// Query requests the generator status for one generator, one cluster, or the whole fleet.
 type Query struct {
 	Generator intent.Path     `json:"generator,omitempty"` // "" means all
 	Cluster   intent.Path     `json:"cluster,omitempty"`   // "" means all
-	Revision  intent.Revision `json:"revision,omitempty"`  // of the caller's State; answers that were stored later are pending
+	Revision  intent.Revision `json:"revision,omitempty"`  // the revision of the caller's State; results stored after it count as pending
 }
 
-// Report is the answer to a [Query]. Only the leader of the store knows anything.
+// Report is the response to a [Query]. Only the leader returns a non-empty Report.
 type Report struct {
 	IsLeader bool `json:"isLeader,omitempty"`
-	// Failures is ordered by generator and cluster. A query about the whole fleet gets
-	// FailureCounts instead, which has no limit.
+	// Failures is sorted by generator and cluster. For a fleet-wide query, FailureCounts is set instead, and is
+	// not truncated.
 	Failures      []Failure           `json:"failures,omitempty"`
 	FailureCounts map[intent.Path]int `json:"failureCounts,omitempty"` // by cluster
-	// Pending has the clusters about which the generator of the query has not answered yet.
+	// Pending lists the clusters for which the queried generator has not responded yet.
 	Pending []intent.Path `json:"pending,omitempty"`
 }
 
-// maxListed limits each list of a report.
+// maxListed limits the length of each list in a report.
 const maxListed = 1000
 
 // Report answers a query. The report is empty unless this node is the leader.
@@ -47,7 +47,7 @@ func (u *Updater) Report(q Query) Report {
 	defer u.mu.Unlock()
 	out := Report{IsLeader: true}
 	if q.Generator != "" {
-		out.Pending = u.pendingClusters(q) // before the failures, so that a cluster that fails meanwhile is in one list
+		out.Pending = u.pendingClusters(q) // read before the failures, so that a cluster that fails in between appears in at least one list
 	}
 	var failures []Failure
 	for path, w := range u.workers {
@@ -69,8 +69,8 @@ func (u *Updater) Report(q Query) Report {
 	return out
 }
 
-// pendingClusters returns the first clusters for which the generator of a query has neither
-// answered nor failed. The caller holds mu.
+// pendingClusters returns up to maxListed clusters for which the queried generator has neither responded nor
+// failed. The caller must hold mu.
 func (u *Updater) pendingClusters(q Query) []intent.Path {
 	st, w := u.config.Store.State(), u.workers[q.Generator]
 	pending := allClusters(st)

@@ -30,15 +30,15 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// maxAnswer is the size of the largest answer in bytes.
+// maxAnswer is the maximum size of a response, in bytes.
 const maxAnswer = 1 << 20
 
-// maxReconnectAfter bounds the time between two attempts to reach a generator. They cost
-// little, and a generator that is back is asked at once.
+// maxReconnectAfter is the maximum time between attempts to connect to a generator. Attempts are cheap, and a
+// short interval means that a recovered generator is called promptly.
 const maxReconnectAfter = 5 * time.Second
 
-// connect returns a connection to a generator. It is made when it is first used, and again
-// when it breaks.
+// connect returns a connection to a generator. The connection is established on first use, and reestablished if
+// it breaks.
 func (u *Updater) connect(spec *intent.GeneratorSpec) *grpc.ClientConn {
 	retry := backoff.DefaultConfig
 	retry.BaseDelay, retry.MaxDelay = u.config.RetryAfter, maxReconnectAfter
@@ -52,7 +52,7 @@ func (u *Updater) connect(spec *intent.GeneratorSpec) *grpc.ClientConn {
 	return connection
 }
 
-// credentials returns how to secure the connection to a generator.
+// credentials returns the transport credentials for the connection to a generator.
 func (u *Updater) credentials(spec *intent.GeneratorSpec) credentials.TransportCredentials {
 	address, err := netip.ParseAddr(spec.Host)
 	isLocal := spec.Host == "localhost" || err == nil && address.IsLoopback()
@@ -63,18 +63,18 @@ func (u *Updater) credentials(spec *intent.GeneratorSpec) credentials.TransportC
 	if t == nil {
 		return credentials.NewTLS(nil)
 	}
-	config, _ := access.ParseClientTLS(decodePEM(t.CACertificate), decodePEM(t.ClientCertificate), decodePEM(t.ClientPrivateKey)) // after an error, the handshake fails
+	config, _ := access.ParseClientTLS(decodePEM(t.CACertificate), decodePEM(t.ClientCertificate), decodePEM(t.ClientPrivateKey)) // if parsing fails, so does the handshake
 	config.ServerName = t.ServerName
 	return credentials.NewTLS(config)
 }
 
-// decodePEM decodes the base64 in which a registration has PEM.
+// decodePEM decodes the base64-encoded PEM from a generator's registration.
 func decodePEM(text string) []byte {
 	pem, _ := base64.StdEncoding.DecodeString(text) // validated when it was written
 	return pem
 }
 
-// newRequest returns the question about a cluster.
+// newRequest returns the generator request for cluster.
 func (w *worker) newRequest(st *state.State, cluster intent.Path) *generatorpb.GenerateRequest {
 	intents := map[intent.Path]*intent.Object{}
 	for _, path := range plan.ClusterUnits(st, cluster) {
@@ -82,7 +82,7 @@ func (w *worker) newRequest(st *state.State, cluster intent.Path) *generatorpb.G
 			continue
 		}
 		intents[path], intents[path.Group()] = st.Get(path), st.Get(path.Group())
-		if path.Kind() != intent.KindGroup { // the intents of a group that concern the cluster are in the list
+		if path.Kind() != intent.KindGroup { // a group's children are not added, because those that apply to the cluster are units themselves
 			for o := range st.Children(path) {
 				intents[o.Path] = o
 			}
@@ -98,12 +98,12 @@ func (w *worker) newRequest(st *state.State, cluster intent.Path) *generatorpb.G
 func (w *worker) encodeIntent(o *intent.Object) *generatorpb.Intent {
 	text, err := json.Marshal(w.config.Redact(o))
 	if err != nil {
-		panic(err) // the REST API has written every object before
+		panic(err) // unreachable: the REST API has already encoded every object
 	}
 	return &generatorpb.Intent{Path: string(o.Path), Kind: string(o.Kind()), Json: string(text)}
 }
 
-// ask sends a question, and returns the answer in the form in which it is stored.
+// ask sends a request to the generator, and returns the validated response as a store object.
 func (w *worker) ask(ctx context.Context, st *state.State, cluster intent.Path, question *generatorpb.GenerateRequest) (*intent.Object, error) {
 	ctx, cancel := context.WithTimeout(ctx, w.timeout)
 	defer cancel()
@@ -116,37 +116,37 @@ func (w *worker) ask(ctx context.Context, st *state.State, cluster intent.Path, 
 		err = admission.ValidateGeneratorResult(result, st.Get(cluster))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("its answer is invalid: %s", shorten(err.Error()))
+		return nil, fmt.Errorf("the generator's response is invalid: %s", shorten(err.Error()))
 	}
 	return result, nil
 }
 
-// describeError returns the administrator's message about a failed call. It leaves out
-// addresses, because others see it in the status of the cluster.
+// describeError converts a failed call's error to a message for administrators. It omits addresses, because
+// other users see the message in the cluster's status.
 func (w *worker) describeError(err error) error {
 	s := status.Convert(err)
 	switch s.Code() {
 	case codes.DeadlineExceeded:
-		return fmt.Errorf("it did not answer within %s", w.timeout)
+		return fmt.Errorf("the generator did not respond within %s", w.timeout)
 	case codes.Unimplemented:
-		return errors.New("it does not have the service meshwright.generator.v1.Generator: see docs/integrations/generators.md")
+		return errors.New("the generator does not implement the service meshwright.generator.v1.Generator: see docs/integrations/generators.md")
 	case codes.Unavailable:
 		if _, reason, isHandshake := strings.Cut(s.Message(), "authentication handshake failed: "); isHandshake {
-			return fmt.Errorf("the TLS handshake with it failed: %s", shorten(strings.TrimSuffix(reason, `"`)))
+			return fmt.Errorf("the TLS handshake with the generator failed: %s", shorten(strings.TrimSuffix(reason, `"`)))
 		}
-		return errors.New("it can't be reached: check that it runs, and its host and port")
+		return errors.New("the generator is unreachable: check that it is running and that its host and port are correct")
 	case codes.ResourceExhausted:
 		if strings.Contains(s.Message(), "received message larger than max") {
-			return fmt.Errorf("its answer, or the question, is too large: an answer takes at most %d bytes, and the generator itself limits questions", maxAnswer)
+			return fmt.Errorf("the request or response is too large: responses are limited to %d bytes, and the generator sets its own limit for requests", maxAnswer)
 		}
 	}
-	return fmt.Errorf("it answered %s: %s", s.Code(), shorten(s.Message()))
+	return fmt.Errorf("the generator returned %s: %s", s.Code(), shorten(s.Message()))
 }
 
-// maxMessage limits the generator's text in an error.
+// maxMessage limits the length of generator-supplied text in an error.
 const maxMessage = 500
 
-// shorten returns a text as one line of limited length.
+// shorten returns text as a single line, truncated to maxMessage bytes.
 func shorten(text string) string {
 	text = resource.OneLine(strings.ToValidUTF8(text, "?"))
 	if len(text) > maxMessage {

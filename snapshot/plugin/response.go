@@ -16,7 +16,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// readResponse returns an answer as an object of the store. The error says why it is
+// readResponse converts a generator's response to a store object. It returns an error if the response is
 // malformed.
 func readResponse(path intent.Path, question *generatorpb.GenerateRequest, response *generatorpb.GenerateResponse) (*intent.Object, error) {
 	asked := map[string]bool{}
@@ -31,13 +31,13 @@ func readResponse(path intent.Path, question *generatorpb.GenerateRequest, respo
 		}
 		for _, p := range o.GetIntents() {
 			if !asked[p] {
-				return nil, fmt.Errorf("object %d names the intent %q, which was not in the question", i, p)
+				return nil, fmt.Errorf("object %d refers to intent %q, which was not in the request", i, p)
 			}
 			object.Intents = append(object.Intents, intent.Path(p))
 		}
 		spec.Objects = append(spec.Objects, object)
 	}
-	slices.SortStableFunc(spec.Objects, func(a, b intent.GeneratedObject) int { // so that another order is no change
+	slices.SortStableFunc(spec.Objects, func(a, b intent.GeneratedObject) int { // so that reordering does not count as a change
 		return cmp.Or(cmp.Compare(a.Resource.Kind, b.Resource.Kind), cmp.Compare(a.Resource.Metadata.Namespace, b.Resource.Metadata.Namespace),
 			cmp.Compare(a.Resource.Metadata.Name, b.Resource.Metadata.Name))
 	})
@@ -61,18 +61,18 @@ func readManifest(text string, into *intent.KubernetesObject) error {
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.DisallowUnknownFields()
 	if err := d.Decode(into); err != nil {
-		return fmt.Errorf("is no Kubernetes object: %w", err)
+		return fmt.Errorf("is not a Kubernetes object: %w", err)
 	}
 	return nil
 }
 
-// storeError is an error of the store, for which the generator is not to blame.
+// storeError wraps an error from the store, to distinguish it from a generator failure.
 type storeError struct{ error }
 
 func (e *storeError) Unwrap() error { return e.error }
 
-// store writes a result to the store unless it is there already. An answer without objects
-// takes no room there.
+// store writes result to the store unless it is unchanged. A result without objects is represented by the
+// absence of a stored object.
 func (w *worker) store(ctx context.Context, st *state.State, result *intent.Object) error {
 	old := st.Get(result.Path)
 	op := intent.Op{Method: intent.Put, Path: result.Path, Object: result}
@@ -82,7 +82,7 @@ func (w *worker) store(ctx context.Context, st *state.State, result *intent.Obje
 	case old == nil:
 		op.IfNoneMatch = true
 	default:
-		op.IfMatch = []string{old.Metadata.ResourceVersion} // a former leader may still write
+		op.IfMatch = []string{old.Metadata.ResourceVersion} // a former leader may still be writing
 		if isEmpty {
 			op.Method, op.Object = intent.Delete, nil
 		}
@@ -93,8 +93,8 @@ func (w *worker) store(ctx context.Context, st *state.State, result *intent.Obje
 	return nil
 }
 
-// sameSpec compares specs in the form in which they are stored, where an empty list is like
-// none.
+// sameSpec reports whether a and b have the same spec in stored form, in which an empty list equals a missing
+// one.
 func sameSpec(a, b *intent.Object) bool {
 	first, err := json.Marshal(a.Spec)
 	second, err2 := json.Marshal(b.Spec)

@@ -17,16 +17,16 @@ import (
 
 // Store is the replicated store.
 type Store interface {
-	// State is the current State.
+	// State returns the current State.
 	State() *state.State
-	// Changed is closed at the next change of State.
+	// Changed returns a channel that is closed when the State next changes.
 	Changed() <-chan struct{}
-	// Since lists the transactions after a revision, in order; false when they
-	// are no longer all known.
+	// Since returns the transactions after the given revision, in order. It returns false if some of them are
+	// no longer available.
 	Since(intent.Revision) ([]state.Transaction, bool)
 	// Propose returns the result of a command once it is committed and applied.
 	state.Updater
-	// IsLeader reports whether this node leads the store.
+	// IsLeader reports whether this node is the leader.
 	IsLeader() bool
 }
 
@@ -36,39 +36,38 @@ type Config struct {
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
 
-	// Redact returns an object as generators may see it, without private keys.
+	// Redact returns a version of an object that is safe to send to generators, without private keys.
 	Redact func(*intent.Object) *intent.Object
-	// AllowPlaintext has generators on other machines called without TLS, unless their
-	// registration asks for it.
+	// AllowPlaintext allows calling generators on other machines without TLS, unless their registration
+	// requires TLS.
 	AllowPlaintext bool
 
-	DebounceAfter time.Duration // between a change and the question about it, so that one answers several changes
-	RetryAfter    time.Duration // after the first failure; each further one doubles it
+	DebounceAfter time.Duration // delay between a change and the resulting request, so that one request covers several changes
+	RetryAfter    time.Duration // delay after the first failure; doubles with each further failure
 	MaxRetryAfter time.Duration
-	Concurrency   int // questions that a generator gets at the same time
+	Concurrency   int // maximum number of concurrent requests per generator
 }
 
-// DefaultConfig returns the times and limits that suit a server.
+// DefaultConfig returns a Config with timings and limits suitable for a node.
 func DefaultConfig() Config {
 	return Config{DebounceAfter: 100 * time.Millisecond, RetryAfter: time.Second, MaxRetryAfter: time.Minute, Concurrency: 4}
 }
 
-// Updater keeps the results of external generators current while this node leads the
-// store.
+// Updater keeps the results of external generators up to date while this node is the leader.
 type Updater struct {
 	config  Config
 	metrics *metrics
 
-	mu      sync.Mutex // guards workers, which Run alone changes
+	mu      sync.Mutex // guards workers, which only Run modifies
 	workers map[intent.Path]*worker
 }
 
-// New returns an Updater. It asks nobody until Run is called.
+// New returns an Updater. It sends no requests until Run is called.
 func New(c Config) *Updater {
 	return &Updater{config: c, metrics: newMetrics(c.Registerer), workers: map[intent.Path]*worker{}}
 }
 
-// Run asks the registered generators until ctx ends. Only the leader may run it.
+// Run calls the registered generators until ctx is done. Only the leader may call it.
 func (u *Updater) Run(ctx context.Context) error {
 	defer u.stopWorkers(func(*worker) bool { return true })
 	var seen *state.State
@@ -86,8 +85,8 @@ func (u *Updater) Run(ctx context.Context) error {
 	}
 }
 
-// follow starts and stops workers according to the registrations in a State, and queues the
-// clusters that have changed since the old one, which is nil at first.
+// follow starts and stops workers to match the registrations in st, and queues the clusters that have changed
+// since old. old is nil on the first call.
 func (u *Updater) follow(ctx context.Context, old, st *state.State) {
 	u.stopWorkers(func(w *worker) bool {
 		registration := st.Get(w.path)
@@ -115,15 +114,15 @@ func (u *Updater) follow(ctx context.Context, old, st *state.State) {
 	}
 }
 
-// sameConnection reports whether two versions of a registration differ at most in the
-// priority, which matters only when objects are delivered.
+// sameConnection reports whether two versions of a registration are equal apart from their priority, which
+// matters only when objects are delivered.
 func sameConnection(a, b *intent.GeneratorSpec) bool {
 	first, second := *a, *b
 	first.Priority, second.Priority = 0, 0
 	return reflect.DeepEqual(first, second)
 }
 
-// stopWorkers stops some workers and waits for them.
+// stopWorkers stops the workers that satisfy the predicate, and waits for them to exit.
 func (u *Updater) stopWorkers(which func(*worker) bool) {
 	for _, w := range u.workers {
 		if which(w) {

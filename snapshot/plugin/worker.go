@@ -17,10 +17,10 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// worker asks one generator about one cluster after the other, several at a time.
+// worker sends requests to one generator, one request per cluster, with several in flight at a time.
 type worker struct {
 	*Updater
-	path            intent.Path // of the registration
+	path            intent.Path // the path of the generator's registration
 	spec            *intent.GeneratorSpec
 	timeout         time.Duration
 	refreshInterval time.Duration
@@ -32,16 +32,16 @@ type worker struct {
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 
-	mu       sync.Mutex // guards the rest
+	mu       sync.Mutex // guards the fields below
 	answered map[intent.Path]answer
 	failures map[intent.Path]Failure
 }
 
-// answer remembers the last good answer about a cluster.
+// answer records the last valid response for a cluster.
 type answer struct {
 	question [sha256.Size]byte
 	at       time.Time
-	revision intent.Revision // at which the store got its objects; 0 if it has none
+	revision intent.Revision // the revision at which its objects were stored; 0 if it has none
 }
 
 func newWorker(u *Updater, registration *intent.Object) *worker {
@@ -58,7 +58,8 @@ func newWorker(u *Updater, registration *intent.Object) *worker {
 	return w
 }
 
-// add queues clusters. One that is queued already keeps the earlier time.
+// add queues clusters after the given delay. A cluster that is already queued keeps the earlier of the two
+// times.
 func (w *worker) add(clusters []intent.Path, after time.Duration) {
 	for _, cluster := range clusters {
 		w.queue.AddAfter(cluster, after)
@@ -84,11 +85,12 @@ func (w *worker) start(ctx context.Context) {
 	w.running.Go(func() { w.followConnection(ctx) })
 }
 
-// followConnection asks again about all clusters with a failure once the generator can be
-// reached again: their next attempts may be a minute away.
+// followConnection retries all failing clusters when the generator becomes reachable again, because their next
+// scheduled attempts may be up to a minute away.
 func (w *worker) followConnection(ctx context.Context) {
 	for state := w.connection.GetState(); w.connection.WaitForStateChange(ctx, state); {
-		if state = w.connection.GetState(); state != connectivity.Ready {
+		state = w.connection.GetState()
+		if state != connectivity.Ready {
 			continue
 		}
 		for _, f := range w.failuresOf("") {
@@ -105,8 +107,8 @@ func (w *worker) stop() {
 	w.metrics.forget(w.path.Name())
 }
 
-// update asks about a cluster unless nothing has changed, and stores the answer. It returns
-// when to do so again, or 0 if the cluster is gone.
+// update requests the cluster's objects from the generator and stores the result, unless the last response is
+// still valid. It returns the delay until the next update, or 0 if the cluster no longer exists.
 func (w *worker) update(ctx context.Context, cluster intent.Path) (again time.Duration) {
 	st := w.config.Store.State()
 	if st.Get(cluster) == nil || st.Get(w.path) == nil || ctx.Err() != nil {
@@ -116,7 +118,7 @@ func (w *worker) update(ctx context.Context, cluster intent.Path) (again time.Du
 	question := w.newRequest(st, cluster)
 	encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(question)
 	if err != nil {
-		return w.fail(ctx, cluster, errors.New("the intents of the cluster can't be encoded: "+err.Error()))
+		return w.fail(ctx, cluster, errors.New("failed to encode the cluster's intents: "+err.Error()))
 	}
 	sum := sha256.Sum256(encoded)
 	if left := w.validFor(cluster, sum); left > 0 {
@@ -144,7 +146,8 @@ func (w *worker) update(ctx context.Context, cluster intent.Path) (again time.Du
 	return jitter(w.refreshInterval)
 }
 
-// validFor returns how long the last answer about a cluster need not be asked for again.
+// validFor returns how much longer the last response for cluster remains valid, given the hash of the current
+// request.
 func (w *worker) validFor(cluster intent.Path, question [sha256.Size]byte) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -152,15 +155,14 @@ func (w *worker) validFor(cluster intent.Path, question [sha256.Size]byte) time.
 	if _, isFailing := w.failures[cluster]; !known || isFailing || last.question != question {
 		return 0
 	}
-	return w.refreshInterval*8/10 - time.Since(last.at) // less than jitter leaves
+	return w.refreshInterval*8/10 - time.Since(last.at) // no longer than the shortest jittered interval
 }
 
-// jitter returns a duration that is up to a fifth shorter, so that questions which were
-// asked together come apart.
+// jitter shortens d by a random amount of up to 20%, to spread out requests that were sent together.
 func jitter(d time.Duration) time.Duration { return d - rand.N(d/5+1) }
 
-// fail records why a cluster has no current answer, and returns when to ask again. Errors
-// of the store are not the generator's.
+// fail records a failure for cluster and returns the delay until the next attempt. Store errors are logged, but
+// not recorded as generator failures.
 func (w *worker) fail(ctx context.Context, cluster intent.Path, err error) (again time.Duration) {
 	if ctx.Err() != nil {
 		return 0
@@ -168,7 +170,7 @@ func (w *worker) fail(ctx context.Context, cluster intent.Path, err error) (agai
 	again = jitter(w.retries.When(cluster))
 	var storeError *storeError
 	if errors.As(err, &storeError) {
-		w.config.Logger.Warn("the answer of a generator can't be stored yet", "generator", w.path.Name(), "cluster", cluster.ClusterName(), "error", err.Error())
+		w.config.Logger.Warn("failed to store a generator's response; will retry", "generator", w.path.Name(), "cluster", cluster.ClusterName(), "error", err.Error())
 		return again
 	}
 	w.mu.Lock()
@@ -179,14 +181,14 @@ func (w *worker) fail(ctx context.Context, cluster intent.Path, err error) (agai
 		f.Since = time.Now().UTC().Truncate(time.Millisecond)
 	}
 	if last.Message != f.Message {
-		w.config.Logger.Warn("a generator fails", "generator", w.path.Name(), "cluster", cluster.ClusterName(), "error", f.Message)
+		w.config.Logger.Warn("generator request failed", "generator", w.path.Name(), "cluster", cluster.ClusterName(), "error", f.Message)
 	}
 	w.failures[cluster] = f
 	w.metrics.setFailing(w.path.Name(), len(w.failures))
 	return again
 }
 
-// forget drops the answer and the failure of a cluster that was deleted.
+// forget drops the last response and the failure recorded for a deleted cluster.
 func (w *worker) forget(cluster intent.Path) {
 	w.retries.Forget(cluster)
 	w.mu.Lock()
@@ -196,7 +198,7 @@ func (w *worker) forget(cluster intent.Path) {
 	w.metrics.setFailing(w.path.Name(), len(w.failures))
 }
 
-// failuresOf returns the failures of one cluster, or of all if it is "".
+// failuresOf returns the failures for cluster, or for all clusters if cluster is "".
 func (w *worker) failuresOf(cluster intent.Path) []Failure {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -209,8 +211,8 @@ func (w *worker) failuresOf(cluster intent.Path) []Failure {
 	return out
 }
 
-// hasOutcome reports whether the generator has failed for a cluster, or has given an answer that
-// the store had at a revision.
+// hasOutcome reports whether the generator has failed for cluster, or has returned a response that was stored
+// at or before revision.
 func (w *worker) hasOutcome(cluster intent.Path, revision intent.Revision) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

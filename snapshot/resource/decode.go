@@ -19,7 +19,7 @@ func Decode(t *Type, encoded []byte) (*Resource, error) {
 		return nil, fmt.Errorf("decode an object of kind %s: %w", t.Kind, err)
 	}
 	if outer.TypeUrl != mcpTypeURL {
-		return nil, fmt.Errorf("decode an object of kind %s: it is of type %.100q, not %s", t.Kind, outer.TypeUrl, mcpTypeURL)
+		return nil, fmt.Errorf("decode an object of kind %s: got type %.100q, want %s", t.Kind, outer.TypeUrl, mcpTypeURL)
 	}
 	var content mcp.Resource
 	if err := proto.Unmarshal(outer.Value, &content); err != nil {
@@ -27,7 +27,7 @@ func Decode(t *Type, encoded []byte) (*Resource, error) {
 	}
 	namespace, name, ok := strings.Cut(content.GetMetadata().GetName(), "/")
 	if !ok || name == "" || content.Body == nil {
-		return nil, fmt.Errorf("decode an object of kind %s: %w", t.Kind, errors.New("it has no name or no body"))
+		return nil, fmt.Errorf("decode an object of kind %s: %w", t.Kind, errors.New("missing name or body"))
 	}
 	o := &Resource{
 		Type: t, Namespace: namespace, Name: name,
@@ -44,6 +44,6 @@ func Decode(t *Type, encoded []byte) (*Resource, error) {
 	return o, nil
 }
 
-// Fingerprint identifies the object with all its content. Unlike the Version, it also
-// depends on the time of creation.
+// Fingerprint returns a short hash of the object's full content. Unlike Version, it also depends on the
+// creation time.
 func (o *Resource) Fingerprint() string { return base64.RawStdEncoding.EncodeToString(o.Hash[:12]) }

@@ -1,3 +1,3 @@
-// Package resource holds the configuration of clusters: the types of Istio and
-// Kubernetes objects, and the objects themselves, each encoded and hashed once.
+// Package resource defines the building blocks of a cluster's configuration: the Istio and Kubernetes object
+// types, and the objects themselves, each of which is encoded and hashed once.
 package resource

@@ -35,10 +35,9 @@ const (
 	mcpTypeURL    = typeURLPrefix + "istio.mcp.v1alpha1.Resource"
 )
 
-// encodeResource encodes an object as a configuration source sends it: a
-// google.protobuf.Any with an istio.mcp.v1alpha1.Resource, which holds the encoded spec.
-// The bytes are those of protobuf's deterministic encoding. They are written by hand
-// because that is faster, and a full build encodes every object of the fleet.
+// encodeResource encodes an object in the form that a config source sends: a google.protobuf.Any that wraps an
+// istio.mcp.v1alpha1.Resource, which holds the encoded spec. The output matches protobuf's deterministic
+// encoding. It is encoded by hand for speed, because a full build encodes every object in the fleet.
 func encodeResource(o *Resource, specName string, spec []byte) []byte {
 	metadata := AppendString(make([]byte, 0, 512), metadataName, o.FullName())
 	metadata = AppendBytes(metadata, metadataCreateTime, encodeTime(o.CreatedAt))
@@ -86,7 +85,7 @@ func appendMap(b []byte, field protowire.Number, m map[string]string) []byte {
 	return b
 }
 
-// appendLength begins a field whose n bytes follow.
+// appendLength appends the tag and length of a field whose n bytes of content follow.
 func appendLength(b []byte, field protowire.Number, n int) []byte {
 	return protowire.AppendVarint(protowire.AppendTag(b, field, protowire.BytesType), uint64(n))
 }

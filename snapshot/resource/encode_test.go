@@ -58,7 +58,7 @@ func encodeWithProtobuf(t *rapid.T, r *Config, version string) []byte {
 	}))
 }
 
-// FuzzDecode checks that an object is refused, or decoded with the hash that it had.
+// FuzzDecode checks that an object is either rejected or decoded with its original hash.
 func FuzzDecode(f *testing.F) {
 	o, err := NewResource(&Config{
 		Type: Types[ServiceEntry], Namespace: "shop", Name: "a", Labels: map[string]string{"a": "b"},

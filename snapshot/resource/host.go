@@ -9,12 +9,13 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 )
 
-// CompleteHosts completes the short names of Kubernetes services in the spec of an object, such
-// as reviews. istiod does that itself only in objects that it reads from the API server. In those
-// that it gets over xDS, it would take reviews for another host, and ignore the object.
+// CompleteHosts expands short Kubernetes service names in spec, such as "reviews", to fully qualified names.
+// istiod does this itself only for objects that it reads from the API server. In an object received over xDS,
+// it would treat "reviews" as a different host and ignore the object.
 func CompleteHosts(spec proto.Message, namespace, clusterDomain string) {
 	complete := func(host *string) {
-		if _, err := netip.ParseAddr(*host); err != nil && *host != "" && *host != "*" && !strings.Contains(*host, ".") {
+		isShortName := *host != "" && *host != "*" && !strings.Contains(*host, ".")
+		if _, err := netip.ParseAddr(*host); err != nil && isShortName {
 			*host += "." + namespace + ".svc." + clusterDomain
 		}
 	}
@@ -31,7 +32,7 @@ func CompleteHosts(spec proto.Message, namespace, clusterDomain string) {
 	}
 }
 
-// Destinations lists the destinations of all routes, and where these mirror calls to.
+// Destinations returns the destinations of all routes in spec, including mirrors.
 func Destinations(spec *networking.VirtualService) []*networking.Destination {
 	var out []*networking.Destination
 	for _, route := range spec.Http {

@@ -9,9 +9,8 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// Manifest returns the object as Kubernetes accepts it, in the form in which encoding/json
-// decodes an object: apiVersion, kind, metadata and spec. The manifest of a Secret has its
-// data.
+// Manifest returns the object as a Kubernetes manifest with apiVersion, kind, metadata and spec, in the form
+// that encoding/json decodes to. A Secret's manifest includes its data.
 func (o *Resource) Manifest() (map[string]any, error) {
 	message, err := o.Spec()
 	if err != nil {
@@ -50,9 +49,8 @@ func (o *Resource) Manifest() (map[string]any, error) {
 	return content, nil
 }
 
-// ParseManifest reads an object in the form that [Resource.Manifest] returns. It ignores
-// fields that the kind does not have, as an API server does by default. It returns nil for a
-// kind that is not among [Types].
+// ParseManifest parses an object in the form that [Resource.Manifest] returns. It ignores unknown fields, as an
+// API server does by default. It returns nil if the kind is not in [Types].
 func ParseManifest(manifest map[string]any) (*Config, error) {
 	var head struct {
 		APIVersion string `json:"apiVersion"`
@@ -70,7 +68,7 @@ func ParseManifest(manifest map[string]any) (*Config, error) {
 		err = json.Unmarshal(text, &head)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("it is no Kubernetes object: %w", err)
+		return nil, fmt.Errorf("not a Kubernetes object: %w", err)
 	}
 	group, _, hasGroup := strings.Cut(head.APIVersion, "/")
 	if !hasGroup {
@@ -87,7 +85,7 @@ func ParseManifest(manifest map[string]any) (*Config, error) {
 	spec := t.NewSpec()
 	if len(content) > 0 {
 		if err := (protojson.UnmarshalOptions{DiscardUnknown: true}).Unmarshal(content, spec); err != nil {
-			return nil, fmt.Errorf("the %s %s can't be read: %s", head.Kind, head.Metadata.Name, strings.TrimPrefix(OneLine(err.Error()), "proto: "))
+			return nil, fmt.Errorf("failed to decode %s %s: %s", head.Kind, head.Metadata.Name, strings.TrimPrefix(OneLine(err.Error()), "proto: "))
 		}
 	}
 	return &Config{
@@ -96,7 +94,7 @@ func ParseManifest(manifest map[string]any) (*Config, error) {
 	}, nil
 }
 
-// toJSONObject returns a map as encoding/json decodes it.
+// toJSONObject converts m to the map type that encoding/json decodes objects to.
 func toJSONObject(m map[string]string) map[string]any {
 	out := make(map[string]any, len(m))
 	for k, v := range m {
@@ -105,12 +103,11 @@ func toJSONObject(m map[string]string) map[string]any {
 	return out
 }
 
-// adaptJSON changes the JSON of a message where Kubernetes needs another form than protobuf
-// writes:
-//   - 64-bit numbers are numbers, not texts.
-//   - An empty object gets a default, such as `mode: DISABLE` in the empty `tls` that stands
-//     for it. Otherwise nobody could apply a change from another mode: a server-side apply
-//     that empties an object makes it null, and the API server refuses that.
+// adaptJSON adjusts a message's JSON where Kubernetes needs a different form than protobuf produces:
+//   - 64-bit integers are written as numbers instead of strings.
+//   - An empty object gets one explicit default, such as `mode: DISABLE` in an empty `tls`. Otherwise a change
+//     from another mode could not be applied, because a server-side apply that empties an object sets it to
+//     null, which the API server rejects.
 func adaptJSON(message protoreflect.Message, object map[string]any) {
 	if len(object) == 0 {
 		writeDefault(message.Descriptor().Fields(), object)
@@ -147,8 +144,8 @@ func adaptJSON(message protoreflect.Message, object map[string]any) {
 	})
 }
 
-// writeDefault writes the default of one field into an object: of the first one with named
-// values, such as a mode, or else of the first one that has a default.
+// writeDefault writes one field's default value into object. It chooses the first enum field, such as a mode,
+// or else the first field that has a default.
 func writeDefault(fields protoreflect.FieldDescriptors, object map[string]any) {
 	var chosen protoreflect.FieldDescriptor
 	for i := range fields.Len() {

@@ -10,8 +10,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// TestManifest checks the values that Kubernetes needs in another form than protobuf writes: 64-bit
-// numbers, and objects without members.
+// TestManifest checks the values that Kubernetes requires in a different form than protobuf produces: 64-bit
+// numbers and empty objects.
 func TestManifest(t *testing.T) {
 	for want, config := range map[string]Config{
 		"trafficPolicy: {tls: {mode: DISABLE}}": {Type: Types[DestinationRule], Spec: &networking.DestinationRule{

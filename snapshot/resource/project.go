@@ -6,13 +6,13 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// ProjectOf returns the project of the intent in an object's annotations, or "".
+// ProjectOf returns the project of the intent named in an object's annotations, or "".
 func ProjectOf(annotations map[string]string) intent.Path {
 	return intent.Path(annotations[IntentsAnnotation]).Project()
 }
 
-// TakeTurns orders failed objects so that their projects take turns, if a report can name only the first
-// of them. The failures of one project then can't hide those of another.
+// TakeTurns reorders failures round-robin by project if there are more than a report can list. This prevents
+// one project's failures from hiding another's.
 func TakeTurns[T any](failures []T, projectOf func(T) intent.Path) []T {
 	if len(failures) <= intent.MaxFailures {
 		return failures

@@ -19,20 +19,21 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// DryRunAnnotation makes proxies record the verdict of an AuthorizationPolicy without enforcing it.
+// DryRunAnnotation makes proxies record an AuthorizationPolicy's result without enforcing it.
 const DryRunAnnotation = "istio.io/dry-run"
 
 // PolicyFilterLabel marks an EnvoyFilter that AuthorizationPolicies depend on. Such a filter is
 // delivered before the policies, and removed after them.
 const PolicyFilterLabel = "meshwright.io/policy-filter"
 
-// The label that marks the objects of Meshwright, and its value.
+// The label that marks objects managed by Meshwright, and its value.
 const (
 	ManagedByLabel = "app.kubernetes.io/managed-by"
 	ManagedBy      = "meshwright"
 )
 
-// IntentsAnnotation holds the path of the intent or generator that owns an object. Only the objects of Meshwright have it.
+// IntentsAnnotation holds the path of the intent or generator that owns an object. Only objects managed by
+// Meshwright have it.
 const IntentsAnnotation = "meshwright.io/intents"
 
 // Config is the configuration of one object, before it is encoded.
@@ -42,13 +43,12 @@ type Config struct {
 	Name        string
 	Labels      map[string]string
 	Annotations map[string]string
-	CreatedAt   time.Time // when the intent was created: istiod prefers the older of two conflicting objects
+	CreatedAt   time.Time // the intent's creation time; istiod prefers the older of two conflicting objects
 	Spec        proto.Message
-	Origins     []intent.Path // the intents that made it
+	Origins     []intent.Path // the intents that the object was generated from
 }
 
-// Resource is an encoded and hashed [Config]. It is immutable, and all clusters that get
-// it share it.
+// Resource is an encoded and hashed [Config]. It is immutable, and is shared by all clusters that receive it.
 type Resource struct {
 	Type        *Type
 	Namespace   string
@@ -61,11 +61,11 @@ type Resource struct {
 
 	Workloads string // the workloads that a security object or a Sidecar applies to, see workloadsOf
 
-	Hash    [sha256.Size]byte // of everything, names included
+	Hash    [sha256.Size]byte // hash of the whole object, including its name
 	Encoded []byte            // encoded google.protobuf.Any of the istio.mcp.v1alpha1.Resource
 }
 
-// RevisionLabel names the istiod revision that takes an object.
+// RevisionLabel selects the istiod revision that processes an object.
 const RevisionLabel = "istio.io/rev"
 
 var deterministic = proto.MarshalOptions{Deterministic: true}
@@ -95,8 +95,8 @@ func (o *Resource) setHash() {
 	h.Sum(o.Hash[:0])
 }
 
-// contentHash returns the hash of everything that istiod compares by version: each part
-// with its length, maps in key order.
+// contentHash returns a hash of the content that an object's version covers. Each part is prefixed with its
+// length, and maps are hashed in key order.
 func contentHash(body []byte, labels, annotations map[string]string) [sha256.Size]byte {
 	text := make([]byte, 0, 512)
 	part := func(s string) {
@@ -147,14 +147,14 @@ func (o *Resource) Spec() (proto.Message, error) {
 func MustMarshal(m proto.Message) string {
 	b, err := deterministic.Marshal(m)
 	if err != nil {
-		panic(err) // it is part of a message that was decoded from valid text
+		panic(err) // unreachable: m is part of a message that was decoded from valid text
 	}
 	return string(b)
 }
 
-// workloadsOf returns a text that identifies the workloads that a security object or a
-// Sidecar applies to, and the action of an AuthorizationPolicy. Two objects of a namespace
-// with the same text can replace each other.
+// workloadsOf returns a key that identifies the workloads that a security object or Sidecar applies to and, for
+// an AuthorizationPolicy, its action. Two objects in the same namespace with the same key can replace each
+// other.
 func workloadsOf(spec proto.Message) string {
 	var parts []proto.Message
 	action := ""
@@ -187,8 +187,8 @@ func workloadsOf(spec proto.Message) string {
 	return text.String()
 }
 
-// VisibleNamespaces returns the namespaces that see an object with an exportTo in a
-// namespace; "*" means all.
+// VisibleNamespaces returns the namespaces to which an object in namespace is visible, given its exportTo. "*"
+// means all namespaces.
 func VisibleNamespaces(namespace string, exportTo []string) []string {
 	if len(exportTo) == 0 {
 		return []string{"*"}

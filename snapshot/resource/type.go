@@ -12,13 +12,12 @@ import (
 	telemetry "istio.io/api/telemetry/v1alpha1"
 )
 
-// TypeID is the place of a type in [Types].
+// TypeID is a type's index in [Types].
 type TypeID int
 
-// The types, in the order in which a bundle lists them: referenced types
-// go first. A stream has an order of its own. Those from ServiceEntry to
-// TrafficExtension are those that istiod takes from a configuration source; the
-// others go by bundles only.
+// The type IDs, in the order in which a bundle lists them, with referenced types first. An xDS stream uses a
+// different order. istiod accepts the types from ServiceEntry to TrafficExtension from a config source; the
+// others are delivered only in bundles.
 const (
 	Namespace TypeID = iota
 	Secret
@@ -42,37 +41,37 @@ const (
 	WasmPlugin
 	TrafficExtension
 
-	KubernetesGateway // the Gateway API's
+	KubernetesGateway // from the Gateway API
 	HTTPRoute
 	GRPCRoute
 	TLSRoute
 	TCPRoute
 	ReferenceGrant
-	DNSEndpoint // external-dns's
+	DNSEndpoint // from external-dns
 	TypeCount
 )
 
 // Type is one kind of object.
 type Type struct {
 	ID      TypeID
-	Group   string // API group: networking.istio.io; "" for Kubernetes' core
+	Group   string // API group, such as networking.istio.io; "" for the Kubernetes core group
 	Version string // API version in manifests
-	Kind    string // VirtualService
+	Kind    string // for example, VirtualService
 
-	// NewSpec returns an empty spec. For a type that goes over xDS, it is the message
-	// that istiod decodes, whatever API version istiod asked for. For a type that only
-	// bundles deliver, it is a google.protobuf.Struct: the manifest without kind and
-	// metadata. It has an apiVersion only if that differs from the type's.
+	// NewSpec returns an empty spec. For an xDS type, the spec is the message that istiod decodes, regardless
+	// of the API version that it requested. For a type that is delivered only in bundles, the spec is a
+	// google.protobuf.Struct that holds the manifest without kind and metadata. The Struct has an apiVersion
+	// only if it differs from the type's.
 	NewSpec func() proto.Message
 }
 
-// IsXDS reports whether istiod takes the type from a configuration source.
+// IsXDS reports whether istiod accepts the type from a config source.
 func (t *Type) IsXDS() bool { return ServiceEntry <= t.ID && t.ID <= TrafficExtension }
 
-// XDSTypes are those that istiod takes from a configuration source.
+// XDSTypes lists the types that istiod accepts from a config source.
 var XDSTypes = Types[ServiceEntry : TrafficExtension+1]
 
-// APIVersion is the type's group and version as manifests state it.
+// APIVersion returns the type's group and version as written in manifests.
 func (t *Type) APIVersion() string {
 	if t.Group == "" {
 		return t.Version
@@ -80,7 +79,7 @@ func (t *Type) APIVersion() string {
 	return t.Group + "/" + t.Version
 }
 
-// GroupKind is the name of the type in a cluster's status, in metrics and in checkpoints:
+// GroupKind returns the type's name as used in cluster status, metrics and checkpoints, such as
 // networking.istio.io/VirtualService.
 func (t *Type) GroupKind() string { return t.Group + "/" + t.Kind }
 
@@ -137,18 +136,17 @@ var byGroupKind = func() map[string]*Type {
 	return m
 }()
 
-// URL is the type URL that agents use: networking.istio.io/v1/VirtualService, or v1/Secret.
+// URL returns the type URL that agents use, such as networking.istio.io/v1/VirtualService or v1/Secret.
 func (t *Type) URL() string { return t.APIVersion() + "/" + t.Kind }
 
-// TypeByURL finds the type that an xDS type URL such as
-// networking.istio.io/v1alpha3/VirtualService asks for, whatever API version
-// it names. Types that go by bundles only are not found.
+// TypeByURL returns the type for an xDS type URL such as networking.istio.io/v1alpha3/VirtualService, ignoring
+// the API version. It returns false for types that are delivered only in bundles.
 func TypeByURL(url string) (*Type, bool) {
 	t, ok := AnyTypeByURL(url)
 	return t, ok && t.IsXDS()
 }
 
-// AnyTypeByURL is like TypeByURL, and also finds the types that istiod does not take.
+// AnyTypeByURL is like TypeByURL, but also finds the types that istiod does not accept over xDS.
 func AnyTypeByURL(url string) (*Type, bool) {
 	group, versionKind, _ := strings.Cut(url, "/")
 	if !strings.Contains(versionKind, "/") {
@@ -173,10 +171,10 @@ type TypeMask uint64
 // AllTypes holds every type.
 const AllTypes TypeMask = 1<<TypeCount - 1
 
-// Has reports whether the set holds a type.
+// Has reports whether the set contains the type id.
 func (m TypeMask) Has(id TypeID) bool { return m&(1<<id) != 0 }
 
-// MaskOf returns the set that holds one type.
+// MaskOf returns the set that contains only the type id.
 func MaskOf(id TypeID) TypeMask { return 1 << id }
 
 // IsSecurityPolicy reports whether the type is one of Istio's authentication and authorization policies.

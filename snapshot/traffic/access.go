@@ -35,7 +35,8 @@ func (id identity) String() string {
 	return id.namespace + "/" + cmp.Or(id.account, plan.AnyAccount)
 }
 
-// over returns the identity of calls over a connection with a TLS mode: only mutual TLS has one.
+// over returns the identity that a service sees on a connection with tlsMode. Only mutual TLS carries an
+// identity.
 func (id identity) over(tlsMode string) identity {
 	if tlsMode != intent.TLSMutual {
 		return identity{}
@@ -43,10 +44,10 @@ func (id identity) over(tlsMode string) identity {
 	return id
 }
 
-// A verdict is the answer of a service's pods on one cluster to a caller.
+// A verdict is the access that a service's pods on one cluster grant to a caller.
 type verdict struct {
 	response.Access
-	problem      string // why the pods refuse its connections, or ""
+	problem      string // why the pods refuse the caller's connections, or ""
 	decidedBy    []string
 	notEvaluated []response.Unevaluated
 }
@@ -102,7 +103,7 @@ func (s *graphBuilder) podsCalledBy(usesZtunnel bool, service *intent.Object, cl
 	return p
 }
 
-// policyTypes are the types of objects that say who may call.
+// policyTypes are the object types that control who may call.
 var policyTypes = []resource.TypeID{resource.PeerAuthentication, resource.RequestAuthentication, resource.AuthorizationPolicy}
 
 type podsKey struct {
@@ -111,8 +112,8 @@ type podsKey struct {
 	bypassesWaypoint  bool
 }
 
-// policiesOf returns the policies of a service's pods: those that all service intents that select the pods
-// generate for the proxy that checks the calls, and the raw ones.
+// policiesOf returns the policies that apply to p: the raw policies, and the policies that the services
+// selecting p generate for the enforcing proxy.
 func (s *graphBuilder) policiesOf(p pods) []object {
 	key, record := podsKey{cluster: p.cluster, namespace: p.namespace, labels: intent.FormatLabels(p.labels), bypassesWaypoint: p.bypassesWaypoint}, s.state.Get(p.cluster)
 	if known, ok := s.policies[key]; ok {
@@ -138,9 +139,9 @@ func (s *graphBuilder) policiesOf(p pods) []object {
 		switch {
 		case o.doubt != "":
 		case isAmbient && isAuthorization && (p.isTarget || !ambient.IsL4(policy)):
-			o.doubt = "has another effect on ambient pods than on sidecars"
+			o.doubt = "behaves differently on ambient pods than on sidecars"
 		case o.Type.ID == resource.PeerAuthentication && len(selectorOf(o)) > 0 && clusterSpec(s.state, p.cluster).Delivery == intent.DeliverBundle:
-			o.doubt = "applies if it was installed before the generated one"
+			o.doubt = "applies only if it was installed before the generated PeerAuthentication"
 			older := *o.Config
 			older.CreatedAt, o.Config = time.Time{}, &older
 		}
@@ -154,8 +155,8 @@ func ofType(objects []object, id resource.TypeID) []object {
 	return slices.DeleteFunc(slices.Clone(objects), func(o object) bool { return o.Type.ID != id })
 }
 
-// decide returns the verdict of the policies that certainly apply. Any other policy is not evaluated if
-// the verdict would be another one with it.
+// decide returns the verdict of the policies that are certain to apply. Other policies that might change the
+// result are reported as unevaluated.
 func (e *evaluation) decide(policies []object) verdict {
 	certain := slices.Clip(slices.DeleteFunc(slices.Clone(policies), func(o object) bool { return o.doubt != "" }))
 	v := e.verdictOf(certain)
@@ -176,7 +177,7 @@ func (e *evaluation) decide(policies []object) verdict {
 	return v
 }
 
-// verdictOf returns the verdict of some policies, and names the raw ones if they make a difference.
+// verdictOf returns the verdict of policies. If raw policies change the result, it lists them in decidedBy.
 func (e *evaluation) verdictOf(policies []object) (v verdict) {
 	generated := slices.DeleteFunc(slices.Clone(policies), object.isRaw)
 	root, isMutual := plan.RootNamespace(e.cluster), e.id != identity{}
@@ -187,13 +188,15 @@ func (e *evaluation) verdictOf(policies []object) (v verdict) {
 		v.decidedBy = []string{authentication.title()}
 	}
 	if !isAccepted {
-		if v.problem = "the service requires mutual TLS"; isMutual {
+		v.problem = "the service requires mutual TLS"
+		if isMutual {
 			v.problem = "the service refuses mutual TLS"
 		}
 		return v
 	}
 	authorizations := ofType(policies, resource.AuthorizationPolicy)
-	if v.Access = e.evaluate(authorizations); !allowsAny(&v.Access) {
+	v.Access = e.evaluate(authorizations)
+	if !allowsAny(&v.Access) {
 		v.decidedBy = nil // accepting the connection makes no difference
 	}
 	if len(generated) == len(policies) || isSameAccess(v.Access, e.evaluate(ofType(generated, resource.AuthorizationPolicy))) {
@@ -220,14 +223,15 @@ func isSameAccess(a, b response.Access) bool {
 	return !allowsAny(&a) && !allowsAny(&b) || reflect.DeepEqual(a, b)
 }
 
-// allowsAny reports whether some calls are allowed, and not denied.
+// allowsAny reports whether a allows at least one call that it does not also deny.
 func allowsAny(a *response.Access) bool {
 	return slices.ContainsFunc(a.Allow, func(allowed response.Permission) bool {
 		return !slices.ContainsFunc(a.Deny, func(denied response.Permission) bool { return includes(&denied, &allowed) })
 	})
 }
 
-// simplify merges permissions that differ only in their paths, and drops those that others include.
+// simplify merges permissions that differ only in their paths, and drops permissions that another permission
+// includes.
 func simplify(all []response.Permission) []response.Permission {
 	var merged []response.Permission
 	for _, p := range all {
@@ -242,7 +246,7 @@ func simplify(all []response.Permission) []response.Permission {
 	}
 	var out []response.Permission
 	for i, p := range merged {
-		// Of permissions that include each other, the first stays.
+		// If two permissions include each other, keep the first.
 		isIncluded := slices.ContainsFunc(merged[:i], func(m response.Permission) bool { return includes(&m, &p) }) ||
 			slices.ContainsFunc(merged[i+1:], func(m response.Permission) bool { return includes(&m, &p) && !includes(&p, &m) })
 		if !isIncluded {
@@ -252,7 +256,7 @@ func simplify(all []response.Permission) []response.Permission {
 	return out
 }
 
-// includes reports whether a permission certainly has all calls of another one.
+// includes reports whether p is certain to match every call that other matches.
 func includes(p *response.Permission, other *response.Permission) bool {
 	isWithin := func(wide, narrow []string) bool {
 		return len(wide) == 0 || len(narrow) > 0 && !slices.ContainsFunc(narrow, func(s string) bool { return !slices.Contains(wide, s) })
@@ -265,24 +269,25 @@ func includes(p *response.Permission, other *response.Permission) bool {
 	return isWithin(p.Methods, other.Methods) && isWithin(p.Paths, other.Paths) && isWithin(p.Users, other.Users)
 }
 
-// An answer is the verdict of the service on like clusters.
+// An answer is the service's verdict on a class of equivalent clusters.
 type answer struct {
 	verdict
-	clusters []string // some more than once
+	clusters []string // may contain duplicates
 }
 
-// add adds the verdict on one share of a way's calls. It counts if it is the first, or if it allows calls.
+// add records v, the verdict for one share of w's calls. v replaces the current verdict if it is the first one
+// or if it allows any call.
 func (a *answer) add(w *response.Way, v verdict) {
 	if allowsAny(&a.Access) && allowsAny(&v.Access) && !isSameAccess(a.Access, v.Access) {
-		addUnevaluated(w, response.Unevaluated{Text: "some routes use mutual TLS and others don't, and the service allows them different calls"})
+		addUnevaluated(w, response.Unevaluated{Text: "some routes use mutual TLS and others don't, and the service allows different calls in each case"})
 	}
 	if len(a.clusters) == 0 || allowsAny(&v.Access) {
 		a.verdict = v
 	}
 }
 
-// addAnswers adds the verdicts of the service on each cluster, finds out whether any call is possible,
-// and says why not.
+// addAnswers adds the service's per-cluster verdicts to w, and records whether any call is possible and, if
+// not, why.
 func addAnswers(w *response.Way, answers map[intent.Path]*answer) {
 	var problems []string
 	for _, cluster := range sortedKeys(answers) {
@@ -313,4 +318,4 @@ func addAnswers(w *response.Way, answers map[intent.Path]*answer) {
 	}
 }
 
-const allowsNothing = "the service allows this caller nothing"
+const allowsNothing = "the service allows no calls from this caller"

@@ -25,7 +25,8 @@ func (c *comparison) accessNotes() (out []string) {
 	return slices.Compact(out)
 }
 
-// enforcedService returns the service at a path if it runs on some cluster and restricts its callers, or else nil.
+// enforcedService returns the service at p if it runs on at least one cluster and restricts its callers.
+// Otherwise it returns nil.
 func enforcedService(st *state.State, p intent.Path) *intent.Object {
 	o := st.Get(p)
 	if o == nil || o.Kind() != intent.KindService {
@@ -37,8 +38,8 @@ func enforcedService(st *state.State, p intent.Path) *intent.Object {
 	return o
 }
 
-// peerNotes says that a service starts or stops admitting its own pods. When enforcement begins, was is nil,
-// and the write has a warning instead.
+// peerNotes reports that a service starts or stops admitting its own pods. If the write turns enforcement on,
+// was is nil, and the write produces a warning instead.
 func (c *comparison) peerNotes(was, is *intent.Object) []string {
 	access := plan.PeerAccessOf(c.after.state, is)
 	if was == nil || plan.PeerAccessOf(c.before.state, was).IsAllowed == access.IsAllowed {
@@ -54,13 +55,14 @@ func (c *comparison) peerNotes(was, is *intent.Object) []string {
 	return []string{subject + " can no longer call each other as peers"}
 }
 
-// clientPortNotes says that the clients of a service start or stop being admitted to its unlisted ports.
+// clientPortNotes reports that a service's clients gain or lose access to pod ports that the service doesn't
+// list.
 func (c *comparison) clientPortNotes(was, is *intent.Object) []string {
 	wasOpen, isOpen := was != nil && admitsToAllPorts(c.before.state, was), admitsToAllPorts(c.after.state, is)
 	subject := "the clients of " + c.after.state.Host(is)
 	switch {
 	case isOpen && !wasOpen:
-		return []string{subject + " can call all ports of its pods: to limit them to the listed ports, give each port its targetPort"}
+		return []string{subject + " can call all ports of its pods: to restrict the clients to the listed ports, specify targetPort for each port"}
 	case wasOpen && plan.HasKnownPodPorts(is.ServiceSpec()):
 		return []string{subject + " can no longer call the unlisted ports of its pods"}
 	}
@@ -119,7 +121,7 @@ func (c *comparison) sharedAccountNotes(was, is *intent.Object) (out []string) {
 	return out
 }
 
-// isSameClient reports whether the changes leave an existing client and its access points as they are.
+// isSameClient reports whether the client at p exists and neither it nor its access points have changed.
 func (c *comparison) isSameClient(p intent.Path) bool {
 	old, next := c.before.state, c.after.state
 	return next.Get(p) != nil && reflect.DeepEqual(plan.NewClient(old, old.Get(p)), plan.NewClient(next, next.Get(p)))

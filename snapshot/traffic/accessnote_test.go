@@ -13,7 +13,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// accountsOp returns a group whose apps run on the first cluster, under some service accounts.
+// accountsOp returns the operation that stores a group whose apps run on the first cluster. accounts maps each
+// app to its service account.
 func accountsOp(t *testing.T, group intent.Path, namespace string, accounts map[string]string) intent.Op {
 	spec := &intent.GroupSpec{Namespace: namespace, ServiceAccounts: accounts}
 	for _, app := range sortedKeys(accounts) {
@@ -22,7 +23,7 @@ func accountsOp(t *testing.T, group intent.Path, namespace string, accounts map[
 	return fleettest.PutOp(t, group, spec)
 }
 
-// serviceOp returns the first service of the first group, after an edit.
+// serviceOp returns the operation that stores the first group's first service, modified by edit.
 func serviceOp(t *testing.T, edit func(*intent.ServiceSpec)) intent.Op {
 	spec := fleettest.ServiceSpec(0)
 	spec.TargetPort = spec.Port
@@ -30,7 +31,8 @@ func serviceOp(t *testing.T, edit func(*intent.ServiceSpec)) intent.Op {
 	return fleettest.PutOp(t, fleettest.ServicePath(0, 0), spec)
 }
 
-// storeWithAccounts returns a service without clients. The apps server and client have their own accounts.
+// storeWithAccounts returns a store with a service that has no clients. The apps "server" and "client" each
+// have their own service account.
 func storeWithAccounts(t *testing.T) *fleettest.MemoryStore {
 	m := fleettest.Clusters(t, 2)
 	m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
@@ -38,7 +40,7 @@ func storeWithAccounts(t *testing.T) *fleettest.MemoryStore {
 	return m
 }
 
-// expectAccessNotes applies operations, and compares the notes about implicit access in their plan.
+// expectAccessNotes applies ops and checks that the plan's notes about implicit access equal want.
 func expectAccessNotes(t *testing.T, m *fleettest.MemoryStore, want []string, ops ...intent.Op) {
 	t.Helper()
 	old, next, changes := m.MustChange(t, ops...)
@@ -60,7 +62,7 @@ func explainGet(t *testing.T, st *state.State, app, path string) response.Outcom
 
 func TestPeers(t *testing.T) {
 	const denied = "the pods of svc0.shop.mesh.internal can no longer call each other as peers"
-	shared := []string{denied + ", because other apps may also run under the service account db"}
+	shared := []string{denied + ", because other apps may also use the service account db"}
 	own, other, second := fleettest.GroupPath(0), fleettest.GroupPath(1), fleettest.ServicePath(0, 1)
 	const foreign = "/v2/projects/q/composite-apps/ca/v1/deployment-intent-groups/g"
 	job := map[string]string{"job": "db"}
@@ -91,7 +93,7 @@ func TestPeers(t *testing.T) {
 		"default account": {
 			[]intent.Op{asDefault},
 			response.CauseNotAClient,
-			[]string{denied + ", because other apps may also run under the service account default"},
+			[]string{denied + ", because other apps may also use the service account default"},
 		},
 		"allowed with an unknown account": {
 			[]intent.Op{fleettest.PutOp(t, own, fleettest.GroupSpec("shop", 0, 0)), allow},
@@ -100,7 +102,7 @@ func TestPeers(t *testing.T) {
 		},
 		"its own client": {
 			[]intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/server", &intent.ClientSpec{App: "server", AppLabel: "app=server0", Access: intent.AccessListed})},
-			response.CauseNoAccessPoint,
+			response.CauseNoMatchingRule,
 			[]string{denied},
 		},
 	} {
@@ -127,7 +129,8 @@ func TestAuditAllowsPeers(t *testing.T) {
 	}
 }
 
-// verdictAtPods evaluates the policies of the first service for a caller at any port of its pods.
+// verdictAtPods evaluates the first service's policies for a call from id to a port on the service's pods. The
+// port need not be a service port.
 func verdictAtPods(st *state.State, id identity, port int) verdict {
 	s, cluster := newGraphBuilder(st, newFleet(nil, st)), fleettest.ClusterPath(0)
 	e := evaluation{id: id, cluster: clusterSpec(st, cluster), port: port, isHTTP: true}
@@ -150,7 +153,7 @@ func TestClientsGetListedPorts(t *testing.T) {
 	expectPorts("client", 8080)
 	expectPorts("db", 8080, 9090)
 
-	expectAccessNotes(t, m, []string{"the clients of svc0.shop.mesh.internal can call all ports of its pods: to limit them to the listed ports, give each port its targetPort"},
+	expectAccessNotes(t, m, []string{"the clients of svc0.shop.mesh.internal can call all ports of its pods: to restrict the clients to the listed ports, specify targetPort for each port"},
 		serviceOp(t, func(s *intent.ServiceSpec) { s.TargetPort = 0 }))
 	expectPorts("client", 8080, 9090)
 
@@ -225,7 +228,8 @@ func TestPlaintextClient(t *testing.T) {
 	expect(identity{}, 8080, strict)
 }
 
-// narrowerServiceOps returns a second service, which selects only some pods of the first.
+// narrowerServiceOps returns the operations that add a second service, which selects a subset of the first
+// service's pods.
 func narrowerServiceOps(t *testing.T, st *state.State, peers string) []intent.Op {
 	group := *st.Get(fleettest.GroupPath(0)).GroupSpec()
 	group.AppLabels = map[string]map[string]string{"server": {"app": "server0", "role": "primary"}}
@@ -266,11 +270,11 @@ func TestGroupClientCalls(t *testing.T) {
 	group.Clients = []intent.GroupClient{{Name: "client", Allow: []string{"GET /export"}}}
 	old, next, changes := m.MustChange(t, fleettest.PutOp(t, fleettest.GroupPath(0), &group))
 
-	const want = "g0/client on edge/c0 can now call svc0.shop.mesh.internal:8080: GET /export is allowed; goes to its own cluster; uses mutual TLS"
+	const want = "g0/client on c0 can now call svc0.shop.mesh.internal:8080: GET /export is allowed; goes to its own cluster; uses mutual TLS"
 	if got := effectsOf(t, old, next, changes).Traffic; len(got) != 1 || got[0].Text != want {
 		t.Errorf("the plan has %+v, want %s", got, want)
 	}
-	for path, want := range map[string]response.Cause{"/export": response.CauseClient, "/items": response.CauseNoAccessPoint} {
+	for path, want := range map[string]response.Cause{"/export": response.CauseClient, "/items": response.CauseNoMatchingRule} {
 		if got := explainGet(t, next, "client", path); got.Cause != want {
 			t.Errorf("GET %s: got %+v, want the cause %s", path, got, want)
 		}

@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// audit returns the verdict of the dry runs among some AuthorizationPolicies, or nil if they refuse no
-// call. Envoy evaluates them apart from the other policies.
+// audit returns the verdict of the dry-run AuthorizationPolicies in policies, or nil if they refuse no call.
+// Envoy evaluates dry-run policies separately from enforced policies.
 func (e *evaluation) audit(policies []object) *response.Audit {
 	enforced := enforceDryRuns(policies)
 	if len(enforced) == 0 {
@@ -25,7 +25,7 @@ func (e *evaluation) audit(policies []object) *response.Audit {
 	return &response.Audit{Allow: a.Allow, Deny: a.Deny}
 }
 
-// enforceDryRuns returns the dry runs among some AuthorizationPolicies, as if they were none.
+// enforceDryRuns returns the dry-run AuthorizationPolicies in policies, with the dry-run annotation removed.
 func enforceDryRuns(policies []object) (enforced []object) {
 	for _, o := range policies {
 		if isDryRun(o) {
@@ -41,7 +41,7 @@ func allowsEverything(allow []response.Permission) bool {
 	return slices.ContainsFunc(allow, func(p response.Permission) bool { return isEverything(&p) })
 }
 
-// auditWords says which calls an audit, which may be nil, would refuse. Each phrase ends with a suffix.
+// auditWords describes the calls that a would refuse, appending suffix to each phrase. a may be nil.
 func auditWords(a *response.Audit, suffix string) (out []string) {
 	if a == nil {
 		return nil
@@ -57,7 +57,7 @@ func auditWords(a *response.Audit, suffix string) (out []string) {
 	case len(a.Allow) == 0:
 		out = append(out, "the audit would refuse all calls"+suffix)
 	case !allowsEverything(a.Allow):
-		out = append(out, "the audit would refuse all calls but "+describe(a.Allow)+suffix)
+		out = append(out, "the audit would refuse all calls except "+describe(a.Allow)+suffix)
 	}
 	if len(a.Deny) > 0 {
 		out = append(out, "the audit would refuse "+describe(a.Deny)+suffix)

@@ -11,11 +11,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// maxCallerTraces limits the calls that one list of callers judges.
+// maxCallerTraces limits the number of calls that one ListCallers request evaluates.
 const maxCallerTraces = 5000
 
-// ListCallers says who may call the service of a question, from its cluster or from all. It explains the calls
-// of each client, and those of other apps unless they are refused. Its errors are those of [Explain], and [ErrTooLarge].
+// ListCallers reports who may call the service in q, from q.Cluster or, if that is empty, from any cluster. It
+// explains the calls of every declared client, and the calls of other apps unless they are refused. It returns
+// the same errors as [Explain], and [ErrTooLarge].
 func ListCallers(ctx context.Context, sources QueryContext, q Question) (*response.Callers, error) {
 	in := newCallQuery(sources)
 	service, err := in.findService(&q)
@@ -35,9 +36,9 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 		}
 	}
 	states := []*state.State{in.latest} // a cluster that is behind may still admit a revoked client
-	serverKinds, _ := in.divideByConfirmed(servers)
+	serverKinds, _ := in.divideByAcknowledged(servers)
 	for _, kind := range serverKinds {
-		if st := in.confirmedState(kind[0]); !slices.Contains(states, st) {
+		if st := in.acknowledgedState(kind[0]); !slices.Contains(states, st) {
 			states = append(states, st)
 		}
 	}
@@ -49,11 +50,12 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 		if q.Cluster != "" {
 			c.clusters = state.CommonClusters(c.clusters, []intent.Path{q.Cluster})
 		}
-		kinds, rest := in.divideByConfirmed(c.clusters)
+		kinds, rest := in.divideByAcknowledged(c.clusters)
 		for _, st := range states {
 			kinds = in.refine(kinds, st)
 		}
-		if traces += len(kinds) * len(ports); traces > maxCallerTraces {
+		traces += len(kinds) * len(ports)
+		if traces > maxCallerTraces {
 			return nil, ErrTooLarge
 		}
 		for _, q.Port = range ports {
@@ -74,8 +76,9 @@ type candidate struct {
 	isDeclared bool
 }
 
-// findCandidates returns the apps that any of some States declares as callers of a service, the other apps in their
-// namespaces and in the service's, and at last any app on the service's clusters.
+// findCandidates returns the apps that any of states declares as callers of the service, and the other apps in
+// the callers' namespaces and the service's namespace. The last candidate stands for an arbitrary app on the
+// service's clusters.
 func (in *callQuery) findCandidates(s *subject, states []*state.State, servers []intent.Path) (out []candidate) {
 	found := map[workload]*candidate{}
 	add := func(st *state.State, w workload, isDeclared bool) {
@@ -115,7 +118,8 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 	return append(out, candidate{clusters: servers})
 }
 
-// addCallerRows adds a row for each outcome that the calls of a candidate have. rest has the clusters that are not judged.
+// addCallerRows adds a row for each distinct outcome of c's calls. rest lists the clusters that are not
+// evaluated.
 func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *candidate, kinds [][]intent.Path, rest []intent.Path) {
 	type rowKey struct {
 		identity        string
@@ -138,17 +142,18 @@ func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *c
 		if e.Pending != nil && e.Pending.Outcome != e.Outcome {
 			key.pending = e.Pending.Outcome
 		}
-		isRefused := intended.result.Verdict == response.VerdictRefused && (e.Verdict == response.VerdictRefused || e.Cause == response.CauseNotConfirmed)
+		isRefused := intended.result.Verdict == response.VerdictRefused && (e.Verdict == response.VerdictRefused || e.Cause == response.CauseNotAcknowledged)
 		if c.isDeclared || !isRefused {
 			add(key, kind)
 		}
 	}
 	if len(rest) > 0 {
-		add(rowKey{actual: unknown(response.CauseTooManyClusters, "", "Ask for one cluster.", "these clusters have too many different revisions")}, rest)
+		add(rowKey{actual: unknown(response.CauseTooManyClusters, "", "Specify a single cluster.", "these clusters have too many different revisions")}, rest)
 	}
 	for _, key := range order {
 		row := response.CallerAccess{Client: c.app.fullName(), Identity: key.identity, Port: service.port.Port, Outcome: key.actual}
-		if row.Clusters = service.known.NameClusters(&out.ClusterGroups, sorted.Unique(clusters[key])); key.pending.Verdict != "" {
+		row.Clusters = service.known.NameClusters(&out.ClusterGroups, sorted.Unique(clusters[key]))
+		if key.pending.Verdict != "" {
 			row.Pending = &key.pending
 		}
 		out.Callers = append(out.Callers, row)

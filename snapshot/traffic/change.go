@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// callChanges returns how calls change. The error is [ErrTooLarge] or that of ctx.
+// callChanges returns the changes to calls. It returns [ErrTooLarge] or ctx's error on failure.
 func (c *comparison) callChanges(ctx context.Context) ([]response.CallChange, error) {
 	before, after, out := c.before, c.after, []response.CallChange{}
 	for _, s := range []*graphBuilder{before, after} {
@@ -40,8 +40,8 @@ func (c *comparison) callChanges(ctx context.Context) ([]response.CallChange, er
 	return out, nil
 }
 
-// matchMovedCalls gives each call in before the key that it has in after, if the keys differ only in the groups
-// of the apps. Proxies identify a call by its caller and host, wherever the intents are stored.
+// matchMovedCalls re-keys each call in before to its key in after, if the two keys differ only in the apps'
+// groups. Proxies identify a call by its caller and host, regardless of where the intents are stored.
 func matchMovedCalls(before, after *graphBuilder) {
 	removed := before.callsMissingFrom(after)
 	for ungrouped, added := range after.callsMissingFrom(before) {
@@ -66,7 +66,7 @@ func (s *graphBuilder) callsMissingFrom(other *graphBuilder) map[callKey][]callK
 		}
 		ungrouped := key
 		ungrouped.to = withoutGroup(key.to)
-		if key.identity != "" { // otherwise only the group tells the callers of two namespaces apart
+		if key.identity != "" { // without an identity, only the group distinguishes callers in different namespaces
 			ungrouped.from = withoutGroup(key.from)
 		}
 		missing[ungrouped] = append(missing[ungrouped], key)
@@ -83,11 +83,11 @@ func (k callKey) withoutIdentity() callKey {
 	return k
 }
 
-// compareCall compares the ways of one call from all clusters. The changes have no text yet, and only
-// the representatives of their clusters.
+// compareCall compares one call before and after the change, from every cluster. The returned changes have no
+// Text yet, and list only representative clusters.
 func compareCall(key callKey, before, after *graphBuilder, groups *clusterGroups) []response.CallChange {
 	var out []response.CallChange
-	byText := map[string]int{} // the place of each change in out
+	byText := map[string]int{} // each change's index in out
 	from := nodeOf(key.from, after, before)
 	clusters := maps.Clone(before.waysOf(key))
 	maps.Copy(clusters, after.waysOf(key))
@@ -132,27 +132,33 @@ func compareCall(key callKey, before, after *graphBuilder, groups *clusterGroups
 	return out
 }
 
-const onlyClients = "only declared clients may call it"
+const onlyClients = "only declared clients may call the service"
 
-// unlistedWay returns the way of calls from a cluster that were surveyed before a change, and are not
-// after it. Proxies judge identities and not intents, so a former client may still get through.
+// unlistedWay returns the way of a call from cluster that is in the graph before the change but not after it.
+// Proxies check identities, not intents, so a former client may still be admitted.
 func unlistedWay(key callKey, cluster string, before, after *graphBuilder) response.Way {
 	rejection := func(reason string) response.Way { return response.Way{Problems: []string{reason}} }
 	from, call := before.nodes[key.from], before.calls[key]
 	service, path := after.state.Get(call.intent), intent.ParseClusterName(cluster)
 	record := after.state.Get(path)
-	const gone = "no intent describes the service any more"
+	hasAppLeft := func() bool {
+		if record == nil {
+			return cluster != "" || len(after.waysOf(key)) > 0
+		}
+		return !after.state.IsAppOnCluster(from.Group, from.Name, record)
+	}
+	const gone = "the service is no longer declared"
 	switch {
 	case service == nil && isUndeclared(&from) && key.identity == "": // its pods may still run, without policies
 		return response.Way{NotEvaluated: []response.Unevaluated{{Text: gone}}}
 	case service == nil:
 		return rejection(gone)
-	case from.Kind == response.NodeApp && (record == nil && (cluster != "" || len(after.waysOf(key)) > 0) || record != nil && !after.state.IsAppOnCluster(from.Group, from.Name, record)):
-		return rejection("the app does not run there any more")
+	case from.Kind == response.NodeApp && hasAppLeft():
+		return rejection("the app no longer runs there")
 	}
 	spec, isService := service.Spec.(*intent.ServiceSpec)
 	if !isService {
-		return rejection("no intent declares it as a client any more")
+		return rejection("the app is no longer declared as a client")
 	}
 	i := slices.IndexFunc(spec.AllPorts(), func(p intent.ServicePort) bool { return p.Port == key.port })
 	if key.identity != "" && record != nil && i >= 0 {
@@ -165,7 +171,7 @@ func unlistedWay(key callKey, cluster string, before, after *graphBuilder) respo
 		case host != key.host:
 			way = response.Way{}
 		case !hasNames:
-			return rejection("it has no per-cluster names for the service any more")
+			return rejection("the caller no longer has per-cluster names for the service")
 		}
 		if mayBePossible(&way) {
 			return way
@@ -173,13 +179,13 @@ func unlistedWay(key callKey, cluster string, before, after *graphBuilder) respo
 	}
 	switch {
 	case from.Kind == response.NodeApp:
-		return rejection("no intent declares it as a client any more")
+		return rejection("the app is no longer declared as a client")
 	case key.identity != "" && !intent.RestrictsCallers(service):
-		return rejection("no client calls it by this name from there any more")
+		return rejection("no client on that cluster calls the service by this name any longer")
 	case key.identity == "" && (record == nil || !after.state.IsAppOnCluster(service.Path.Group(), spec.App, record)):
-		return rejection("the service does not run there any more")
+		return rejection("the service no longer runs there")
 	case !isUndeclared(&from) || i < 0 || !intent.RestrictsCallers(service):
-		return rejection("no intent offers this name and port to them any more")
+		return rejection("this name and port are no longer offered to these callers")
 	}
 	return rejection(onlyClients)
 }
@@ -191,7 +197,7 @@ func (s *graphBuilder) waysOf(key callKey) map[string]response.Way {
 	return map[string]response.Way{}
 }
 
-// nodeOf returns a node that one of the graph builders knows.
+// nodeOf returns the node with the given id from the first of graphBuilders that has it.
 func nodeOf(id string, graphBuilders ...*graphBuilder) response.TrafficNode {
 	for _, s := range graphBuilders {
 		if n, ok := s.nodes[id]; ok {
@@ -201,7 +207,7 @@ func nodeOf(id string, graphBuilders ...*graphBuilder) response.TrafficNode {
 	return response.TrafficNode{}
 }
 
-// compareWays compares how calls from a cluster were and are.
+// compareWays compares the calls from one cluster before (was) and after (is) a change.
 func compareWays(was, is response.Way, v viewpoint) (c response.CallChange, differs bool) {
 	c = response.CallChange{Clusters: []string{}, Aspects: []response.Aspect{}, Now: []string{}, Before: []string{}, Effect: response.CallsDiffer}
 	isNowEvaluated := len(was.NotEvaluated) > 0 && len(is.NotEvaluated) == 0
@@ -242,7 +248,7 @@ func compareWays(was, is response.Way, v viewpoint) (c response.CallChange, diff
 	return c, true
 }
 
-// describeChange returns the change of a caller's calls in words.
+// describeChange returns a sentence that describes c for caller.
 func describeChange(c *response.CallChange, caller string) string {
 	service := c.Host + ":" + strconv.Itoa(c.Port)
 	if len(c.Clusters) > 0 && c.Clusters[0] != "" {
@@ -254,12 +260,14 @@ func describeChange(c *response.CallChange, caller string) string {
 		for _, u := range c.NotEvaluated {
 			reasons = append(reasons, u.Text)
 		}
-		if text = "calls from " + caller + " to " + service + " are not evaluated: " + strings.Join(reasons, "; "); len(c.Now)+len(c.Before) == 0 {
+		text = "calls from " + caller + " to " + service + " are not evaluated: " + strings.Join(reasons, "; ")
+		if len(c.Now)+len(c.Before) == 0 {
 			return text
 		}
 		text += ". Apart from that, "
 	}
-	switch text += caller; c.Effect {
+	text += caller
+	switch c.Effect {
 	case response.BecomesPossible:
 		return text + " can now call " + service + ": " + strings.Join(c.Now, "; ")
 	case response.StaysPossible:

@@ -5,8 +5,9 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// describeChannelLoss describes the harm if an edit of a cluster's record removes objects from the API server that
-// the cluster may still read there. It returns "" if the edit is safe, according to the last reports in st.
+// describeChannelLoss describes what breaks if a change to a cluster record removes objects from the API server
+// while the cluster may still read them there. It returns "" if the latest reports in st show that the change
+// is safe.
 func describeChannelLoss(st *state.State, cluster intent.Path, old, next *intent.ClusterSpec) string {
 	if next.Delivery == intent.DeliverBundle {
 		return ""
@@ -22,7 +23,7 @@ func describeChannelLoss(st *state.State, cluster intent.Path, old, next *intent
 
 	keepsPolicies := next.Delivery == intent.DeliverBoth && st.InstallerStatus(cluster).IsFromAgent
 	if old.DataPlane.HasZtunnel() && !next.DataPlane.HasZtunnel() && !keepsPolicies {
-		return "dataPlane: sidecar removes the policies from the API server, so anybody could call the pods that are still ambient"
+		return "dataPlane: sidecar removes the policies from the API server, so anyone could call the pods that are still in ambient mode"
 	}
 	return ""
 }

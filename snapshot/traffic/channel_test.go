@@ -11,13 +11,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
-// TestRecordEdits checks which edits of the record of a service's cluster need confirmation.
+// TestRecordEdits checks which edits to a serving cluster's record require confirmation.
 func TestRecordEdits(t *testing.T) {
 	type record = intent.ClusterSpec
 	const (
 		noXDS = " removes Istio objects from the API server, and no agent has reported that every istiod receives them over xDS, " +
 			"so pods may lose their routes and policies: first add Meshwright to istiod's configSources"
-		noPolicies = "dataPlane: sidecar removes the policies from the API server, so anybody could call the pods that are still ambient"
+		noPolicies = "dataPlane: sidecar removes the policies from the API server, so anyone could call the pods that are still in ambient mode"
 	)
 	both, xds, bundle := record{}, record{Delivery: intent.DeliverXDS}, record{Delivery: intent.DeliverBundle}
 	mixed := record{DataPlane: intent.Mixed}
@@ -39,7 +39,7 @@ func TestRecordEdits(t *testing.T) {
 		"to sidecars, without an agent": {mixed, both, nil, noPolicies},
 		"revision and version":          {both, record{Istio: &intent.IstioInstall{Revision: "canary", Version: "1.30"}}, idle, ""},
 		"cluster domain":                {both, record{ClusterDomain: "k8s.local"}, idle, ""},
-		"root namespace of the service": {both, record{Istio: &intent.IstioInstall{RootNamespace: "shop"}}, serving, "anybody could call the pods with app=server0 in shop, which lose authorization and mutual TLS"},
+		"root namespace of the service": {both, record{Istio: &intent.IstioInstall{RootNamespace: "shop"}}, serving, "anyone could call the pods with app=server0 in shop, which would lose authorization and mutual TLS"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m, path := fleettest.Fleet(t, 2), fleettest.ClusterPath(0)
@@ -59,7 +59,7 @@ func TestRecordEdits(t *testing.T) {
 			old := m.State()
 			m.MustApply(t, fleettest.PutOp(t, path, &test.next, "index", "0"))
 			report, err := Losses(t.Context(), diff.New(old, m.State(), old.ChangesTo(m.State(), []intent.Path{path})), nil, nil)
-			if got := strings.TrimPrefix(strings.Join(report.Effects, "\n"), "on edge/c0: "); err != nil || got != test.want {
+			if got := strings.TrimPrefix(strings.Join(report.Effects, "\n"), "on c0: "); err != nil || got != test.want {
 				t.Errorf("got %q and the error %v, want %q", got, err, test.want)
 			}
 		})

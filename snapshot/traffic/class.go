@@ -14,44 +14,46 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// A callClassifier finds the clusters that no intent tells apart in any of some States. Two such clusters can swap
-// places: each call from or to one is then a call from or to the other.
+// A callClassifier groups the clusters that no intent in its States treats differently. Clusters of one such
+// group (a kind) are interchangeable: swapping two of them turns each call from or to one into a call from or
+// to the other.
 //
-// It refines [plan.ClusterClasses]. The classes of a unit would not do: shops in two regions get the same
-// objects and prefer different data centers, and shops that fail over to each other get different objects
-// and call alike.
+// It refines [plan.ClusterClasses]. A unit's cluster classes are not suitable: shops in two regions receive the
+// same objects but prefer different data centers, and shops that fail over to each other receive different
+// objects but make equivalent calls.
 type callClassifier struct {
 	states  []*state.State   // one, or two to compare
-	classes []plan.ClassFunc // of each State
+	classes []plan.ClassFunc // one per State
 	canSee  func(cluster intent.Path, intents ...intent.Path) bool
 
-	hasSameKeys bool // both States have the same clusters, and the same intents that choose among them
+	hasSameKeys bool // both States have the same clusters, and the same intents that select clusters
 
 	ids       map[kindKey]int
 	known     map[intent.Path]int
 	scopeKeys map[string]bool // whether a label is the scope of some service
 
-	// The fields below come from all records or policies, and are filled when they are first needed.
+	// The fields below are computed lazily from all cluster records or policies.
 	zones, domains owners
 	namedDomains   map[string]bool
 	domainPatterns []string
 }
 
-// A kindKey is equal for like clusters.
+// A kindKey is equal for equivalent clusters.
 type kindKey struct {
 	clusterKeys             [2]clusterKey // in each State
 	isVisible, isAllVisible bool          // to the reader
 	keepsDomain             bool
 }
 
-// A clusterKey has all that the calls from and to a cluster depend on. It is zero for a cluster that the State lacks.
+// clusterKey holds the fields that affect a cluster's traffic. It is zero for a cluster that is not in the
+// State.
 type clusterKey struct {
 	class                     plan.ClusterClass
 	region, zone, trustDomain string
 	addresses, scopes         string
 }
 
-// owners has the cluster with each value, or "" if several have it.
+// owners maps each value to the only cluster that has it, or to "" if several clusters have it.
 type owners map[string]intent.Path
 
 func (o owners) add(value string, cluster intent.Path) {
@@ -69,10 +71,11 @@ func newCallClassifier(canSee func(intent.Path, ...intent.Path) bool, states []*
 	return l
 }
 
-// unreadable is a path that no reader may read. A reader who sees its effect on a cluster sees that of all intents.
+// unreadable is a path that no tenant may read. A user who can see its effect on a cluster can see the effect
+// of every intent.
 const unreadable intent.Path = "/v2/rollouts/any"
 
-// kindOf returns a number that like clusters have in common.
+// kindOf returns an ID that is equal for equivalent clusters.
 func (l *callClassifier) kindOf(cluster intent.Path) int {
 	if id, isKnown := l.known[cluster]; isKnown {
 		return id
@@ -94,8 +97,8 @@ func (l *callClassifier) kindOf(cluster intent.Path) int {
 	return id
 }
 
-// clusterKeyOf describes a cluster without the values that only identify it: a zone or a trust domain that no
-// other cluster has, and the addresses of its gateways.
+// clusterKeyOf returns the key for a cluster record. The key omits values that merely identify the cluster: a
+// unique zone, a unique trust domain, and the gateway addresses.
 func (l *callClassifier) clusterKeyOf(record *intent.Object, class plan.ClusterClass) clusterKey {
 	const own = "*"
 	l.findOwners()
@@ -163,7 +166,8 @@ func (l *callClassifier) findOwners() {
 	}
 }
 
-// isNamedDomain reports whether a raw policy or an access point may name a trust domain. It also fills domainPatterns.
+// isNamedDomain reports whether a raw policy or an access point may refer to domain. The first call also fills
+// in domainPatterns.
 func (l *callClassifier) isNamedDomain(domain string) bool {
 	if l.namedDomains == nil {
 		l.namedDomains = map[string]bool{}
@@ -181,8 +185,8 @@ func (l *callClassifier) isNamedDomain(domain string) bool {
 	return l.namedDomains[domain]
 }
 
-// policyValues returns the values with which raw policies and access points compare callers. Those that are
-// no principals or trust domains at worst tell like clusters apart.
+// policyValues returns the values that raw policies and access points match callers against. It also returns
+// values that are not principals or trust domains; at worst, these split a group of equivalent clusters.
 func policyValues(st *state.State) (values []string) {
 	addConditions := func(all []intent.Condition) {
 		for _, c := range all {

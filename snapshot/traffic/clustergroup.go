@@ -11,22 +11,22 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// clusterGroups gives names to the lists of clusters that are too long for an answer.
+// clusterGroups assigns names to cluster lists that are too long to spell out in a response.
 type clusterGroups struct {
 	fleet     *fleet
 	groups    []response.ClusterGroup
-	known     int // the number of groups that the answer had before
+	known     int // the number of groups that the response already had
 	byMembers map[string][]string
 	byKinds   map[string][]string
 }
 
-// newClusterGroups returns the groups of an answer that may have some already.
+// newClusterGroups returns a clusterGroups for a response that already contains the groups in known.
 func newClusterGroups(f *fleet, known []response.ClusterGroup) *clusterGroups {
 	return &clusterGroups{fleet: f, groups: slices.Clone(known), known: len(known), byMembers: map[string][]string{}, byKinds: map[string][]string{}}
 }
 
-// shorten returns a short list of sorted names in natural order, and else the name of its group. That has the
-// labels from the last State with all the clusters.
+// shorten returns clusters, which must be sorted, in natural order if the list is short. Otherwise it returns
+// the name of a group for them. The group's labels come from the last State that contains all of the clusters.
 func (g *clusterGroups) shorten(clusters []string) []string {
 	if len(clusters) <= response.MaxNamedClusters {
 		return natural.Sorted(clusters)
@@ -48,7 +48,7 @@ func (g *clusterGroups) shorten(clusters []string) []string {
 	return g.byMembers[key]
 }
 
-// ofKinds is like shorten for some clusters and all that they represent.
+// ofKinds is like shorten, but first expands each representative to all the clusters that it represents.
 func (g *clusterGroups) ofKinds(representatives []string) []string {
 	key := strings.Join(representatives, " ")
 	if g.byKinds[key] == nil {
@@ -67,8 +67,8 @@ func (g *clusterGroups) ofKinds(representatives []string) []string {
 	return g.byKinds[key]
 }
 
-// usedIn returns the new groups that an answer mentions, in the order of their names. Others were named for
-// sentences that turned out to be the same before and after a change.
+// usedIn returns the new groups that answer mentions, sorted by name. The unused groups were created for
+// sentences that turned out to be identical before and after a change.
 func (g *clusterGroups) usedIn(answer any) []response.ClusterGroup {
 	if len(g.groups) == g.known {
 		return nil
@@ -79,7 +79,7 @@ func (g *clusterGroups) usedIn(answer any) []response.ClusterGroup {
 	return used
 }
 
-// mustMarshal encodes a value that has only texts, numbers and their collections.
+// mustMarshal encodes value, which must consist only of strings, numbers and collections of them.
 func mustMarshal(value any) []byte {
 	text, err := json.Marshal(value)
 	if err != nil {
@@ -88,15 +88,16 @@ func mustMarshal(value any) []byte {
 	return text
 }
 
-// A viewpoint names clusters for the callers on one cluster, in terms that hold for all clusters of its kind.
+// A viewpoint names clusters from the perspective of the callers on one cluster, in terms that are true for all
+// equivalent clusters.
 type viewpoint struct {
 	*clusterGroups
-	caller string // "" if they run on no cluster
+	caller string // the callers' cluster; "" if they don't run on a cluster
 }
 
-// name returns the names of some servers, as in a [response.Share], and the same in words. earlier has
-// the servers that the callers prefer. A group includes these, because "the rest of the fleet" is the same
-// group for callers in all regions, and "the fleet without my region" is not.
+// name returns the names of servers, both as in a [response.Share] and as text. earlier lists the servers that
+// the callers prefer. A group includes the earlier servers, because "the rest of the fleet" is the same group
+// for callers in every region, whereas "the fleet without my region" is not.
 func (v viewpoint) name(servers []string, earlier ...[]string) (names []string, words string) {
 	own := slices.Index(servers, v.caller)
 	if len(servers) <= response.MaxNamedClusters || own >= 0 && len(servers) == response.MaxNamedClusters+1 {
@@ -106,7 +107,7 @@ func (v viewpoint) name(servers []string, earlier ...[]string) (names []string, 
 		return names, listClusters(names)
 	}
 	all := sorted.Unique(slices.Concat(append(slices.Clip(earlier), servers)...))
-	if kind := v.fleet.members[v.caller]; len(kind) > 1 { // the group has the whole kind, or none of it
+	if kind := v.fleet.members[v.caller]; len(kind) > 1 { // the group contains either all equivalent clusters or none
 		i, hasCaller := slices.BinarySearch(all, v.caller)
 		switch hasPeers := contains(all, kind[1].ClusterName()); {
 		case hasPeers && !hasCaller:
@@ -122,7 +123,8 @@ func (v viewpoint) name(servers []string, earlier ...[]string) (names []string, 
 	if len(all) > count {
 		words += "the rest of "
 	}
-	if words += names[0]; own >= 0 {
+	words += names[0]
+	if own >= 0 {
 		names = append([]string{response.OwnCluster}, names...)
 	}
 	return names, words
@@ -134,7 +136,7 @@ func (v viewpoint) words(servers []string, earlier ...[]string) string {
 	return words
 }
 
-// show returns a copy of a way with the names of the viewpoint.
+// show returns a copy of w with clusters named from v's perspective.
 func (v viewpoint) show(w response.Way) *response.Way {
 	w.Summary = append(summarize(&w, v), unevaluatedWords(w.NotEvaluated)...)
 	w.Access, w.Routes = slices.Clone(w.Access), slices.Clone(w.Routes)

@@ -16,31 +16,32 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// AddEffects adds to a preview the effects of the changes between two States on calls: its Traffic, Drains and
-// Notes, and the groups of clusters that these mention. canSee is as in a [Query]. If the error is [ErrTooLarge],
-// only Traffic is missing.
+// AddEffects adds the effects of d on calls to the preview p: Traffic, Drains, Notes, and the cluster groups
+// that they mention. canSee is as in a [Query]. If the error is [ErrTooLarge], only Traffic is missing.
 func AddEffects(ctx context.Context, p *response.Preview, d *diff.Diff, canSee func(cluster intent.Path, intents ...intent.Path) bool) error {
 	return newComparison(newFleet(canSee, d.Old, d.New), d.Changes, p.ClusterGroups).addTo(ctx, p)
 }
 
-// Compare returns how calls change between two States: those that become possible or impossible, or that are
-// routed or secured differently. Its work depends on the affected units. The error is [ErrTooLarge] or that of ctx.
+// Compare returns the calls that become possible or impossible between old and next, or that are routed or
+// secured differently. Its cost is proportional to the affected units. It returns [ErrTooLarge] or ctx's error
+// on failure.
 func Compare(ctx context.Context, old, next *state.State, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) ([]response.CallChange, error) {
 	return newComparison(newFleet(canSee, old, next), changes, nil).callChanges(ctx)
 }
 
-// A comparison has the graph builders of two States, from the same clusters.
+// A comparison holds the graph builders for two States. Both evaluate calls from the same clusters.
 type comparison struct {
 	fleet         *fleet
 	before, after *graphBuilder
-	units         []intent.Path // whose calls may differ, in path order
+	units         []intent.Path // the units whose calls may differ, sorted by path
 	groups        *clusterGroups
 }
 
-// newComparison finds the units and clusters that changes between the two States of a fleet concern.
+// newComparison finds the units and clusters that are affected by changes, the differences between f's two
+// States.
 func newComparison(f *fleet, changes []state.Change, known []response.ClusterGroup) *comparison {
 	old, next := f.states[0], f.states[1]
-	changes = slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool { return c.Path.Kind() == intent.KindDrainingRoute }) // current callers use none
+	changes = slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool { return c.Path.Kind() == intent.KindDrainingRoute }) // up-to-date callers don't use draining routes
 	c := &comparison{fleet: f, before: newGraphBuilder(old, f), after: newGraphBuilder(next, f), groups: newClusterGroups(f, known)}
 	f.hasSameKeys = !slices.ContainsFunc(changes, func(change state.Change) bool { return change.Path.Service() == "" })
 	var records []intent.Path
@@ -51,7 +52,8 @@ func newComparison(f *fleet, changes []state.Change, known []response.ClusterGro
 	}
 	var clusters clusterLists
 	isLocal := len(records) == len(changes) && len(records) <= maxLocalChange
-	if c.findUnits(changes, sorted.Unique(records)); !isLocal || !c.addNeighbors(&clusters, records) {
+	c.findUnits(changes, sorted.Unique(records))
+	if !isLocal || !c.addNeighbors(&clusters, records) {
 		clusters.addUnits(old, c.units)
 		clusters.addUnits(next, c.units)
 	}
@@ -66,11 +68,13 @@ func (c *comparison) addTo(ctx context.Context, p *response.Preview) error {
 	return err
 }
 
-// maxLocalChange is the number of clusters up to which looking at each is cheaper than dividing the whole fleet into kinds.
+// maxLocalChange is the number of clusters up to which evaluating each one is cheaper than classifying the
+// whole fleet.
 const maxLocalChange = 50
 
-// addNeighbors adds the clusters whose calls may differ if only the records of some clusters change: these, the
-// servers whose policies change with them, and the callers of both. It gives up if it finds too many servers.
+// addNeighbors adds the clusters whose calls may differ when only the cluster records in changed are modified:
+// those clusters, the servers whose policies change as a result, and the callers of both. It returns false if
+// it finds too many servers.
 func (c *comparison) addNeighbors(clusters *clusterLists, changed []intent.Path) bool {
 	for _, st := range c.fleet.states {
 		services := servicesOf(st, c.units)
@@ -92,8 +96,8 @@ func (c *comparison) addNeighbors(clusters *clusterLists, changed []intent.Path)
 	return true
 }
 
-// serversNaming lists the servers of a service whose policies may name the identities on some clusters, to
-// admit them or to except them from a pattern.
+// serversNaming returns the serving clusters of service whose policies may refer to identities on clusters,
+// either to admit them or to exclude them from a pattern.
 func serversNaming(st *state.State, service *intent.Object, clusters []intent.Path) []intent.Path {
 	var servers [][]intent.Path
 	visibility := st.Visibility(service)
@@ -106,10 +110,10 @@ func serversNaming(st *state.State, service *intent.Object, clusters []intent.Pa
 	return state.UniteClusters(servers...)
 }
 
-// findUnits finds the units whose calls may differ. records has the clusters among the changes.
+// findUnits finds the units whose calls may differ. records lists the changed cluster records.
 func (c *comparison) findUnits(changes []state.Change, records []intent.Path) {
 	old, next := c.before.state, c.after.state
-	found := map[intent.Path]bool{} // a thousand resources may each concern the same thousand units
+	found := map[intent.Path]bool{} // a thousand IstioResources may each affect the same thousand units
 	add := func(lists ...[]intent.Path) {
 		for _, units := range lists {
 			for _, path := range units {
@@ -136,7 +140,7 @@ func (c *comparison) findUnits(changes []state.Change, records []intent.Path) {
 	c.units = slices.Sorted(maps.Keys(found))
 }
 
-// unitsConcernedBy lists the units whose calls an Istio resource, which may be nil, can change.
+// unitsConcernedBy returns the units whose calls the IstioResource o can change. o may be nil.
 func (c *comparison) unitsConcernedBy(st *state.State, o *intent.Object) (out []intent.Path) {
 	if o == nil {
 		return nil

@@ -22,7 +22,7 @@ func effectsOf(t testing.TB, old, next *state.State, changes []state.Change) *re
 	return &p
 }
 
-// chainShapes are the shapes of a retail chain.
+// chainShapes are the retail chain configurations that the tests cover.
 var chainShapes = []fleettest.Chain{{}, {HasGateways: true}, {HasGateways: true, HasTrustDomains: true}}
 
 func readOnlyOp(t testing.TB, service, client string) intent.Op {
@@ -35,7 +35,8 @@ func scopeOp(t testing.TB, service string, scope intent.Scope, hasNames bool) in
 	return fleettest.PutOp(t, fleettest.ChainService(service), spec)
 }
 
-// TestChainEffects makes writes to a chain of shops, and compares the sentences about each with testdata/chain.txt.
+// TestChainEffects makes writes to a chain of shops, and compares the description of each write's effects with
+// testdata/chain.txt.
 func TestChainEffects(t *testing.T) {
 	chain := fleettest.Chain{Shops: 300, HasGateways: true}
 	store := fleettest.Shops(t, chain)
@@ -75,8 +76,8 @@ func TestChainEffects(t *testing.T) {
 	golden.Check(t, "testdata/chain.txt", got.String())
 }
 
-// TestChainWork checks that neither the work for a chain nor the answers follow the number of its shops. With a
-// wider scope, the work may follow that number, but not its square.
+// TestChainWork checks that neither the amount of work nor the size of the results grows with the number of
+// shops in a chain. With a wider scope, the work may grow linearly, but not quadratically.
 func TestChainWork(t *testing.T) {
 	for _, chain := range chainShapes {
 		measure := func(shops int) (sizes []int, wideWork int) {
@@ -102,7 +103,7 @@ func TestChainWork(t *testing.T) {
 	}
 }
 
-// BenchmarkChain measures the graph and the effects of writes for 10,000 shops.
+// BenchmarkChain measures computing the call graph and the effects of writes for 10,000 shops.
 func BenchmarkChain(b *testing.B) {
 	for _, chain := range chainShapes {
 		chain.Shops = 10_000

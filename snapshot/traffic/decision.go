@@ -17,15 +17,15 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// An arrival is a call at the pods of the service on one cluster.
+// An arrival is a call that has reached the service's pods on one cluster.
 type arrival struct {
 	*trace
 	eval     *evaluation
 	server   *graphBuilder
 	pods     pods
-	service  *intent.Object // nil if the cluster lacks it
-	client   *intent.Object // that declares the app there, or nil
-	policies []object       // that certainly apply
+	service  *intent.Object // nil if the cluster's configuration doesn't contain the service
+	client   *intent.Object // the client that declares the app in that configuration, or nil
+	policies []object       // the policies that are certain to apply
 	doubtful []object
 }
 
@@ -41,23 +41,24 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 		spec, a.pods = a.service.ServiceSpec(), s.podsCalledBy(callerPlane.HasZtunnel() && tlsMode == intent.TLSMutual, a.service, server)
 		mayBeAmbient := s.state.DataPlane(a.service.Path.Group(), spec.App, record).HasZtunnel()
 		if a.pods.isTarget && !a.pods.bypassesWaypoint && mayBeAmbient && callerPlane.HasSidecars() {
-			t.addNote("A sidecar bypasses the waypoint, so ambient pods refuse its call if a rule has to check the request.")
+			t.addNote("Sidecars bypass the waypoint, so ambient pods refuse a sidecar's call if any rule needs to inspect the request.")
 		}
-		if a.client = t.app.clientIn(s.state, a.service); a.client != nil { // a revoked client may be the only one that has named the account
+		if a.client = t.app.clientIn(s.state, a.service); a.client != nil { // the service account may be specified only by a revoked client
 			id.account = cmp.Or(id.account, plan.NewClient(s.state, a.client).ServiceAccount)
 		}
 	}
 	port, _ := portOf(spec, t.port.Port)
 	if !spec.HasSidecar() {
 		o := unlessUnevaluated(a.passNetworkPolicy(), a.unevaluatedNetworkPolicies())
-		return []response.Hop{t.newHop(response.HopTLS, server, passes("the service has no proxy, and so no mutual TLS")), t.newHop(response.HopPolicy, server, o)}
+		return []response.Hop{t.newHop(response.HopTLS, server, passes("the service has no proxy, so the call doesn't use mutual TLS")), t.newHop(response.HopPolicy, server, o)}
 	}
 	a.eval = &evaluation{id: id.over(tlsMode), cluster: clusterSpec(s.state, server), port: port.PodPort(), isHTTP: port.Protocol.IsHTTP()}
 	if t.isAtZtunnel {
 		a.pods.bypassesWaypoint, a.eval.isHTTP = true, false
 	}
 	for _, o := range s.policiesOf(a.pods) {
-		if o.isHidden = o.isHidden || !o.isRaw() && !t.CanSee(server, o.Origins...); o.doubt == "" {
+		o.isHidden = o.isHidden || !o.isRaw() && !t.CanSee(server, o.Origins...)
+		if o.doubt == "" {
 			a.policies = append(a.policies, o)
 		} else {
 			a.doubtful = append(a.doubtful, o)
@@ -83,7 +84,7 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 func (a *arrival) acceptConnection(d *departure, clientMode string) response.Outcome {
 	service, isMutual, root := a.service.Path, clientMode == intent.TLSMutual, plan.RootNamespace(a.eval.cluster)
 	if clientMode == intent.TLSSimple && a.eval.isHTTP && a.service != nil && plan.ServedPlane(a.server.state, a.service, a.server.state.Get(a.pods.cluster)).HasSidecars() {
-		return refused(response.CauseTLSMode, service, a.editFix("Change management.tlsType", service), "the service's sidecar refuses TLS for the app on an HTTP port")
+		return refused(response.CauseTLSMode, service, a.editFix("Change management.tlsType", service), "the service's sidecar doesn't pass TLS through to the app on an HTTP port")
 	}
 	certain := slices.Clip(ofType(a.policies, resource.PeerAuthentication))
 	mode, decider := tlsModeAt(certain, root, a.eval.port)
@@ -98,9 +99,9 @@ func (a *arrival) acceptConnection(d *departure, clientMode string) response.Out
 	case isAccepted:
 		o = passes("no mutual TLS, so the call has no identity")
 	case d.hiddenBy != "":
-		o = refused(response.CauseSidecarScope, d.hiddenBy, a.editFix("Add the app to the clients", service), "the service requires mutual TLS, and with sidecarScope only the proxies of its clients' namespaces use that")
+		o = refused(response.CauseSidecarScope, d.hiddenBy, a.editFix("Add the app to the service's clients", service), "the service requires mutual TLS, but with sidecarScope only proxies in its clients' namespaces use mutual TLS")
 	case decider.isRaw():
-		o = refused(response.CauseRawPolicy, decider.unit, a.editFix("Change its mode", decider.unit), "%s %s", decider.title(), demand)
+		o = refused(response.CauseRawPolicy, decider.unit, a.editFix("Change the policy's mode", decider.unit), "%s %s", decider.title(), demand)
 	default:
 		o = refused(response.CauseTLSMode, service, a.editFix("Change management.tlsType", service), "the service %s", demand)
 	}
@@ -120,19 +121,19 @@ func (id identity) describe() string {
 // A match is the permission of a policy that comes closest to a request.
 type match struct {
 	truth      truth
-	cause      response.Cause // why it is not known whether the permission has the request
+	cause      response.Cause // why it is unknown whether the permission matches the request
 	policy     object
 	permission response.Permission
 }
 
-// A decision is the result of some AuthorizationPolicies for a request.
+// A decision is the result of evaluating a set of AuthorizationPolicies for a request.
 type decision struct {
 	verdict      response.Verdict
 	allow, deny  match
 	restrictions []object // the ALLOW policies
 }
 
-// decide evaluates the AuthorizationPolicies among some policies as Istio does, see [evaluation.evaluate].
+// decide evaluates the AuthorizationPolicies in policies as Istio does. See [evaluation.evaluate].
 func (a *arrival) decide(e *evaluation, policies []object, q request) (d decision) {
 	policies = ofType(policies, resource.AuthorizationPolicy)
 	for _, o := range policies {
@@ -144,7 +145,10 @@ func (a *arrival) decide(e *evaluation, policies []object, q request) (d decisio
 		}
 		isOwn := a.client != nil && slices.Contains(o.Origins, a.client.Path)
 		for _, p := range e.matches(o) {
-			if result, cause := q.matchPermission(&p); result > best.truth || result == best.truth && result != never && isOwn && best.policy.Config != o.Config {
+			result, cause := q.matchPermission(&p)
+			isTie := result == best.truth && result != never
+			winsTie := isOwn && best.policy.Config != o.Config
+			if result > best.truth || isTie && winsTie {
 				*best = match{result, cause, o, p}
 			}
 		}
@@ -164,7 +168,7 @@ func (a *arrival) authorize(q request) response.Outcome {
 	normalization := a.eval.cluster.PathNormalization()
 	if a.eval.isHTTP && slices.ContainsFunc(a.policies, func(o object) bool { return generate.FiltersPaths(o.Config, a.eval.port) }) {
 		if encodedSlash.MatchString(q.path) {
-			return refused(response.CauseDenied, a.trace.service.Path, "Move the value into the query.", "the port has rules on paths, so it rejects encoded slashes with status 400")
+			return refused(response.CauseDenied, a.trace.service.Path, "Move the value to the query string.", "the port has path-based rules, so it refuses encoded slashes with status 400")
 		}
 		normalization = "MERGE_SLASHES"
 	}
@@ -183,13 +187,14 @@ func (a *arrival) authorize(q request) response.Outcome {
 			return unlessUnevaluated(o, []response.Unevaluated{other.unevaluated(other.doubt)})
 		}
 	}
-	if a.eval.id.namespace != "" && a.eval.id.account == "" { // pods that name no account get the default one
+	if a.eval.id.namespace != "" && a.eval.id.account == "" { // pods that specify no service account run as "default"
 		e := *a.eval
-		if e.id.account = "default"; d.verdict != response.VerdictUnknown && a.decide(&e, a.policies, q).verdict != d.verdict {
-			return unknown(response.CauseCondition, a.app.group, a.editFix("Set apps."+a.app.name+".serviceAccount", a.app.group), "no intent names the service account of %s, and the account default has other rights than the rest", &a.app)
+		e.id.account = "default"
+		if d.verdict != response.VerdictUnknown && a.decide(&e, a.policies, q).verdict != d.verdict {
+			return unknown(response.CauseCondition, a.app.group, a.editFix("Set apps."+a.app.name+".serviceAccount", a.app.group), "the service account of %s is not specified, and the default service account has different permissions than other accounts", &a.app)
 		}
 		if o.Cause == response.CauseNotAClient {
-			a.addNote("No intent names the service account of %s. If it runs with that of a client, it has this client's rights.", &a.app)
+			a.addNote("The service account of %s is not specified. If the app runs with a client's service account, it has that client's permissions.", &a.app)
 		}
 	}
 	if o.Verdict == response.VerdictAllowed && a.eval.isHTTP && len(ofType(a.policies, resource.RequestAuthentication)) > 0 {
@@ -203,13 +208,13 @@ func (a *arrival) explainDecision(d *decision, q request) response.Outcome {
 	switch {
 	case d.verdict == response.VerdictRefused && a.wouldWaypointAllow(q):
 		fix := "Move the caller to ambient mode, or keep the service on sidecars."
-		return refused(response.CauseBypassesWaypoint, a.service.Path, fix, "only the waypoint can check the requests of %s, and calls from a sidecar or from outside the mesh bypass it", &a.app)
+		return refused(response.CauseBypassesWaypoint, a.service.Path, fix, "only the waypoint can check requests from %s, but calls from a sidecar or from outside the mesh bypass the waypoint", &a.app)
 	case d.deny.truth == always:
 		by, name := a.ownerOf(&d.deny, q)
 		if d.deny.policy.isRaw() {
 			return refused(response.CauseRawPolicy, by, a.editFix("Narrow or remove the policy", by), "%s denies %s", name, q)
 		}
-		return refused(response.CauseDenied, by, a.editFix("No ALLOW outweighs a DENY, so narrow or remove it", by), "%s denies %s%s", name, q, a.sharingClause(by))
+		return refused(response.CauseDenied, by, a.editFix("Deny rules override allow rules, so narrow or remove the deny rule", by), "%s denies %s%s", name, q, a.sharingClause(by))
 	case d.allow.truth == never:
 		return a.explainNoAllow(d, q)
 	case d.verdict == response.VerdictUnknown:
@@ -226,13 +231,13 @@ func (a *arrival) explainDecision(d *decision, q request) response.Outcome {
 	case by != "" && d.allow.policy.Name == naming.Object(by, naming.Peers):
 		return a.explainPeer(by)
 	case a.service == nil:
-		return allowed(response.CauseOpen, "", "no policy limits the callers of the pods")
+		return allowed(response.CauseOpen, "", "no policy restricts who may call the pods")
 	case !a.service.ServiceSpec().IsAudited():
-		return allowed(response.CauseOpen, a.service.Path, "%s does not limit these callers", a.name(a.service.Path))
+		return allowed(response.CauseOpen, a.service.Path, "%s does not restrict these callers", a.name(a.service.Path))
 	}
 	audit := a.decide(a.eval, enforceDryRuns(ofType(a.policies, resource.AuthorizationPolicy)), q).verdict
 	effect := map[response.Verdict]string{response.VerdictAllowed: "would allow", response.VerdictRefused: "would refuse", response.VerdictUnknown: "might refuse"}[audit]
-	return allowed(response.CauseAudit, a.service.Path, "%s only audits its callers: with authorization clients it %s %s", a.name(a.service.Path), effect, q)
+	return allowed(response.CauseAudit, a.service.Path, "%s only audits its callers: with authorization: clients, it %s %s", a.name(a.service.Path), effect, q)
 }
 
 // wouldWaypointAllow reports whether a request bypasses a waypoint that might allow it.
@@ -249,10 +254,10 @@ func (a *arrival) explainPeer(service intent.Path) response.Outcome {
 	if a.app.group == service.Group() && a.app.name == a.server.state.Get(service).ServiceSpec().App {
 		return allowed(response.CausePeer, service, "the pods of %s may call each other", a.name(service))
 	}
-	return allowed(response.CauseSharedIdentity, service, "the pods of %s may call each other, and policies can't tell %s from them", a.name(service), &a.app)
+	return allowed(response.CauseSharedIdentity, service, "the pods of %s may call each other, and policies can't distinguish %s from those pods", a.name(service), &a.app)
 }
 
-// explainDoubt says on what a decision depends.
+// explainDoubt explains what an undetermined decision depends on.
 func (a *arrival) explainDoubt(d *decision, q request) response.Outcome {
 	m, effect := &d.allow, "allowed"
 	if m.truth == always {
@@ -265,39 +270,39 @@ func (a *arrival) explainDoubt(d *decision, q request) response.Outcome {
 	case m.cause == response.CauseDependsOnRequest:
 		access := a.eval.evaluate(slices.DeleteFunc(ofType(a.policies, resource.AuthorizationPolicy), func(o object) bool { return o.isHidden }))
 		words := accessWords(&response.Way{Access: []response.Access{access}}, viewpoint{})
-		return unknown(m.cause, cmp.Or(clientAbove(by), by), "Ask again with a method and a path.", "%s", strings.Join(words, "; "))
+		return unknown(m.cause, cmp.Or(clientAbove(by), by), "Specify a method and a path.", "%s", strings.Join(words, "; "))
 	case m.cause == response.CauseNeedsToken && effect == "allowed":
-		return unknown(m.cause, by, "Send such a token: a call without one is refused.", "by %s, %s", name, describeVerdict(&m.permission, effect))
+		return unknown(m.cause, by, "Send a matching token: calls without one are refused.", "according to %s, %s", name, describeVerdict(&m.permission, effect))
 	}
-	return unknown(m.cause, by, "", "by %s, %s", name, describeVerdict(&m.permission, effect))
+	return unknown(m.cause, by, "", "according to %s, %s", name, describeVerdict(&m.permission, effect))
 }
 
-// explainNoAllow says why no ALLOW policy has a request.
+// explainNoAllow explains why no ALLOW policy matches q.
 func (a *arrival) explainNoAllow(d *decision, q request) response.Outcome {
 	st, from := a.server.state, a.cluster
 	if first := d.restrictions[0]; !slices.ContainsFunc(d.restrictions, func(o object) bool { return !o.isRaw() }) {
-		return refused(response.CauseRawPolicy, first.unit, a.editFix("Add a rule to the policy", first.unit), "%s allows only other calls", first.title())
+		return refused(response.CauseRawPolicy, first.unit, a.editFix("Add a rule to the policy", first.unit), "no rule in %s allows this call", first.title())
 	}
 	a.unlisted = &q
 	switch {
 	case a.service == nil:
-		return refused(response.CauseUnknownName, "", "", "the policies of the pods have no rule for port %d", a.port.Port)
+		return refused(response.CauseUnknownName, "", "", "the pods' policies have no rule for port %d", a.port.Port)
 	case a.client == nil || !contains(st.ClientClusters(a.client), from):
 		return a.explainUndeclared(st, a.service)
 	case a.eval.id == identity{}:
-		return refused(response.CauseTLSMode, a.service.Path, a.editFix("Set management.tlsType to MUTUAL", a.service.Path), "the service knows its clients by their identity, and the call has none")
+		return refused(response.CauseTLSMode, a.service.Path, a.editFix("Set management.tlsType to MUTUAL", a.service.Path), "the service recognizes clients by their mutual TLS identity, and the call has no identity")
 	case !contains(st.Visibility(a.service).CallersOf(a.client, a.pods.cluster), from):
 		return a.outOfScope(a.callsOf(a.server, a.service))
 	}
 	client := plan.NewClient(st, a.client)
 	if !st.RestrictsClient(a.client) || cmp.Or(client.ServiceAccount, a.eval.id.account) != a.eval.id.account || clusterSpec(st, from).TrustDomain != a.eval.id.trustDomain {
-		return refused(response.CauseIdentity, client.Path, a.editFix("Correct its serviceAccount", client.Path), "%s has another identity than %s", a.name(client.Path), a.eval.id.describe())
+		return refused(response.CauseIdentity, client.Path, a.editFix("Correct the client's serviceAccount", client.Path), "%s doesn't match the caller's identity %s", a.name(client.Path), a.eval.id.describe())
 	}
-	return refused(response.CauseNoAccessPoint, client.Path, a.editFix("Add the call to those that it may make", client.Path), "no access point of %s allows %s", a.name(client.Path), q)
+	return refused(response.CauseNoMatchingRule, client.Path, a.editFix("Add the call to the client's allow list", client.Path), "no rule of %s allows %s", a.name(client.Path), q)
 }
 
-// ownerOf returns the intent that has given a policy a permission, and its name. A generated policy merges the access
-// points of a client, so it looks for one that has the request.
+// ownerOf returns the path and name of the intent that contributed m's permission to its policy. A generated
+// policy merges all of a client's access points, so ownerOf looks for the access point that matches q.
 func (a *arrival) ownerOf(m *match, q request) (owner intent.Path, name string) {
 	switch {
 	case m.policy.Config == nil:
@@ -330,7 +335,7 @@ func (a *arrival) ownerOf(m *match, q request) (owner intent.Path, name string) 
 	return owner, a.name(owner)
 }
 
-// clientAbove returns the client that is at or above a path, or "".
+// clientAbove returns the client that p is or belongs to, or "".
 func clientAbove(p intent.Path) intent.Path {
 	if p.Kind() == intent.KindAccessPoint {
 		return p.Parent()
@@ -341,19 +346,20 @@ func clientAbove(p intent.Path) intent.Path {
 	return ""
 }
 
-// sharingClause says that the rule of another app's client applies to the caller. It is "" for any other intent.
+// sharingClause returns a clause explaining that a rule of another app's client applies to the caller. It
+// returns "" if by does not belong to such a client.
 func (a *arrival) sharingClause(by intent.Path) string {
 	if client := a.server.state.Get(clientAbove(by)); client == nil || a.app.isAppOf(client) {
 		return ""
 	}
-	return ", and proxies can't tell " + a.app.String() + " from that client"
+	return ", and proxies can't distinguish " + a.app.String() + " from that client"
 }
 
 // passNetworkPolicy returns the outcome at pods without a proxy, which only a NetworkPolicy protects.
 func (a *arrival) passNetworkPolicy() response.Outcome {
 	st, from := a.server.state, a.cluster
 	if a.service == nil || st.Get(from) == nil {
-		return allowed(response.CauseOpen, "", "no policy limits the callers of the pods")
+		return allowed(response.CauseOpen, "", "no policy restricts who may call the pods")
 	}
 	r, by := a.callsOf(a.server, a.service).from(from), a.service.Path
 	isOpenTo := func(client intent.Path) bool {
@@ -361,7 +367,7 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 	}
 	switch {
 	case isOpenTo(""):
-		return allowed(response.CauseOpen, by, "%s does not limit these callers", a.name(by))
+		return allowed(response.CauseOpen, by, "%s does not restrict these callers", a.name(by))
 	case a.client != nil && isOpenTo(a.client.Path):
 		return allowed(response.CauseClient, a.client.Path, "the NetworkPolicy admits %s", a.name(a.client.Path))
 	case r.IsNetworkPeer(plan.Caller{Namespace: a.app.namespace, Labels: a.app.labels()}):
@@ -378,24 +384,24 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 		switch spec := client.ClientSpec(); {
 		case !isOpenTo(client.Path):
 		case slices.Contains(selecting, client.Path):
-			return allowed(response.CauseSharedIdentity, client.Path, "the NetworkPolicy admits %s, whose label %s has", a.name(client.Path), &a.app)
+			return allowed(response.CauseSharedIdentity, client.Path, "the NetworkPolicy admits %s, and %s has the same pod labels", a.name(client.Path), &a.app)
 		case len(spec.CIDRs) > 0:
 			return unknown(response.CauseCondition, client.Path, "", "the NetworkPolicy admits the addresses of %s", a.name(client.Path))
 		case a.app.isAppOf(client) && slices.Contains(st.ClientNamespaces(client), a.app.namespace):
 			return unknown(response.CauseCondition, client.Path, "", "the NetworkPolicy admits only the pods of %s with %s", &a.app, st.PodLabels(client))
 		}
 	}
-	a.addNote("Only a NetworkPolicy refuses the call, and not every network plugin enforces those.")
+	a.addNote("Only a NetworkPolicy refuses the call, and some network plugins don't enforce NetworkPolicies.")
 	if a.client == nil {
 		return a.explainUndeclared(st, a.service)
 	}
 	if from != a.pods.cluster && len(a.client.ClientSpec().CIDRs) == 0 {
-		return refused(response.CauseIdentity, a.client.Path, a.editFix("Give the client cidrs", a.client.Path), "the NetworkPolicy knows callers from other clusters only by their addresses")
+		return refused(response.CauseIdentity, a.client.Path, a.editFix("Add cidrs to the client", a.client.Path), "the NetworkPolicy can recognize callers from other clusters only by IP address")
 	}
 	if st.PodLabels(a.client) == "" {
 		return refused(response.CauseNotAClient, a.client.Path, a.editFix("Set apps."+a.app.name+".labels", a.app.group), "the NetworkPolicy does not admit %s, whose pod labels are unknown", a.name(a.client.Path))
 	}
-	return refused(response.CauseNoAccessPoint, a.client.Path, a.editFix("Change its allow or accessPoints", a.client.Path), "the NetworkPolicy does not admit %s to this port", a.name(a.client.Path))
+	return refused(response.CauseNoMatchingRule, a.client.Path, a.editFix("Change the client's allow or accessPoints", a.client.Path), "the NetworkPolicy does not admit %s to this port", a.name(a.client.Path))
 }
 
 // unevaluatedNetworkPolicies returns the raw NetworkPolicies that may apply to either end of the call.
@@ -404,7 +410,8 @@ func (a *arrival) unevaluatedNetworkPolicies() []response.Unevaluated {
 	return append(a.server.unevaluatedNetworkPolicies(a.pods, networkingv1.PolicyTypeIngress), a.graphBuilderOn(from.cluster).unevaluatedNetworkPolicies(from, networkingv1.PolicyTypeEgress)...)
 }
 
-// unevaluatedNetworkPolicies returns the raw NetworkPolicies that may limit the connections of some pods in one direction.
+// unevaluatedNetworkPolicies returns the raw NetworkPolicies that may restrict p's connections in the given
+// direction.
 func (s *graphBuilder) unevaluatedNetworkPolicies(p pods, direction networkingv1.PolicyType) (out []response.Unevaluated) {
 	for _, o := range s.rawObjectsIn(p.cluster, []string{p.namespace}, resource.NetworkPolicy) {
 		spec := networkPolicyOf(o)
@@ -413,7 +420,7 @@ func (s *graphBuilder) unevaluatedNetworkPolicies(p pods, direction networkingv1
 			applies = applies && cmp.Or(spec.PodSelector.MatchLabels[key], value) == value
 		}
 		if applies {
-			out = append(out, o.unevaluated("limits the connections"))
+			out = append(out, o.unevaluated("may restrict the connections"))
 		}
 	}
 	return out

@@ -10,32 +10,35 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A Dependency says that calls between clusters fail unless these get a change in some order.
+// A Dependency records that cross-cluster calls fail unless the clusters receive a change in a particular
+// order.
 type Dependency struct {
-	// Each of Clients depends on each of Servers but itself. Both are one cluster, or like clusters in path
-	// order. Any two such lists are equal or have no cluster in common, and callers must not modify them.
+	// Each cluster in Clients depends on each cluster in Servers other than itself. Each list is a single
+	// cluster, or a set of equivalent clusters sorted by path. Any two such lists are either equal or disjoint.
+	// Callers must not modify them.
 	Clients, Servers []intent.Path
 
-	Host string // of one of the services that is the reason
+	Host string // the host of one of the services that cause the dependency
 
-	// IsAdded is true if the client starts to use something that the server gets with the change,
-	// so that the server comes first. Otherwise the change takes something from the server that the
-	// client used, and the client comes first.
+	// IsAdded is true if the client starts to use something that the change adds to the server, so the server
+	// must be updated first. Otherwise the change removes something from the server that the client used, so
+	// the client must be updated first.
 	IsAdded bool
-	// IsFailover is true if the client uses it only while nearer instances fail.
+	// IsFailover is true if the client uses the server only when nearer instances fail.
 	IsFailover bool
 }
 
-// An entrance is something that a cluster must have for calls from other clusters: a filter chain
-// of its gateway, or a policy that lets a caller in.
+// An entrance is something that a cluster needs in order to accept calls from other clusters: a gateway filter
+// chain, or a policy that admits a caller.
 type entrance struct {
-	server            string // the representative of its kind
+	server            string // a representative cluster
 	host, subset      string
 	port, gatewayPort int
 	caller            identity // zero for a filter chain
 }
 
-// entrances has the representatives of the clusters that use each entrance, and whether they do so while nothing fails.
+// entrances maps each entrance to the representative clusters that use it. The value is true if the cluster
+// uses the entrance in normal operation, and false if it does so only on failover.
 type entrances map[entrance]map[string]bool
 
 func (all entrances) add(e entrance, client string, isFirstChoice bool) {
@@ -45,8 +48,8 @@ func (all entrances) add(e entrance, client string, isFirstChoice bool) {
 	all[e][client] = all[e][client] || isFirstChoice
 }
 
-// Dependencies returns in which order clusters must get the changes between two States, sorted by
-// client and server. units are those that the changes affect. The error is [ErrTooLarge] or that of ctx.
+// Dependencies returns the order in which clusters must receive the changes between old and next, sorted by
+// client and server. units lists the affected units. It returns [ErrTooLarge] or ctx's error on failure.
 func Dependencies(ctx context.Context, old, next *state.State, units []intent.Path) ([]Dependency, error) {
 	return findDependencies(ctx, newFleet(nil, old, next), units)
 }
@@ -72,7 +75,8 @@ func findDependencies(ctx context.Context, f *fleet, units []intent.Path) ([]Dep
 	return out, nil
 }
 
-// missingIn returns a dependency for each pair of kinds with an entrance that the others lack.
+// missingIn returns a dependency for each pair of client and server kinds that uses an entrance that is in all
+// but not in others.
 func (all entrances) missingIn(others entrances, f *fleet, isAdded bool) []Dependency {
 	byPair := map[[2]string]Dependency{}
 	for e, clients := range all {
@@ -82,7 +86,10 @@ func (all entrances) missingIn(others entrances, f *fleet, isAdded bool) []Depen
 		for client, isFirstChoice := range clients {
 			d := Dependency{Clients: f.members[client], Servers: f.members[e.server], Host: e.host, IsAdded: isAdded, IsFailover: !isFirstChoice}
 			pair := [2]string{client, e.server}
-			if known, ok := byPair[pair]; !ok || known.IsFailover && isFirstChoice || known.IsFailover == d.IsFailover && d.Host < known.Host {
+			known, ok := byPair[pair]
+			isStronger := known.IsFailover && isFirstChoice
+			winsTie := known.IsFailover == d.IsFailover && d.Host < known.Host
+			if !ok || isStronger || winsTie {
 				byPair[pair] = d
 			}
 		}
@@ -90,7 +97,7 @@ func (all entrances) missingIn(others entrances, f *fleet, isAdded bool) []Depen
 	return slices.Collect(maps.Values(byPair))
 }
 
-// findEntrances finds the entrances that the clients of some units use on other clusters.
+// findEntrances returns the entrances on other clusters that the clients of units use.
 func findEntrances(ctx context.Context, s *graphBuilder, units []intent.Path) (entrances, error) {
 	out := entrances{}
 	for _, service := range servicesOf(s.state, units) {
@@ -136,7 +143,7 @@ func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.P
 						out.add(e, cluster.ClusterName(), priority == 0)
 					}
 					add(entrance{gatewayPort: gatewayPorts[server]})
-					add(entrance{}) // a gateway has it along with any subset
+					add(entrance{}) // a gateway that has any subset also has the route without a subset
 					add(entrance{subset: share.Subset})
 					if len(c.verdictAt(r, c.representativeOf(cluster, server), port, id, from.Caller).Allow) > 0 {
 						add(entrance{caller: id})

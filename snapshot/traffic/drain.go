@@ -16,9 +16,9 @@ import (
 // the mesh sets another drainDuration.
 const drainTime = "45 s"
 
-// drains returns the services whose open connections end after the changes. A sidecar
-// has its policies, and its routes for TCP, in the filter chains of listeners. Envoy ends the connections
-// of a chain that changes, whoever the caller is.
+// drains returns the services whose open connections the changes will close. A sidecar keeps its policies and
+// TCP routes in its listeners' filter chains. When a filter chain changes, Envoy closes all of the chain's
+// connections, regardless of the caller.
 func (c *comparison) drains() (out []response.Drain) {
 	before, after, old, next := c.before, c.after, c.before.state, c.after.state
 	for _, path := range c.units {
@@ -52,27 +52,28 @@ func (c *comparison) drains() (out []response.Drain) {
 				out = append(out, d)
 			}
 		}
-		add(drained, "open connections to %s on %s end within %s, because the policies of its pods change")
+		add(drained, "open connections to %s on %s will be closed within %s, because the pods' policies change")
 		if was != nil && is != nil && !reflect.DeepEqual(plan.ConnectionSplit(old, was), plan.ConnectionSplit(next, is)) {
-			add(servers, "open TCP connections to %s on %s end within %s, because their routes change")
+			add(servers, "open TCP connections to %s on %s will be closed within %s, because their routes change")
 		}
 	}
 	return out
 }
 
-// hasOtherListener reports whether the changes replace the inbound listener of some pods, whose cluster is in both States.
+// hasOtherListener reports whether the changes replace the inbound listener of p. p's cluster must exist in
+// both States.
 func (c *comparison) hasOtherListener(p pods) bool {
 	return !slices.Equal(c.before.listenerConfig(p), c.after.listenerConfig(p))
 }
 
-// listenerConfig returns the objects that are part of the inbound listener of some pods, in a form
-// that differs if the listener does.
+// listenerConfig returns a fingerprint of the objects that make up p's inbound listener. It changes whenever
+// the listener does.
 func (s *graphBuilder) listenerConfig(p pods) (out []string) {
 	policies := s.policiesOf(p)
 	for _, o := range slices.Concat(policies, s.rawObjectsOf(p, resource.EnvoyFilter, resource.WasmPlugin, resource.TrafficExtension)) {
 		switch {
 		case hasTargets(o), o.Type.ID == resource.PeerAuthentication:
-		case o.Type.ID == resource.AuthorizationPolicy: // Envoy gets its name, too
+		case o.Type.ID == resource.AuthorizationPolicy: // the policy's name is part of Envoy's configuration
 			out = append(out, fmt.Sprint(o.Namespace, "/", o.Name, isDryRun(o), resource.MustMarshal(o.Spec)))
 		default:
 			out = append(out, resource.MustMarshal(o.Spec))

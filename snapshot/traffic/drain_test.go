@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestDrains checks which writes end open connections, and to which services.
+// TestDrains checks which writes close open connections, and to which services.
 func TestDrains(t *testing.T) {
 	store := fleettest.Clusters(t, 3)
 	store.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 1))...)
@@ -21,7 +21,7 @@ func TestDrains(t *testing.T) {
 	spread := fleettest.GroupSpec("shop", 0, 1)
 	spread.Placements[1].Clusters = fleettest.ClusterRefs(1, 2)
 	split := &intent.RoutingRuleSpec{Split: []routing.Split{{Weight: 100, Cluster: "edge/c0"}}}
-	const byPolicy = ".shop.mesh.internal on edge/c0 end within 45 s, because the policies of its pods change"
+	const byPolicy = ".shop.mesh.internal on c0 will be closed within 45 s, because the pods' policies change"
 	for _, step := range []struct {
 		name string
 		op   intent.Op
@@ -33,7 +33,7 @@ func TestDrains(t *testing.T) {
 		{"another cluster for the client", fleettest.PutOp(t, fleettest.GroupPath(0), spread), nil},
 		{"a split of requests", fleettest.PutOp(t, web+"/routing-rules/r", split), nil},
 		{"a split of connections", fleettest.PutOp(t, db+"/routing-rules/r", split), []string{
-			"open TCP connections to svc1.shop.mesh.internal on edge/c0 end within 45 s, because their routes change",
+			"open TCP connections to svc1.shop.mesh.internal on c0 will be closed within 45 s, because their routes change",
 		}},
 		{"a mode that no pod inherits", putRaw(t, resource.PeerAuthentication, "shop/mode", "spec: {mtls: {mode: PERMISSIVE}}"), nil},
 		{"a policy of the mesh", putRaw(t, resource.AuthorizationPolicy, "istio-system/all", "spec: {}"), []string{

@@ -8,14 +8,15 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// Policies judge identities, which name a trust domain and no cluster. A caller that only lacks a route
-// can make one: it then gets through if other clusters share its trust domain, or a pattern matches that.
+// Policies check identities, which contain a trust domain but no cluster name. A caller that merely lacks a
+// route can create its own. Its calls then succeed if an admitted cluster shares its trust domain, or if a
+// pattern matches its trust domain.
 
-// notEnforced is among the problems of calls that have no route, and that no policy refuses.
-const notEnforced = "this is not enforced, because the service admits its identity"
+// notEnforced is added to the problems of a call that has no route but that no policy refuses.
+const notEnforced = "this is not enforced, because the service still admits the caller's identity"
 
-// admitsIdentity reports whether an instance admits an identity, and workloads on a cluster could connect to it.
-// The cluster need not be registered.
+// admitsIdentity reports whether any instance of the service admits id and is reachable by workloads on
+// cluster. The cluster need not be registered.
 func (c *serviceCalls) admitsIdentity(id identity, cluster intent.Path, port intent.ServicePort) bool {
 	if !c.service.ServiceSpec().HasSidecar() {
 		return false
@@ -27,7 +28,8 @@ func (c *serviceCalls) admitsIdentity(id identity, cluster intent.Path, port int
 	return contains(c.servers, cluster) && admits(cluster) || slices.ContainsFunc(c.exposedServers(), admits)
 }
 
-// exposedServers returns one of each kind of the servers whose east-west gateways lead to the service.
+// exposedServers returns one representative of each kind of serving cluster whose east-west gateway routes to
+// the service.
 func (c *serviceCalls) exposedServers() []intent.Path {
 	out, isKnown := c.exposed[c.service.Path]
 	if isKnown {
@@ -54,8 +56,8 @@ func (c *serviceCalls) hasRemoteCallers(server intent.Path) bool {
 	return false
 }
 
-// isStillAdmitted reports whether a change ends the calls of a client from a cluster, and the service admits the
-// identity that they had.
+// isStillAdmitted reports whether a change removes a client's calls from cluster while the service continues to
+// admit the identity that those calls used.
 func isStillAdmitted(key callKey, cluster intent.Path, before, after *graphBuilder) bool {
 	call := before.calls[key]
 	service := after.state.Get(call.intent)

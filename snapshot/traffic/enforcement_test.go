@@ -10,14 +10,15 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// TestUnenforcedClusters takes a client from c1 in several ways, while it stays on three other clusters. The plan may say
-// that c1 can no longer call only if the policies on c0 refuse its identity.
+// TestUnenforcedClusters removes a client from c1 in several ways, while the client stays on three other
+// clusters. The plan may say that c1 can no longer call the service only if the policies on c0 refuse the
+// client's identity.
 func TestUnenforcedClusters(t *testing.T) {
 	const (
-		refused   = "g0/client on edge/c1 can no longer call svc0.shop.mesh.internal:8080: "
-		admitted  = "g0/client on edge/c1 loses its route to svc0.shop.mesh.internal:8080: "
-		hasLeft   = "the app does not run there any more"
-		outside   = "its calls fail, because the scope is region and the service runs on no cluster that has the same value as this one: place app server on one, or widen the scope"
+		refused   = "g0/client on c1 can no longer call svc0.shop.mesh.internal:8080: "
+		admitted  = "g0/client on c1 loses its route to svc0.shop.mesh.internal:8080: "
+		hasLeft   = "the app no longer runs there"
+		outside   = "the client's calls fail, because the service's scope is region and no cluster that runs the service has the same value for that scope as this cluster: place app server on a cluster with the same value, or widen the scope"
 		onlyRoute = "; " + notEnforced
 	)
 	for _, test := range []struct {

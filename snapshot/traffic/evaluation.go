@@ -22,8 +22,8 @@ type evaluation struct {
 	isHTTP  bool
 }
 
-// evaluate merges AuthorizationPolicies as Istio does: a call passes if no DENY policy matches it, and
-// an ALLOW policy does or there is none.
+// evaluate merges AuthorizationPolicies as Istio does: a call is allowed if no DENY policy matches it, and
+// either an ALLOW policy matches it or no ALLOW policy exists.
 func (e *evaluation) evaluate(policies []object) response.Access {
 	var out response.Access
 	isRestricted := false
@@ -42,7 +42,7 @@ func (e *evaluation) evaluate(policies []object) response.Access {
 	return out
 }
 
-// actionOf returns the action of an AuthorizationPolicy. One that is a dry run only logs, like AUDIT.
+// actionOf returns the action of an AuthorizationPolicy. A dry-run policy only logs, so its action is AUDIT.
 func actionOf(o object) security.AuthorizationPolicy_Action {
 	if isDryRun(o) {
 		return security.AuthorizationPolicy_AUDIT
@@ -127,7 +127,8 @@ func (e *evaluation) operation(o *security.Operation) (requests response.Permiss
 	return requests, true
 }
 
-// conditions returns those conditions of a policy that the caller's identity and the port don't decide.
+// conditions evaluates the conditions in all against the caller's identity and the port, and returns those that
+// remain undecided. isMatch is false if any condition can't be met.
 func (e *evaluation) conditions(o object, all []intent.Condition) (open []intent.Condition, isMatch bool) {
 	for _, c := range all {
 		hasValue, values := e.matchValues(o, c.Key, c.Values)
@@ -142,11 +143,11 @@ func (e *evaluation) conditions(o object, all []intent.Condition) (open []intent
 	return open, true
 }
 
-// matchValues reports whether one of the values of a condition matches all calls. If none does, it
-// returns those that match some.
+// matchValues reports whether any of a condition's values matches all calls. If none does, it returns the
+// values that match some calls.
 //
-// The identities in generated policies are those of clients, which have calls of their own in the graph.
-// So they are not those of a caller whose identity is only partly known.
+// The identities in generated policies belong to clients, which have their own calls in the graph. They
+// therefore never match a caller whose identity is only partly known.
 func (e *evaluation) matchValues(o object, key string, values []string) (isMatch bool, open []string) {
 	for _, value := range values {
 		var canMatch bool
@@ -169,7 +170,7 @@ func (e *evaluation) matchValues(o object, key string, values []string) (isMatch
 			isMatch = value == e.id.namespace+"/"+e.id.account
 			canMatch = e.id != identity{} && e.id.account == "" && (e.id.namespace == "" || strings.HasPrefix(value, e.id.namespace+"/")) && o.isRaw()
 		case "source.principal":
-			if rest, isDefault := strings.CutPrefix(value, "cluster.local/ns/"); isDefault { // Istio takes it for the service's trust domain
+			if rest, isDefault := strings.CutPrefix(value, "cluster.local/ns/"); isDefault { // Istio treats cluster.local as an alias for the service's trust domain
 				value = e.cluster.TrustDomain + "/ns/" + rest
 			}
 			isMatch, canMatch = e.id.matchPrincipal(value)
@@ -187,8 +188,8 @@ func (e *evaluation) matchValues(o object, key string, values []string) (isMatch
 	return false, open
 }
 
-// matchPrincipal reports whether a pattern matches the principal whatever its unknown parts are, and
-// whether it may match for some.
+// matchPrincipal matches pattern against id's principal. isMatch reports whether it matches for all values of
+// the principal's unknown parts, and canMatch whether it may match for some values.
 func (id identity) matchPrincipal(pattern string) (isMatch, canMatch bool) {
 	if id.trustDomain == "" {
 		return false, false
@@ -199,7 +200,7 @@ func (id identity) matchPrincipal(pattern string) (isMatch, canMatch bool) {
 	return matchesPattern(pattern, principal), isPartial && (strings.HasPrefix(pattern, "*") || strings.HasPrefix(pattern, known))
 }
 
-// needsHTTP reports whether any part of a rule is about requests.
+// needsHTTP reports whether rule uses any HTTP-only field.
 func needsHTTP(rule *security.Rule) bool {
 	return slices.ContainsFunc(rule.GetFrom(), func(from *security.Rule_From) bool {
 		return len(from.GetSource().GetRequestPrincipals())+len(from.GetSource().GetNotRequestPrincipals()) > 0
@@ -209,8 +210,7 @@ func needsHTTP(rule *security.Rule) bool {
 	}) || slices.ContainsFunc(rule.GetWhen(), func(c *security.Condition) bool { return (&intent.Condition{Key: c.GetKey()}).NeedsHTTP() })
 }
 
-// withoutHTTP returns the permission as Istio applies a DENY rule to a TCP port: without the conditions on
-// requests.
+// withoutHTTP returns p without its HTTP conditions, which is how Istio applies a DENY rule to a TCP port.
 func withoutHTTP(p *response.Permission) response.Permission {
 	return response.Permission{When: slices.DeleteFunc(slices.Clone(p.When), func(c intent.Condition) bool { return c.NeedsHTTP() })}
 }
@@ -221,8 +221,8 @@ func addCondition(p *response.Permission, key string, values, notValues []string
 	}
 }
 
-// matchesPattern reports whether a text matches a pattern of Istio: the text itself, or with * at the
-// beginning or at the end.
+// matchesPattern reports whether text matches an Istio string pattern: an exact value, or a value with a
+// leading or trailing *.
 func matchesPattern(pattern, text string) bool {
 	if end, ok := strings.CutPrefix(pattern, "*"); ok {
 		return text != "" && strings.HasSuffix(text, end)

@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Explain says whether a call succeeds, and why. An error in the question is an [intent.Error].
+// Explain reports whether a call succeeds, and why. If q is invalid, it returns an [intent.Error].
 func Explain(ctx context.Context, sources QueryContext, q Question) (*response.Explanation, error) {
 	in := newCallQuery(sources)
 	s, err := in.newSubject(&q)
@@ -24,10 +24,10 @@ func Explain(ctx context.Context, sources QueryContext, q Question) (*response.E
 		return redactExplanation(e), nil
 	}
 	if !s.port.Protocol.IsHTTP() && q.Path != "" {
-		e.Notes = append(e.Notes, fmt.Sprintf("Port %d has the protocol %s, so proxies see no method and no path.", s.port.Port, s.port.Protocol))
+		e.Notes = append(e.Notes, fmt.Sprintf("Port %d uses protocol %s, so proxies can't see methods or paths.", s.port.Port, s.port.Protocol))
 	}
 	if s.app.name != "" && !contains(s.known.ClustersOfApp(s.app.group, s.app.name), s.cluster) && !s.known.IsShutOut(s.cluster) && e.Cause != response.CauseClientNotPlaced {
-		e.Notes = append(e.Notes, fmt.Sprintf("No group places %s on %s. It is judged as a workload of the namespace %s there.", s.app.name, e.Cluster, s.app.namespace))
+		e.Notes = append(e.Notes, fmt.Sprintf("App %s is not placed on %s. It is evaluated as a workload in namespace %s on that cluster.", s.app.name, intent.FormatClusters(e.Cluster), s.app.namespace))
 	}
 	if !s.isExternal() {
 		if client := s.app.clientIn(s.known, s.service); client != nil && len(s.known.ClientNamespaces(client)) > 1 {
@@ -41,7 +41,7 @@ func Explain(ctx context.Context, sources QueryContext, q Question) (*response.E
 	return e, in.suggest(ctx, e, intended)
 }
 
-// withRollouts returns a State as it will be when its running rollouts have succeeded.
+// withRollouts returns st as it will be once its running rollouts have succeeded.
 func withRollouts(st *state.State) *state.State {
 	out := st
 	for _, o := range st.ActiveRollouts() {
@@ -52,7 +52,8 @@ func withRollouts(st *state.State) *state.State {
 	return out
 }
 
-// explain judges a call twice: by the configuration that each cluster has confirmed, and by the latest intents.
+// explain evaluates a call twice: against the configuration that each cluster has acknowledged, and against the
+// latest intents.
 func (in *callQuery) explain(s *subject) (e *response.Explanation, intended *trace) {
 	actual := in.try(s, nil)
 	e = &response.Explanation{
@@ -62,8 +63,9 @@ func (in *callQuery) explain(s *subject) (e *response.Explanation, intended *tra
 	}
 	var behind []string
 	for _, cluster := range actual.judged {
-		c := in.confirmationOf(cluster)
-		if e.Clusters = append(e.Clusters, c); !c.IsCurrent || in.confirmedState(cluster) != in.latest {
+		c := in.evidenceOf(cluster)
+		e.Clusters = append(e.Clusters, c)
+		if !c.IsCurrent || in.acknowledgedState(cluster) != in.latest {
 			behind = append(behind, c.Cluster)
 		}
 	}
@@ -80,7 +82,8 @@ func (in *callQuery) explain(s *subject) (e *response.Explanation, intended *tra
 		if e.Verdict == response.VerdictAllowed {
 			refuser = intended.result.Cluster
 		}
-		// The cluster that refuses, or is to refuse, is the likeliest to lack the change. A quarantined one gets none.
+		// The cluster that refuses the call, now or after the change, is the most likely to be missing the
+		// change. Quarantined clusters receive no changes.
 		candidates := append([]string{refuser, actual.result.Cluster}, behind...)
 		i := slices.IndexFunc(candidates, func(name string) bool {
 			return slices.Contains(behind, name) && !in.latest.IsShutOut(intent.ParseClusterName(name))
@@ -94,7 +97,7 @@ func (in *callQuery) explain(s *subject) (e *response.Explanation, intended *tra
 	return e, intended
 }
 
-// changedHops returns the hops of some destinations that say something else than any of some earlier ones.
+// changedHops returns the hops in after whose cluster and message don't appear in before.
 func changedHops(before, after []response.Destination) []response.Hop {
 	changed, isKnown := []response.Hop{}, map[[2]string]bool{}
 	for i, d := range slices.Concat(before, after) {
@@ -109,17 +112,18 @@ func changedHops(before, after []response.Destination) []response.Hop {
 	return changed
 }
 
-// outdated returns an outcome that holds only because a cluster lacks a change.
+// outdated rewrites o to say that it applies only because cluster has not received a change.
 func (in *callQuery) outdated(o response.Outcome, cluster intent.Path) response.Outcome {
-	c := in.confirmationOf(cluster)
-	reason := fmt.Sprintf("%s still has revision %s", c.Cluster, c.Revision)
-	o.Cause, o.Fix = response.CauseOutdated, connectFix(c.Cluster)
+	c := in.evidenceOf(cluster)
+	name := cluster.ShortClusterName()
+	reason := fmt.Sprintf("%s is still at revision %s", name, c.Revision)
+	o.Cause, o.Fix = response.CauseOutdated, connectFix(name)
 	switch {
 	case in.latest.IsShutOut(cluster):
-		o.Cause, o.Fix = response.CauseQuarantined, "A quarantine stops calls only if the cluster has a trustDomain of its own."
-		reason = c.Cluster + " is " + in.latest.Get(cluster).ShutOutReason() + ", but keeps its last configuration"
+		o.Cause, o.Fix = response.CauseQuarantined, "A quarantine blocks calls only if the cluster has its own trustDomain."
+		reason = name + " is " + in.latest.Get(cluster).ShutOutReason() + ", but keeps its last configuration"
 	case c.IsCurrent:
-		reason, o.Fix = "a rollout has not reached "+c.Cluster, "Wait for it: see `meshwright rollout list`."
+		reason, o.Fix = "a rollout has not reached "+name, "Wait for the rollout: see `meshwright rollout list`."
 	}
 	o.Message = cmp.Or(c.Message, reason) + ", where " + o.Message
 	return o

@@ -20,7 +20,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// callQueryOf returns a query in which each cluster has confirmed a State, unless it has another revision.
+// callQueryOf returns a query context in which every cluster has acknowledged st, unless behind specifies
+// another revision for the cluster.
 func callQueryOf(st *state.State, behind map[intent.Path]intent.Revision) QueryContext {
 	return QueryContext{
 		State: st, CanSee: func(intent.Path, ...intent.Path) bool { return true },
@@ -37,7 +38,8 @@ func callQueryOf(st *state.State, behind map[intent.Path]intent.Revision) QueryC
 	}
 }
 
-// exampleFleets returns the fleets of package generate's tests, and some random ones. With -short it has fewer.
+// exampleFleets returns the fleets from package generate's tests, plus some random fleets. It returns fewer
+// fleets with -short.
 func exampleFleets(t *testing.T) map[string]*state.State {
 	files, err := filepath.Glob("../generate/testdata/*/in.yaml")
 	if err != nil {
@@ -57,9 +59,10 @@ func exampleFleets(t *testing.T) map[string]*state.State {
 	return states
 }
 
-// TestExplanationsAgreeWithGraph asks about each call in some graphs.
-// No call that the graph has as impossible may be allowed, and only a route may refuse a possible one,
-// unless the graph too has an instance that refuses it: the call may go there first.
+// TestExplanationsAgreeWithGraph explains each call in the example fleets' graphs. If the graph marks a call as
+// impossible, the explanation must not allow it. If the graph marks a call as possible, only a route may refuse
+// it, unless the graph also shows an instance that refuses the call, because the call may go to that instance
+// first.
 func TestExplanationsAgreeWithGraph(t *testing.T) {
 	verdicts := map[response.Verdict]int{}
 	for name, st := range exampleFleets(t) {
@@ -102,8 +105,8 @@ func TestExplanationsAgreeWithGraph(t *testing.T) {
 	}
 }
 
-// TestSuggestionsRevokeNothing asks whether each app may call the services of its group, and stores the objects of each
-// document. The app is no longer refused then, and no other call is lost.
+// TestSuggestionsRevokeNothing asks whether each app may call the services in its group, and applies each
+// suggested document. Afterward, the app must no longer be refused, and no other call may be lost.
 func TestSuggestionsRevokeNothing(t *testing.T) {
 	count := 0
 	for name, st := range exampleFleets(t) {
@@ -155,7 +158,8 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 	}
 }
 
-// TestExplanationInLargeFleet has a data center call all shops, of which the nearest 35 come first.
+// TestExplanationInLargeFleet explains a call from a data center to a service that runs in all shops. The
+// nearest 35 shops are tried first.
 func TestExplanationInLargeFleet(t *testing.T) {
 	store := fleettest.Shops(t, fleettest.Chain{Shops: 140, HasGateways: true, HasTrustDomains: true})
 	service, old := fleettest.ChainService("local-0"), store.State().Revision()
@@ -203,7 +207,8 @@ func TestExplanationInLargeFleet(t *testing.T) {
 	}
 }
 
-// FuzzRequest checks that no request breaks the matching, and that a normalized path has no dot segment.
+// FuzzRequest checks that request matching handles any input, and that a normalized path contains no dot
+// segments.
 func FuzzRequest(f *testing.F) {
 	f.Add("/a/%2e%2E//b\\..?x=%zz", "/a/{*}/{**}")
 	f.Add("/v1/7", "/v1")
@@ -218,8 +223,9 @@ func FuzzRequest(f *testing.F) {
 	})
 }
 
-// TestSuggestedExternalService checks that an app gets the settings of the named external service, wherever that is in
-// force, and for its own pods alone. The stored settings must be copied, because other requests read them.
+// TestSuggestedExternalService checks that the suggestion gives an app the settings of the named external
+// service, wherever that external service is in effect, and applies them only to the app's own pods. The stored
+// settings must be copied, because other requests read them.
 func TestSuggestedExternalService(t *testing.T) {
 	store := fleettest.Shops(t, fleettest.Chain{Shops: 1})
 	external := fleettest.ChainService("local-0").Parent() + "/outbound-intents/maps"
@@ -248,7 +254,8 @@ func TestSuggestedExternalService(t *testing.T) {
 	}
 }
 
-// TestSuggestionForAuditedService checks that the client stays limited to the call when the audit ends.
+// TestSuggestionForAuditedService checks that the suggested client is still limited to the requested call after
+// audit mode is turned off.
 func TestSuggestionForAuditedService(t *testing.T) {
 	store, service := fleettest.Shops(t, fleettest.Chain{Shops: 1, HasGateways: true}), fleettest.ChainService("central-0")
 	spec := *store.State().Get(service).ServiceSpec()
@@ -263,7 +270,8 @@ func TestSuggestionForAuditedService(t *testing.T) {
 	}
 }
 
-// TestExplanationWithFailover has the nearest data center lack the gateway's route, so that proxies turn to the other.
+// TestExplanationWithFailover covers the case where the nearest data center's gateway lacks the route, so that
+// proxies fail over to the other data center.
 func TestExplanationWithFailover(t *testing.T) {
 	store, service := fleettest.Shops(t, fleettest.Chain{Shops: 1, HasGateways: true}), fleettest.ChainService("central-0")
 	old, spec := store.State().Revision(), *store.State().Get(service).ServiceSpec()
@@ -276,7 +284,8 @@ func TestExplanationWithFailover(t *testing.T) {
 	}
 }
 
-// TestQueryIsMatchedAsSent checks that a route sees the first value of a parameter without decoding, as in Envoy.
+// TestQueryIsMatchedAsSent checks that a route matches against a query parameter's first value, without
+// decoding it, as Envoy does.
 func TestQueryIsMatchedAsSent(t *testing.T) {
 	match := []plan.RouteMatch{{QueryParams: map[string]routing.StringMatch{"q": {Exact: "a+b"}}}}
 	for query, want := range map[string]truth{"q=a+b": always, "x=1;2&q=a+b&q=c": always, "q=a%2Bb": never, "q=c&q=a+b": never, "q": never, "": never} {

@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// externalServicesIn returns the external services that give the app's namespace on its cluster the called host and port. Those
-// of the app come first. Port 0 stands for any.
+// externalServicesIn returns the external services that declare the called host and port for the app's
+// namespace on its cluster. The app's own external services come first. Port 0 matches any port.
 func (s *subject) externalServicesIn(st *state.State) []*intent.Object {
 	var own, others []*intent.Object
 	for _, group := range st.GroupsInNamespace(s.app.namespace, s.cluster) {
@@ -31,8 +31,8 @@ func (s *subject) externalServicesIn(st *state.State) []*intent.Object {
 	return append(own, others...)
 }
 
-// findExternalService completes a subject whose host is outside the mesh. An undeclared host speaks HTTP if the
-// question has a request or port 80, and else HTTPS at port 443.
+// findExternalService completes a subject whose host is outside the mesh. An undeclared host is assumed to use
+// HTTP if the question specifies a request or port 80, and otherwise HTTPS on port 443.
 func (in *callQuery) findExternalService(s *subject) {
 	externals := slices.DeleteFunc(s.externalServicesIn(s.known), func(o *intent.Object) bool { return !in.canRead(o.Path) })
 	switch {
@@ -61,36 +61,36 @@ func (t *trace) leaveMesh(s *graphBuilder) (hops []response.Hop) {
 	externals := t.externalServicesIn(s.state)
 	if len(externals) == 0 {
 		return add(response.HopName, unlessUnevaluated(unknown(response.CauseUndeclaredHost, "", "",
-			"no intent gives %s the host %s:%d, so the call passes only if the mesh's outboundTrafficPolicy is ALLOW_ANY", &t.app, t.host, t.port.Port), unevaluated))
+			"%s has no external service for %s:%d, so the call succeeds only if the mesh's outboundTrafficPolicy is ALLOW_ANY", &t.app, t.host, t.port.Port), unevaluated))
 	}
 	external := externals[max(0, slices.IndexFunc(externals, func(o *intent.Object) bool { return t.mayUse(s.state, o) }))]
 	spec, name := external.ExternalServiceSpec(), t.name(external.Path)
-	add(response.HopName, unlessUnevaluated(passes("%s knows the host %s", &t.app, t.host), unevaluated))
+	add(response.HopName, unlessUnevaluated(passes("%s resolves the host %s", &t.app, t.host), unevaluated))
 	if reason := plan.ExternalCallRejection(s.state, external, record); reason != "" {
 		return add(response.HopRoute, refused(response.CauseNoEndpoints, external.Path, "", "%s", reason))
 	}
 	gateway, canLeave := plan.EgressGateway(external, record)
 	switch {
 	case !canLeave:
-		return add(response.HopGateway, refused(response.CauseNoGateway, t.cluster, t.editFix("Add one to its gateways", t.cluster), "%s has no egress gateway that can be used", t.cluster.ClusterName()))
+		return add(response.HopGateway, refused(response.CauseNoGateway, t.cluster, t.editFix("Add an egress gateway to the cluster's gateways", t.cluster), "%s has no usable egress gateway", t.cluster.ShortClusterName()))
 	case gateway != nil:
 		add(response.HopGateway, unlessUnevaluated(passes("calls leave through the egress gateway %s", gateway.Name), s.unevaluatedAtGateway(t.cluster, gateway)))
 	default:
 		add(response.HopRoute, passes("calls leave without an egress gateway"))
 	}
 	if spec.OriginatesTLS() {
-		add(response.HopTLS, passes("the mesh opens %s TLS", strings.ToLower(spec.TLS.Mode)))
+		add(response.HopTLS, passes("the mesh originates %s TLS", strings.ToLower(spec.TLS.Mode)))
 	}
 	t.addNote("The host is outside the mesh, and may refuse the call itself.")
 	switch rejection := plan.CredentialRejection(s.state, external); {
 	case !t.mayUse(s.state, external) && gateway != nil:
-		return add(response.HopPolicy, refused(response.CauseNotAClient, external.Path, "", "%s is for another app than %s", name, &t.app))
+		return add(response.HopPolicy, refused(response.CauseNotAClient, external.Path, "", "%s is declared for a different app, not for %s", name, &t.app))
 	case !t.mayUse(s.state, external):
-		return add(response.HopPolicy, unknown(response.CauseUndeclaredHost, external.Path, "", "%s is for another app, whose settings %s may not get", name, &t.app))
+		return add(response.HopPolicy, unknown(response.CauseUndeclaredHost, external.Path, "", "%s is declared for a different app, so its settings may not apply to %s", name, &t.app))
 	case rejection != "":
 		return add(response.HopPolicy, refused(response.CauseIdentity, external.Path, "", "%s", rejection))
 	case !t.isOwn(external):
-		return add(response.HopPolicy, allowed(response.CauseSharedIdentity, external.Path, "%s is for another app, and proxies can't tell %s from it", name, &t.app))
+		return add(response.HopPolicy, allowed(response.CauseSharedIdentity, external.Path, "%s is declared for a different app, but proxies can't distinguish %s from that app", name, &t.app))
 	}
 	return add(response.HopPolicy, allowed(response.CauseClient, external.Path, "%s allows the call", name))
 }
@@ -99,8 +99,8 @@ func (s *subject) isOwn(external *intent.Object) bool {
 	return external.Path.Group() == s.app.group && external.ExternalServiceSpec().App == s.app.name
 }
 
-// mayUse reports whether the app gets the settings of an external service in its namespace. Only an egress gateway
-// and credentials tell apps apart.
+// mayUse reports whether the settings of external, an external service in the app's namespace, apply to the
+// app. Only egress gateways and credentials distinguish between apps.
 func (s *subject) mayUse(st *state.State, external *intent.Object) bool {
 	spec := external.ExternalServiceSpec()
 	if s.isOwn(external) || !spec.EgressGateway && !spec.HasCredentials() {

@@ -10,20 +10,21 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// minKind is the smallest number of like clusters for which one stands. Each of them has more others of
-// its kind than an answer names, so their calls to each other read the same from all of them.
+// minKind is the minimum number of equivalent clusters that are replaced by one representative. In a group of
+// this size, each cluster has more peers than a response lists by name, so the calls among them are described
+// identically for every cluster.
 const minKind = response.MaxNamedClusters + 2
 
-// A fleet has the clusters whose calls are surveyed. Of like clusters only the first is, which is their
-// representative.
+// A fleet holds the clusters whose calls are evaluated. In each group of equivalent clusters (a kind), only the
+// first cluster, the representative, is evaluated.
 type fleet struct {
 	*callClassifier
-	minKind int // tests raise it, to graph builder each cluster alone
+	minKind int // tests raise it to evaluate each cluster separately
 
-	apart           map[intent.Path]bool // clusters that a route or the question names
+	apart           map[intent.Path]bool // clusters that a route or the question refers to by name
 	representatives []intent.Path        // in path order
 	members         map[string][]intent.Path
-	representative  map[string]string // of each surveyed cluster; like members, it is keyed by name
+	representative  map[string]string // each cluster's representative; like members, keyed by cluster name
 	standIns        map[int][]intent.Path
 }
 
@@ -38,7 +39,7 @@ func newFleet(canSee func(intent.Path, ...intent.Path) bool, states ...*state.St
 	}
 }
 
-// choose sets the clusters, which are in path order, from which the calls of some units are surveyed.
+// choose sets the clusters from which the calls of units are evaluated. clusters must be sorted by path.
 func (f *fleet) choose(units, clusters []intent.Path) {
 	for _, st := range f.states {
 		for _, service := range servicesOf(st, units) {
@@ -73,7 +74,7 @@ func routedClusters(st *state.State, service *intent.Object) (out []intent.Path)
 	return out
 }
 
-// divide groups like clusters. Each group is in the order of the list.
+// divide groups equivalent clusters, preserving their order within each group.
 func (f *fleet) divide(clusters []intent.Path) (kinds [][]intent.Path) {
 	byKind := map[int][]intent.Path{}
 	for _, cluster := range clusters {
@@ -94,7 +95,7 @@ func (f *fleet) divide(clusters []intent.Path) (kinds [][]intent.Path) {
 	return kinds
 }
 
-// among returns the representatives in a list that is in path order.
+// among returns the representatives in clusters, which must be sorted by path.
 func (f *fleet) among(clusters []intent.Path) []intent.Path {
 	return slices.Clone(state.CommonClusters(f.representatives, clusters))
 }
@@ -114,10 +115,10 @@ func (f *fleet) standIn(caller, server intent.Path) intent.Path {
 	return server
 }
 
-// clusterLists collects the clusters that take part in some calls.
+// clusterLists collects the clusters that are involved in a set of calls.
 type clusterLists struct{ sorted.Lists[intent.Path] }
 
-// addUnits adds the clusters that make or answer the calls of some units.
+// addUnits adds the clusters that make or serve the calls of units.
 func (c *clusterLists) addUnits(st *state.State, units []intent.Path) {
 	for _, path := range units {
 		switch unit := st.Get(path); {
@@ -133,7 +134,7 @@ func (c *clusterLists) addUnits(st *state.State, units []intent.Path) {
 	}
 }
 
-// addCallers adds a cluster, and those whose calls may reach the instances of some services on it.
+// addCallers adds server and the clusters whose calls may reach the instances of services on server.
 func (c *clusterLists) addCallers(st *state.State, services []*intent.Object, server intent.Path) {
 	c.Add([]intent.Path{server})
 	for _, service := range services {
@@ -150,7 +151,7 @@ func (c *clusterLists) addCallers(st *state.State, services []*intent.Object, se
 	}
 }
 
-// servicesOf returns those of some units that are services of a State.
+// servicesOf returns the units that are services in st.
 func servicesOf(st *state.State, units []intent.Path) (out []*intent.Object) {
 	for _, path := range units {
 		if o := st.Get(path); o != nil && o.Kind() == intent.KindService {
@@ -160,7 +161,7 @@ func servicesOf(st *state.State, units []intent.Path) (out []*intent.Object) {
 	return out
 }
 
-// contains reports whether a sorted list has an element.
+// contains reports whether the sorted list contains element.
 func contains[T ~string](list []T, element T) bool {
 	_, ok := slices.BinarySearch(list, element)
 	return ok

@@ -20,8 +20,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestLikeClusters checks that one cluster can stand for its kind: each answer, with its groups expanded, equals the
-// answer for which every cluster is surveyed alone.
+// TestLikeClusters checks that one cluster can represent a group of equivalent clusters. Each result, with its
+// cluster groups expanded, must equal the result of evaluating every cluster individually.
 func TestLikeClusters(t *testing.T) {
 	n := 30
 	if testing.Short() {
@@ -32,7 +32,7 @@ func TestLikeClusters(t *testing.T) {
 	}
 }
 
-// TestLikeClustersWithoutLocality checks like clusters that spread their calls evenly over each other.
+// TestLikeClustersWithoutLocality checks equivalent clusters that spread their calls evenly across each other.
 func TestLikeClustersWithoutLocality(t *testing.T) {
 	m, group := fleettest.Clusters(t, minKind+1), fleettest.GroupSpec("shop", 0, 0)
 	for i := range minKind {
@@ -56,7 +56,7 @@ func TestLikeClustersWithoutLocality(t *testing.T) {
 }
 
 func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
-	store, writes := randomSites(t, roll)
+	store, writes := randomFleetWithCopies(t, roll)
 	st := store.State()
 	check := func(subject string, answer func(f *fleet) any, states ...*state.State) {
 		alone := newFleet(nil, states...)
@@ -96,7 +96,7 @@ func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
 			changes := states[0].ChangesTo(states[1], paths)
 			check("the effects of "+string(path), func(f *fleet) any {
 				c := newComparison(f, changes, nil)
-				if f.minKind == math.MaxInt { // it must not rely on the choice of clusters either
+				if f.minKind == math.MaxInt { // the reference result must not rely on the selection of clusters either
 					var all clusterLists
 					all.addUnits(states[0], c.units)
 					all.addUnits(states[1], c.units)
@@ -119,9 +119,10 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// randomSites returns a random fleet in which clusters have copies, and the writes that made it. The copies get
-// the intents of their original. They differ from it in their addresses, and maybe in their place and trust domain.
-func randomSites(t *testing.T, roll fleettest.Dice) (store *fleettest.MemoryStore, writes []intent.Op) {
+// randomFleetWithCopies returns a random fleet in which clusters have copies, and the writes that created it. A copy has
+// the same intents as its original, but different addresses, and possibly a different location and trust
+// domain.
+func randomFleetWithCopies(t *testing.T, roll fleettest.Dice) (store *fleettest.MemoryStore, writes []intent.Op) {
 	size := fleettest.FleetSize{Clusters: 3, Groups: 2, PerGroup: 2, Namespaces: 2}
 	store = fleettest.NewMemoryStore()
 	write := func(op intent.Op) {
@@ -153,7 +154,7 @@ func randomSites(t *testing.T, roll fleettest.Dice) (store *fleettest.MemoryStor
 		case *intent.IstioResourceSpec:
 			spec.Clusters.Clusters = withCopies(spec.Clusters.Clusters)
 		case *intent.ServiceSpec:
-			write(op) // it stays if the fields below are refused
+			write(op) // this version remains if the modified version below is rejected
 			other, service := fleettest.CopySpec(op.Path, spec), object
 			other.Scope = []intent.Scope{"", "", "cluster", "zone", "region", "label:half", "fleet", "fleet"}[roll("scope", 8)]
 			other.PerClusterNames = other.PerClusterNames || roll("names", 4) == 0
@@ -206,7 +207,7 @@ type clusterCall struct {
 	Intent                        intent.Path
 }
 
-// expandServers returns the servers that names stand for, for the callers on a cluster.
+// expandServers expands names into the serving clusters that they represent for calls from the cluster caller.
 func expandServers(names []string, caller string, groups []response.ClusterGroup) (out []string) {
 	for _, name := range names {
 		if name == response.OwnCluster {
@@ -219,7 +220,8 @@ func expandServers(names []string, caller string, groups []response.ClusterGroup
 	return out
 }
 
-// expandGraph returns the way from each cluster, with the plain names of clusters and without its words.
+// expandGraph returns the Way of each call from each cluster, with cluster groups expanded to cluster names and
+// the descriptive text removed.
 func expandGraph(g *response.Traffic) map[clusterCall]response.Way {
 	out := map[clusterCall]response.Way{}
 	for _, call := range g.Calls {

@@ -76,7 +76,7 @@ func redactOutcome(o response.Outcome) response.Outcome {
 	return response.Outcome{Verdict: o.Verdict, Cause: o.Cause, DecidedBy: o.DecidedBy, Message: message}
 }
 
-// unredactedCauses have messages about the calling app or about a cluster.
+// unredactedCauses are the causes whose messages describe only the calling app or a cluster.
 var unredactedCauses = []response.Cause{
 	response.CauseClientNotPlaced, response.CauseNoGateway, response.CauseNoDNSCapture, response.CauseGatewayDown,
 	response.CauseDifferentRoots, response.CauseTrustDomain, response.CauseMisconfigured, response.CauseCAExpired,
@@ -84,16 +84,16 @@ var unredactedCauses = []response.Cause{
 }
 
 var redactedMessages = map[response.Cause]string{
-	response.CauseNoAccessPoint:    "no access point of this client allows the call",
-	response.CauseDenied:           "an access point denies the call",
+	response.CauseNoMatchingRule:   "no rule of this client allows the call",
+	response.CauseDenied:           "a deny rule matches the call",
 	response.CauseIdentity:         "the service expects a different identity from this client",
 	response.CauseOutOfScope:       "the service's scope excludes the client's cluster",
 	response.CauseNoReadyPod:       "the service has no ready pod",
-	response.CauseDependsOnRequest: "the result depends on the request: ask again with a method and a path",
+	response.CauseDependsOnRequest: "the result depends on the request: specify a method and a path",
 	response.CauseNeedsToken:       "the result depends on the end user's token",
 	response.CauseNotEvaluated:     "an object that can't be evaluated may affect the call",
 	response.CauseQuarantined:      "a cluster on the call's path is quarantined or retired",
 	response.CauseOutdated:         "a cluster has not yet received a change that affects the call",
-	response.CauseNotConfirmed:     "a cluster has not confirmed any configuration",
-	response.CauseUnknownRevision:  "the configuration of a cluster is unknown",
+	response.CauseNotAcknowledged:  "a cluster has not acknowledged any configuration",
+	response.CauseUnknownRevision:  "a cluster's configuration is unknown",
 }

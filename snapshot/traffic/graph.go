@@ -18,18 +18,18 @@ type callKey struct {
 	identity string // of the callers, see [response.Call]
 	host     string
 	port     int
-	paths    string // the prefix of a service that has only a part of the host
+	paths    string // the path prefix of a service that shares its host with other services
 }
 
-// callWays has the way of a call from each cluster.
+// callWays holds a call's [response.Way] for each calling cluster.
 type callWays struct {
 	intent   intent.Path
 	protocol intent.Protocol
 	caller   caller                  // if the key has an identity
-	ways     map[string]response.Way // by the representative of the caller's cluster, "" if it runs on none
+	ways     map[string]response.Way // keyed by the representative of the caller's cluster, or "" if the caller doesn't run on a cluster
 }
 
-// graph returns everything that was surveyed, except for the ways that leave out drops.
+// graph returns all collected calls, omitting the ways for which leaveOut returns true.
 func (s *graphBuilder) graph(leaveOut func(key callKey, cluster string, way *response.Way) bool) *response.Traffic {
 	g := &response.Traffic{Nodes: []response.TrafficNode{}, Calls: []response.Call{}}
 	groups := newClusterGroups(s.fleet, nil)
@@ -80,7 +80,7 @@ func (s *graphBuilder) graph(leaveOut func(key callKey, cluster string, way *res
 	return g
 }
 
-// firstChoice lists the clusters that answer while no instance fails.
+// firstChoice returns the clusters that serve w's calls when no instance has failed.
 func firstChoice(w *response.Way) []string {
 	var out []string
 	for _, r := range w.Routes {
@@ -93,13 +93,16 @@ func firstChoice(w *response.Way) []string {
 	return out
 }
 
-// Query says which calls are requested.
+// Query selects the calls to include in a graph.
 type Query struct {
-	// Path is a group or anything above it or below it: only calls from and to its apps, or "" for all.
+	// Path limits the graph to calls from and to the apps under a path: a group, or any ancestor or descendant
+	// of a group. "" means all calls.
 	Path intent.Path
-	// Cluster limits the graph to calls from a cluster, and those that it answers while no instance fails.
+	// Cluster limits the graph to the calls that a cluster makes, and the calls that it serves when no instance
+	// has failed.
 	Cluster intent.Path
-	// CanSee reports whether the reader may know the effect of some intents on a cluster. If nil, the reader sees everything.
+	// CanSee reports whether the user may see the effect of intents on cluster. If nil, the user sees
+	// everything.
 	CanSee func(cluster intent.Path, intents ...intent.Path) bool
 }
 
@@ -136,7 +139,7 @@ func isNodeWithin(n response.TrafficNode, p intent.Path) bool {
 	return n.Group != "" && n.Group.IsWithin(p)
 }
 
-// unitsWithin lists the services at or below a path, and those of other groups that its apps call.
+// unitsWithin returns the services at or below p, and the services in other groups that p's apps call.
 func unitsWithin(st *state.State, p intent.Path) []intent.Path {
 	var out []intent.Path
 	for _, kind := range []intent.Kind{intent.KindService, intent.KindExternalService} {

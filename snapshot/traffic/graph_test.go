@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/golden"
 )
 
-// TestCalls describes who may call whom in each fleet of package generate's tests, and compares the sentences
-// with testdata/calls.txt.
+// TestCalls describes who may call whom in each fleet from package generate's tests, and compares the
+// descriptions with testdata/calls.txt.
 func TestCalls(t *testing.T) {
 	cases, err := filepath.Glob("../generate/testdata/*/in.yaml")
 	if err != nil || len(cases) == 0 {
@@ -33,7 +33,7 @@ func TestCalls(t *testing.T) {
 	golden.Check(t, "testdata/calls.txt", got.String())
 }
 
-// sentences describes each way of each call.
+// sentences returns a description of each Way of each call in g.
 func sentences(g *response.Traffic) []string {
 	nodes := map[string]response.TrafficNode{}
 	for _, n := range g.Nodes {

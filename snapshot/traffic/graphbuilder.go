@@ -15,10 +15,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// ErrTooLarge says that a query concerns more calls than one answer can have.
-var ErrTooLarge = errors.New("too many clusters call too many others: ask for one group or one cluster")
+// ErrTooLarge indicates that a query covers more calls than fit in one response.
+var ErrTooLarge = errors.New("too many cross-cluster calls to evaluate: specify a single group or cluster")
 
-// maxWork bounds the work for one answer: the number of pairs of a kind of caller and a serving cluster.
+// maxWork limits the work for one response, measured in pairs of a caller kind and a serving cluster.
 const maxWork = 1_000_000
 
 // graphBuilder collects calls.
@@ -42,7 +42,7 @@ func newGraphBuilder(st *state.State, f *fleet) *graphBuilder {
 	}
 }
 
-// addUnits surveys the calls of some units, each once. Units that are no services have none.
+// addUnits collects the calls of units, once per unit. Only services and external services have calls.
 func (s *graphBuilder) addUnits(ctx context.Context, units []intent.Path) error {
 	for _, path := range sorted.Unique(units) {
 		if err := ctx.Err(); err != nil {
@@ -65,8 +65,8 @@ func (s *graphBuilder) addUnits(ctx context.Context, units []intent.Path) error 
 	return nil
 }
 
-// isUndeclared reports whether a node stands for callers that no intent names. Their calls are worth
-// mentioning only if they may succeed.
+// isUndeclared reports whether n represents undeclared callers. Their calls are reported only if they may
+// succeed.
 func isUndeclared(n *response.TrafficNode) bool {
 	return n.Kind == response.NodeAnyApp || n.Kind == response.NodePlaintext
 }
@@ -78,7 +78,7 @@ func (s *graphBuilder) appNode(group intent.Path, app string) string {
 	return id
 }
 
-// otherNode returns the id of a node that is no app.
+// otherNode returns the id of a node that is not an app.
 func (s *graphBuilder) otherNode(kind response.NodeKind, name string) string {
 	id := string(kind)
 	if kind == response.NodeHost {
@@ -88,8 +88,8 @@ func (s *graphBuilder) otherNode(kind response.NodeKind, name string) string {
 	return id
 }
 
-// add adds the way of a call from one cluster, or "" if the caller runs on none. If several intents
-// declare the call, the first one that makes it possible counts.
+// add records the way of a call from cluster, which is "" if the caller doesn't run on a cluster. If several
+// intents declare the call, the first one that makes it possible wins.
 func (s *graphBuilder) add(key callKey, of intent.Path, protocol intent.Protocol, cluster intent.Path, way response.Way) {
 	call := s.calls[key]
 	if call == nil {
@@ -133,7 +133,7 @@ func (s *graphBuilder) addExternalService(unit *intent.Object) {
 		addUnevaluated(&way, s.unevaluatedForHost(app, hostUse{host: spec.ExternalServiceName, ruleNamespace: app.namespace})...)
 		addUnevaluated(&way, s.unevaluatedAtProxy(app, false)...)
 		if !canLeave {
-			way.Problems = []string{"the cluster has no egress gateway that can be used"}
+			way.Problems = []string{"the cluster has no usable egress gateway"}
 		}
 		tls := intent.TLSNone
 		if spec.OriginatesTLS() {
@@ -144,7 +144,7 @@ func (s *graphBuilder) addExternalService(unit *intent.Object) {
 			way.Possible, way.Problems = false, append(way.Problems, reason)
 		}
 		if s.state.IsLeftOut(unit, state.WholeIntent, cluster) {
-			way.Possible, way.Problems = false, append(way.Problems, "the intent is left out because of a conflict")
+			way.Possible, way.Problems = false, append(way.Problems, "the external service is omitted because of a conflict")
 		}
 		s.add(key, unit.Path, spec.Protocol, cluster, way)
 	}

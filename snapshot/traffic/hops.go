@@ -18,12 +18,12 @@ import (
 type departure struct {
 	name        response.Hop
 	routes      []plan.CallRoute
-	table       *plan.CallerRoutes // nil if the cluster lacks the service or its port
+	table       *plan.CallerRoutes // nil if the cluster's configuration doesn't contain the service or its port
 	unevaluated []response.Unevaluated
 	hiddenBy    intent.Path // the group whose sidecarScope hides the service from the client's proxy, or ""
 }
 
-// serviceIn returns the service intent that describes the called port of the service in a State, or nil.
+// serviceIn returns the service in st that describes the called port, or nil.
 func (s *subject) serviceIn(st *state.State) *intent.Object {
 	spec := s.service.ServiceSpec()
 	candidates := slices.Collect(st.ServicesSelecting(s.known.Namespace(s.service.Path), s.known.PodLabels(s.service)))
@@ -71,7 +71,8 @@ func (t *trace) followCall(s *graphBuilder) response.Hop {
 	return combine(results)
 }
 
-// depart finds the name and the routes that the client has for the service. Without routes, the first hop says why.
+// depart finds the name and the routes that the client uses for the service. If there are no routes, the first
+// hop explains why.
 func (t *trace) depart(s *graphBuilder) (d departure) {
 	record, service := s.state.Get(t.cluster), t.serviceIn(s.state)
 	from := pods{cluster: t.cluster, namespace: t.app.namespace, labels: t.app.labels()}
@@ -83,9 +84,9 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 	if service == nil {
 		spec := t.service.ServiceSpec()
 		d.unevaluated = append(s.unevaluatedForHost(from, hostUse{host: t.host}), s.unevaluatedAtProxy(from, false)...)
-		d.name = t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, "", "", "%s has no route for %s:%d", t.cluster.ClusterName(), t.host, t.port.Port))
+		d.name = t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, "", "", "%s has no route for %s:%d", t.cluster.ShortClusterName(), t.host, t.port.Port))
 		if contains(t.known.ServerClusters(t.service), t.cluster) {
-			d.name.Outcome, d.routes = passes("only Kubernetes knows the Service %s", spec.ServiceName), callDirectly(spec.TLSMode())
+			d.name.Outcome, d.routes = passes("only Kubernetes resolves the Service %s", spec.ServiceName), callDirectly(spec.TLSMode())
 		}
 		return d
 	}
@@ -111,18 +112,20 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 	}
 	var way response.Way
 	c.addRawRoutes(&way, r, from, host, d.routes)
-	if d.unevaluated = way.NotEvaluated; len(d.routes) == 0 {
+	d.unevaluated = way.NotEvaluated
+	if len(d.routes) == 0 {
 		d.name = t.explainNoRoute(c, r, who.Client != "", plane)
 		return d
 	}
-	d.name = t.newHop(response.HopName, t.cluster, passes("%s knows the service as %s", &t.app, host))
+	d.name = t.newHop(response.HopName, t.cluster, passes("%s resolves the service as %s", &t.app, host))
 	if d.hiddenBy != "" {
 		d.name.Message = fmt.Sprintf("sidecarScope hides %s from the proxy of %s, which passes the call on unchanged", host, &t.app)
 	}
 	return d
 }
 
-// hidingGroup returns the group whose Sidecar keeps a host of some namespace from the proxies of another, or "".
+// hidingGroup returns the group whose Sidecar hides host, in hostNamespace, from the proxies in namespace. It
+// returns "" if the host is visible.
 func hidingGroup(st *state.State, cluster *intent.Object, namespace, hostNamespace, host string) intent.Path {
 	group := st.SidecarScopeGroup(namespace, cluster.Path)
 	if group == nil {
@@ -138,7 +141,7 @@ func hidingGroup(st *state.State, cluster *intent.Object, namespace, hostNamespa
 	return group.Path
 }
 
-// explainNoRoute returns the hop at which a call ends that has no route on the client's cluster.
+// explainNoRoute returns the final hop of a call that has no route on the client's cluster.
 func (t *trace) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient bool, plane intent.DataPlane) response.Hop {
 	service, app, scope := c.service.Path, r.Service.App, c.visibility.Scope()
 	atRoute := func(o response.Outcome) response.Hop { return t.newHop(response.HopRoute, t.cluster, o) }
@@ -146,7 +149,9 @@ func (t *trace) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient b
 	if len(servers) == 0 {
 		own, hasValue := scope.ValueOf(c.state.Get(t.cluster))
 		for _, cluster := range shutOutClusters(c.state, c.state.Placement(service.Group(), app)) {
-			if value, _ := scope.ValueOf(c.state.Get(cluster)); hasValue && value == own || scope == intent.ScopeDefault || scope == intent.ScopeFleet {
+			value, _ := scope.ValueOf(c.state.Get(cluster))
+			isFleetWide := scope == intent.ScopeDefault || scope == intent.ScopeFleet
+			if isFleetWide || hasValue && value == own {
 				return atRoute(shutOut(c.state.Get(cluster)))
 			}
 		}
@@ -163,7 +168,7 @@ func (t *trace) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient b
 	}
 	switch {
 	case len(c.servers) == 0:
-		return atRoute(refused(response.CauseServiceNotPlaced, service.Group(), t.editFix("Add "+app+" to the placements", service.Group()), "the app %s is placed on no cluster", app))
+		return atRoute(refused(response.CauseServiceNotPlaced, service.Group(), t.editFix("Add "+app+" to the group's placements", service.Group()), "app %s is not placed on any cluster", app))
 	case len(servers) == 0:
 		return atRoute(t.outOfScope(c))
 	case !isClient:
@@ -171,28 +176,28 @@ func (t *trace) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient b
 		o.Message += ", so it has no route to " + r.Host
 		return t.newHop(response.HopName, t.cluster, o)
 	case !slices.ContainsFunc(servers, hasGateway):
-		fix := t.editFix("Add one to its gateways", servers[0])
-		return t.newHop(response.HopGateway, t.cluster, refused(response.CauseNoGateway, servers[0], fix, "%s has no %s gateway with an address", servers[0].ClusterName(), role))
+		fix := t.editFix("Add a gateway with an address to the cluster's gateways", servers[0])
+		return t.newHop(response.HopGateway, t.cluster, refused(response.CauseNoGateway, servers[0], fix, "%s has no %s gateway with an address", servers[0].ShortClusterName(), role))
 	}
-	problems := append(r.ProblemsOf(service, t.canRead), "the service can't be reached from "+t.cluster.ClusterName())
-	return atRoute(refused(response.CauseNoEndpoints, service, "`meshwright status "+t.cluster.ClusterName()+"` lists all problems of the cluster.", "%s", problems[0]))
+	problems := append(r.ProblemsOf(service, t.canRead), "the service can't be reached from "+t.cluster.ShortClusterName())
+	return atRoute(refused(response.CauseNoEndpoints, service, "`meshwright status "+t.cluster.ShortClusterName()+"` lists all of the cluster's problems.", "%s", problems[0]))
 }
 
 func (t *trace) outOfScope(c *serviceCalls) response.Outcome {
-	return refused(response.CauseOutOfScope, c.service.Path, t.editFix("Place the service nearer, or widen its scope", c.service.Path),
-		"the service has the scope %s, which keeps %s from its instances", cmp.Or(string(c.visibility.Scope()), "of the default"), t.cluster.ClusterName())
+	return refused(response.CauseOutOfScope, c.service.Path, t.editFix("Place the service closer to the client, or widen its scope", c.service.Path),
+		"the service's scope (%s) doesn't let %s reach any of its instances", cmp.Or(string(c.visibility.Scope()), "default"), t.cluster.ShortClusterName())
 }
 
-// explainUndeclared says why a State does not have the app on its cluster as a client of a service.
+// explainUndeclared explains why, in st, the app on its cluster is not a client of service.
 func (t *trace) explainUndeclared(st *state.State, service *intent.Object) response.Outcome {
 	switch record := st.Get(t.cluster); {
 	case record.IsShutOut():
 		return shutOut(record)
 	case t.app.name != "" && (record == nil || !st.IsAppOnCluster(t.app.group, t.app.name, record)):
-		fix := t.editFix("Add it to the placements", t.app.group)
-		return refused(response.CauseClientNotPlaced, t.app.group, fix, "no group places %s on %s", &t.app, t.cluster.ClusterName())
+		fix := t.editFix("Add the app to the group's placements", t.app.group)
+		return refused(response.CauseClientNotPlaced, t.app.group, fix, "%s is not placed on %s", &t.app, t.cluster.ShortClusterName())
 	}
-	return refused(response.CauseNotAClient, service.Path, t.editFix("Add it to the clients", service.Path), "%s is not a client of %s", &t.app, t.name(service.Path))
+	return refused(response.CauseNotAClient, service.Path, t.editFix("Add the app to the service's clients", service.Path), "%s is not a client of %s", &t.app, t.name(service.Path))
 }
 
 // followRoute returns the deciding hop of each share of a route.
@@ -212,14 +217,14 @@ func (t *trace) followRoute(d *departure, route *plan.CallRoute, q request) (res
 	var aborted response.Outcome
 	if spec.Fault != nil && spec.Fault.Abort != nil && spec.Fault.Abort.Percent > 0 {
 		a := spec.Fault.Abort
-		aborted = unknown(response.CauseAborted, route.Rule, t.editFix("Remove the fault", route.Rule), "%s answers %v%% of the calls with the status %d", rule, a.Percent, a.Status)
+		aborted = unknown(response.CauseAborted, route.Rule, t.editFix("Remove the fault", route.Rule), "%s aborts %v%% of the calls with status %d", rule, a.Percent, a.Status)
 		if a.Percent >= 100 {
 			aborted.Verdict = response.VerdictRefused
 			return []response.Hop{end(aborted)}
 		}
 	}
 	if route.IsRedirect {
-		return []response.Hop{end(refused(response.CauseRedirected, route.Rule, "Follow the redirect.", "%s answers with a redirect", rule))}
+		return []response.Hop{end(refused(response.CauseRedirected, route.Rule, "Follow the redirect.", "%s responds with a redirect", rule))}
 	}
 	for i := range route.Shares {
 		share := &route.Shares[i]
@@ -227,28 +232,29 @@ func (t *trace) followRoute(d *departure, route *plan.CallRoute, q request) (res
 			continue
 		}
 		if !t.mayHavePods(share) {
-			results = append(results, end(refused(response.CauseNoEndpoints, route.Rule, t.editFix("Correct the split", route.Rule), "%s chooses no pods of the service", rule)))
+			results = append(results, end(refused(response.CauseNoEndpoints, route.Rule, t.editFix("Correct the split", route.Rule), "%s selects none of the service's pods", rule)))
 			continue
 		}
 		if len(share.Version) > 0 {
-			t.addNote("A route chooses pods by their labels. Calls fail if no pod has them, which is not checked.")
+			t.addNote("A route selects pods by label. Calls fail if no pod has these labels, which was not checked.")
 		}
 		routeTo := func(server intent.Path, isFailover bool) response.Hop {
 			o := passes("%s", describeShare(share, server, isFailover))
 			if route.Rule != "" {
-				o.DecidedBy, o.Message = route.Rule, o.Message+", by "+rule
+				o.DecidedBy, o.Message = route.Rule, o.Message+", according to "+rule
 			}
 			return newHop(cmp.Or(aborted, o))
 		}
 		results = append(results, t.followShare(d, share, q.rewritten(route.Spec), routeTo))
 	}
 	if len(results) == 0 {
-		return []response.Hop{end(refused(response.CauseNoEndpoints, route.Rule, "", "the route leads to no cluster"))}
+		return []response.Hop{end(refused(response.CauseNoEndpoints, route.Rule, "", "the route has no destination cluster"))}
 	}
 	return results
 }
 
-// mayHavePods reports whether a share leads to clusters, and its version agrees with the label of the service's pods.
+// mayHavePods reports whether share routes to at least one cluster, and its version labels are compatible with
+// the service's pod labels.
 func (t *trace) mayHavePods(share *plan.CallShare) bool {
 	return len(share.Clusters) > 0 && intent.AreCompatibleLabels(share.Version, plan.Labels(t.known.PodLabels(t.service)))
 }
@@ -268,10 +274,11 @@ func describeShare(share *plan.CallShare, server intent.Path, isFailover bool) s
 	if len(share.Version) > 0 {
 		text += "on "
 	}
-	return text + server.ClusterName()
+	return text + server.ShortClusterName()
 }
 
-// followShare judges the clusters of a share by their priority. Those of the first priority that is up decide.
+// followShare evaluates the clusters of share in priority order. The highest priority that has a working
+// cluster determines the result.
 func (t *trace) followShare(d *departure, share *plan.CallShare, requests []request, routeTo func(intent.Path, bool) response.Hop) response.Hop {
 	var up, down []response.Hop
 	for priority, clusters := range share.Clusters {
@@ -293,8 +300,9 @@ func (t *trace) followShare(d *departure, share *plan.CallShare, requests []requ
 				up = append(up, result)
 			}
 		}
-		if t.omitted += rest; isNeeded && rest > 0 {
-			up = append(up, t.newHop(response.HopRoute, t.cluster, unknown(response.CauseTooManyClusters, "", "", "the call may reach %d more clusters, which were not judged", rest)))
+		t.omitted += rest
+		if isNeeded && rest > 0 {
+			up = append(up, t.newHop(response.HopRoute, t.cluster, unknown(response.CauseTooManyClusters, "", "", "the call may reach %d more clusters, which were not evaluated", rest)))
 		}
 	}
 	if len(up) == 0 {
@@ -303,8 +311,9 @@ func (t *trace) followShare(d *departure, share *plan.CallShare, requests []requ
 	return combine(up)
 }
 
-// divideServers groups the clusters that need to be judged only once, and counts those that it leaves out. Of
-// clusters that are not needed for the verdict it takes a few.
+// divideServers groups the clusters that need to be evaluated only once, and returns the number of clusters
+// that it skips. If isNeeded is false, the clusters don't affect the verdict, and it returns only a few of
+// them.
 func (t *trace) divideServers(clusters []intent.Path, isNeeded bool) (kinds [][]intent.Path, rest int) {
 	if !isNeeded {
 		shown := min(len(clusters), max(0, maxShown-len(t.destinations)))
@@ -317,11 +326,11 @@ func (t *trace) divideServers(clusters []intent.Path, isNeeded bool) (kinds [][]
 	if t.assumed != nil {
 		return append(kinds, t.refine([][]intent.Path{others}, t.assumed)...), 0
 	}
-	divided, left := t.divideByConfirmed(others)
+	divided, left := t.divideByAcknowledged(others)
 	return append(kinds, divided...), len(left)
 }
 
-// arrive completes a destination with the hops on its cluster, and returns the one that decides.
+// arrive adds the hops on the destination cluster to the destination, and returns the deciding hop.
 func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destination, requests []request) response.Hop {
 	server := intent.ParseClusterName(to.Cluster)
 	s, leg := t.graphBuilderOn(server), Leg{To: server}
@@ -362,17 +371,17 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 	return t.addDestination(leg, to)
 }
 
-// passGateway compares the needs of a call from another cluster with the routes of a server's gateway.
+// passGateway checks that server's gateway has the routes that a call from another cluster needs.
 func (t *trace) passGateway(d *departure, s *graphBuilder, share *plan.CallShare, server intent.Path) response.Outcome {
-	name, record, service := server.ClusterName(), s.state.Get(server), t.serviceIn(s.state)
+	name, record, service := server.ShortClusterName(), s.state.Get(server), t.serviceIn(s.state)
 	needed, gateway := d.table.GatewayRoutesNeeded(server, share, t.port.Port)
 	switch {
 	case record == nil || t.latest.Get(server) == nil:
-		return unknown(response.CauseNotConfirmed, "", connectFix(t.cluster.ClusterName()), "%s is no longer registered", name)
+		return unknown(response.CauseNotAcknowledged, "", connectFix(t.cluster.ShortClusterName()), "%s is no longer registered", name)
 	case record.IsShutOut():
 		return shutOut(record)
 	case gateway == nil:
-		return refused(response.CauseNoGateway, server, t.editFix("Add one to its gateways", server), "%s knows no gateway of %s", t.cluster.ClusterName(), name)
+		return refused(response.CauseNoGateway, server, t.editFix("Add a gateway to the cluster's gateways", server), "%s has no gateway address for %s", t.cluster.ShortClusterName(), name)
 	case !d.table.Service.IsInMesh():
 		fix := "Check that the gateway forwards port " + strconv.Itoa(t.port.Port) + " to the service."
 		return unknown(response.CauseNotEvaluated, t.service.Path, fix, "without a mesh, the route from the ingress gateway of %s to the service is not generated", name)
@@ -385,16 +394,16 @@ func (t *trace) passGateway(d *departure, s *graphBuilder, share *plan.CallShare
 	}
 	address := gateway.Addresses[0]
 	if !slices.ContainsFunc(clusterSpec(t.latest, server).Gateways, func(g intent.Gateway) bool { return slices.Contains(g.Addresses, address) }) {
-		return unknown(response.CauseOutdated, server, connectFix(t.cluster.ClusterName()), "%s dials %s, which is no longer an address of %s", t.cluster.ClusterName(), address, name)
+		return unknown(response.CauseOutdated, server, connectFix(t.cluster.ShortClusterName()), "%s dials %s, which is no longer an address of %s", t.cluster.ShortClusterName(), address, name)
 	}
 	if expected := t.serviceIdentity(t.graphBuilderOn(t.cluster).state, server); expected.account != "" && expected != t.serviceIdentity(t.latest, server) {
-		return unknown(response.CauseOutdated, "", connectFix(t.cluster.ClusterName()), "%s accepts only %s as the service, and that has changed", t.cluster.ClusterName(), expected.describe())
+		return unknown(response.CauseOutdated, "", connectFix(t.cluster.ShortClusterName()), "%s accepts only %s as the service's identity, but the identity has changed", t.cluster.ShortClusterName(), expected.describe())
 	}
-	return unlessUnevaluated(passes("the gateway at %s leads to the service", address), unevaluated)
+	return unlessUnevaluated(passes("the gateway at %s routes to the service", address), unevaluated)
 }
 
-// serviceIdentity returns the identity that a State gives the service's pods on one of its clusters. It is zero if the
-// State lacks their group.
+// serviceIdentity returns the identity of the service's pods on server according to st. It is zero if st
+// doesn't contain the service's group.
 func (s *subject) serviceIdentity(st *state.State, server intent.Path) identity {
 	group := st.Get(s.service.Path.Group())
 	if group == nil {

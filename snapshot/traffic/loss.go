@@ -16,14 +16,15 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// maxLosses is the largest number of sentences that [Losses] returns, apart from the one that counts the rest.
+// maxLosses is the maximum number of sentences that [Losses] returns, not counting the final one that says
+// there are more.
 const maxLosses = 20
 
-// A LossReport describes the losses of a write.
+// A LossReport describes the destructive effects (losses) of a write.
 type LossReport struct {
 	Effects []string      // one sentence for each loss
-	Objects []intent.Path // consent to these objects covers all losses; nil if a loss is hidden from the reader
-	Retired []intent.Path // the services that are deleted together with their apps, and need no consent
+	Objects []intent.Path // confirming these objects covers all losses; nil if a loss is hidden from the user
+	Retired []intent.Path // services that are deleted together with their apps, which needs no confirmation
 }
 
 // Lines returns the effects, followed by the flag that confirms them.
@@ -38,13 +39,15 @@ func (r LossReport) Lines() []string {
 	return append(slices.Clip(r.Effects), "to confirm by name: --confirm="+strings.Join(names, ","))
 }
 
-// Losses reports each way in which the changes between two States take protection from pods,
-// displace an intent by a conflict, cut calls that need sidecars, or leave clusters without intents.
-// Pods are taken to keep running wherever policies have selected them, unless their service is retired.
-// A loss is omitted if its cluster, or every intent that it is about, is at or below a consented path.
-// Clusters that a rollout has reached, or will reach, are also judged with its change. The sentences name
-// only the intents and clusters that canSee allows; nil allows all.
-// It fails only if ctx ends.
+// Losses reports each way in which d removes protection from pods, displaces an intent through a conflict,
+// breaks calls that need sidecars, or leaves a cluster without intents.
+//
+// Pods are assumed to keep running wherever policies have selected them, unless their service is retired. A
+// loss is omitted if its cluster, or every intent that it concerns, is at or below a path in consented.
+// Clusters that a rollout has reached, or will reach, are also evaluated with the rollout's change applied. The
+// sentences name only the intents and clusters that canSee allows; a nil canSee allows all.
+//
+// Losses fails only if ctx is done.
 func Losses(ctx context.Context, d *diff.Diff, consented []intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (LossReport, error) {
 	old, next, changes := d.Old, d.New, d.Changes
 	if !slices.ContainsFunc(changes, mayCauseLoss) {
@@ -78,13 +81,14 @@ func Losses(ctx context.Context, d *diff.Diff, consented []intent.Path, canSee f
 	return report, nil
 }
 
-// mayCauseLoss is false for a new cluster, which has nothing to lose. Only through a shared DNS zone
-// can it cause a conflict on other clusters.
+// mayCauseLoss reports whether c can cause a loss. A new cluster has nothing to lose, and can cause a conflict
+// on other clusters only through a shared DNS zone.
 func mayCauseLoss(c state.Change) bool {
 	return c.Path.Kind() != intent.KindCluster || c.Old != nil || c.New.ClusterSpec().DNS != nil
 }
 
-// A loss is a sentence without its clusters. One about pods has them between its two parts.
+// A loss is a sentence without its list of clusters. If the loss is about pods, they are named between opening
+// and closing.
 type loss struct {
 	opening   string
 	namespace string // of the pods; "" if the loss is not about pods
@@ -93,8 +97,8 @@ type loss struct {
 	about     intent.Path // the client or raw policy, if the loss is about only one of the pods' intents
 }
 
-// hiddenLoss stands for all losses that the reader may not know.
-var hiddenLoss = loss{opening: "intents that you may not read lose their effect"}
+// hiddenLoss stands for all losses that the user is not allowed to see.
+var hiddenLoss = loss{opening: "intents that you are not allowed to read would stop taking effect"}
 
 // losses collects the clusters of each loss.
 type losses struct {
@@ -103,14 +107,14 @@ type losses struct {
 	changed   map[intent.Path]bool // the objects that the write changes
 
 	clusters map[loss][]intent.Path // in path order
-	objects  map[intent.Path]bool   // that still need consent
+	objects  map[intent.Path]bool   // the objects that still need confirmation
 }
 
-// record adds a loss on some clusters, which are in path order. Subjects are the intents that the loss is
+// record adds a loss on clusters, which must be sorted by path. subjects are the intents that the loss is
 // about, and origins are the intents that its sentence may reveal.
 func (l *losses) record(found loss, subjects, origins, clusters []intent.Path) {
 	if !l.canSee("", origins...) && slices.ContainsFunc(clusters, func(cluster intent.Path) bool { return !l.canSee(cluster, origins...) }) {
-		// Consent by name does not apply, because it would let the writer probe for hidden names.
+		// Confirmation by name does not apply, because it would let the writer probe for hidden names.
 		l.clusters[hiddenLoss] = state.UniteClusters(l.clusters[hiddenLoss], clusters)
 		return
 	}
@@ -135,7 +139,7 @@ func (l *losses) withoutConsented(paths []intent.Path) []intent.Path {
 	return slices.DeleteFunc(slices.Clone(paths), func(p intent.Path) bool { return slices.ContainsFunc(l.consented, p.IsWithin) })
 }
 
-// addRollout adds the losses that show only together with the change of a rollout.
+// addRollout adds the losses that occur only in combination with the change in rollout o.
 func (l *losses) addRollout(ctx context.Context, old, next *state.State, changes []state.Change, o *intent.Object) {
 	was := o.RolloutSpec()
 	counts := func(cluster intent.Path) bool { return was.Progress.HasReached(cluster.ClusterName()) }
@@ -149,7 +153,7 @@ func (l *losses) addRollout(ctx context.Context, old, next *state.State, changes
 	l.add(ctx, diff.New(old, next, old.ChangesTo(next, paths)), counts)
 }
 
-// add adds the losses between two States on those clusters that count.
+// add adds the losses that d causes on the clusters for which counts returns true.
 func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster intent.Path) bool) {
 	var touched []intent.Path
 	hasIntents, changesPlane := false, false
@@ -172,7 +176,7 @@ func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster inte
 	}
 	slices.Sort(touched)
 	units, c := d.Units(), newPolicyDiff(d)
-	if !hasIntents { // the record of one cluster takes no protection from the pods of another
+	if !hasIntents { // changing one cluster record can't remove protection from another cluster's pods
 		c.only = touched
 		for _, cluster := range touched {
 			units = append(units, plan.ClusterUnits(d.Old, cluster)...)
@@ -188,7 +192,7 @@ func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster inte
 		}
 		if changesPlane {
 			for caller, clusters := range c.callsCutByAmbient(unit) {
-				l.record(loss{opening: "the calls of " + document.Name(caller) + " would fail, because they need sidecars"}, []intent.Path{caller}, []intent.Path{caller}, keep(clusters))
+				l.record(loss{opening: "calls from " + document.Name(caller) + " would fail, because they need sidecars"}, []intent.Path{caller}, []intent.Path{caller}, keep(clusters))
 			}
 		}
 	}
@@ -206,16 +210,16 @@ func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster inte
 		}
 	}
 	for unit, clusters := range c.emptiedClusters(units, l.canSee) {
-		emptied := loss{opening: "no intent would be left"}
+		emptied := loss{opening: "no intents would remain"}
 		if !l.canSee(clusters[0], intent.ProjectPath(intent.AllProjects)) {
-			emptied.opening = "no intent that you may read would be left"
+			emptied.opening = "no intents that you can read would remain"
 		}
 		l.record(emptied, []intent.Path{unit}, []intent.Path{unit}, keep(clusters))
 	}
 }
 
-// undeliveredParts returns the clusters that keep a unit, but can no longer use a part of it: because
-// of a new conflict, or because the record of a touched cluster no longer supports ambient mode.
+// undeliveredParts returns the clusters that keep unit but can no longer use part of it, either because of a
+// new conflict or because the record of a cluster in touched no longer supports ambient mode.
 func (c *policyDiff) undeliveredParts(unit intent.Path, touched []intent.Path, canSee func(intent.Path, ...intent.Path) bool) map[loss][]intent.Path {
 	was, is := c.old.Get(unit), c.next.Get(unit)
 	if was == nil || is == nil {
@@ -233,14 +237,14 @@ func (c *policyDiff) undeliveredParts(unit intent.Path, touched []intent.Path, c
 		losing := slices.DeleteFunc(slices.Clone(conflict.Clusters), func(cluster intent.Path) bool {
 			return !contains(had, cluster) || c.old.IsLeftOut(was, conflict.Part, cluster)
 		})
-		other := "the cluster's record"
+		other := "the cluster record"
 		if conflict.Other != "" {
-			other = "an intent that you may not read"
+			other = "an intent that you are not allowed to read"
 			if canSee("", conflict.Other) {
 				other = document.Name(conflict.Other)
 			}
 		}
-		found := loss{opening: fmt.Sprintf("%s of %s would conflict with %s, so %s would be left out", conflict.Field(), document.Name(unit), other, conflict.Part)}
+		found := loss{opening: fmt.Sprintf("%s of %s would conflict with %s, so %s would be omitted", conflict.Field(), document.Name(unit), other, conflict.Part)}
 		out[found] = state.UniteClusters(out[found], losing)
 	}
 
@@ -258,8 +262,8 @@ func (c *policyDiff) undeliveredParts(unit intent.Path, touched []intent.Path, c
 	return out
 }
 
-// callsCutByAmbient returns the clusters on which ambient mode starts to prevent the calls of an external service,
-// or of each client of a service.
+// callsCutByAmbient returns the clusters on which ambient mode newly prevents calls. The result is keyed by
+// unit if it is an external service, and by client if it is a service.
 func (c *policyDiff) callsCutByAmbient(unit intent.Path) map[intent.Path][]intent.Path {
 	out := map[intent.Path][]intent.Path{}
 	add := func(caller intent.Path) {
@@ -278,10 +282,11 @@ func (c *policyDiff) callsCutByAmbient(unit intent.Path) map[intent.Path][]inten
 	return out
 }
 
-// emptiedClusters returns the clusters that lose all their units, by each affected unit that they
-// had, except for retired services.
-// Groups don't count, because a namespace alone configures nothing. Nor do draining routes, which end unasked.
-// Nor do the units that the writer can't see, because the answer would reveal them.
+// emptiedClusters returns the clusters that lose all of their units, keyed by each affected unit that they had,
+// except for retired services.
+//
+// Three kinds of units are ignored: groups, because a namespace alone configures nothing; draining routes,
+// because they expire automatically; and units that the writer can't see, because the result would reveal them.
 func (c *policyDiff) emptiedClusters(units []intent.Path, canSee func(intent.Path, ...intent.Path) bool) map[intent.Path][]intent.Path {
 	out, isEmptied := map[intent.Path][]intent.Path{}, map[intent.Path]bool{}
 	var remaining *intent.Object // a unit of the previous cluster, which most others have as well
@@ -316,7 +321,7 @@ func (c *policyDiff) emptiedClusters(units []intent.Path, canSee func(intent.Pat
 	return out
 }
 
-// withoutClusters returns the clusters that are not among others. Both lists are in path order.
+// withoutClusters returns the elements of clusters that are not in others. Both lists must be sorted by path.
 func withoutClusters(clusters, others []intent.Path) (out []intent.Path) {
 	if slices.Equal(clusters, others) {
 		return nil
@@ -332,7 +337,7 @@ func withoutClusters(clusters, others []intent.Path) (out []intent.Path) {
 	return out
 }
 
-// sentences returns the losses in words. Pods that lose the same on the same clusters share a sentence.
+// sentences formats the losses. Pods with the same loss on the same clusters share a sentence.
 func (l *losses) sentences(old *state.State) (out []string) {
 	order := slices.SortedFunc(maps.Keys(l.clusters), func(a, b loss) int {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.opening, b.opening), cmp.Compare(a.closing, b.closing), cmp.Compare(a.selector, b.selector))
@@ -350,7 +355,7 @@ func (l *losses) sentences(old *state.State) (out []string) {
 		switch {
 		case len(clusters) == 0:
 		case len(out) == maxLosses:
-			return append(out, "there are more such effects, which the plan of a dry run shows")
+			return append(out, "more effects are not listed: run a dry run to see the full plan")
 		case first == hiddenLoss:
 			out = append(out, first.opening)
 		case first.namespace == "":
@@ -362,7 +367,7 @@ func (l *losses) sentences(old *state.State) (out []string) {
 	return out
 }
 
-// describePods names the pods that some selectors, which are in order, choose in a namespace.
+// describePods describes the pods in namespace that the sorted selectors match.
 func describePods(namespace string, selectors []string) string {
 	const most = 4
 	if selectors[0] == "" {

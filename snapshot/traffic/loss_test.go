@@ -21,7 +21,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// rawPolicySpec returns an Istio resource with a policy for the clusters that have a tier.
+// rawPolicySpec returns an IstioResource that contains a policy, for the clusters with the given tier label.
 func rawPolicySpec(kind, namespace, spec, tier string) *intent.IstioResourceSpec {
 	out := &intent.IstioResourceSpec{Resource: intent.KubernetesObject{
 		APIVersion: "security.istio.io/v1", Kind: kind, Metadata: intent.KubernetesMetadata{Name: "own", Namespace: namespace}, Spec: json.RawMessage(spec),
@@ -46,7 +46,8 @@ func edited[S any](spec *S, edit func(*S)) *S {
 	return spec
 }
 
-// TestLosses makes one change to a service on two shops, which a client on a third cluster calls.
+// TestLosses makes one change per test case to a service that runs in two shops and is called by a client in a
+// third cluster.
 func TestLosses(t *testing.T) {
 	type ops = []intent.Op
 	in := fleettest.ServicePath(0, 0)
@@ -86,9 +87,9 @@ func TestLosses(t *testing.T) {
 	withoutMesh := service(func(s *intent.ServiceSpec) { s.ServiceMesh = "none" })
 	exposed := service(func(s *intent.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" })
 	const (
-		shops, pods = "on edge/c0, edge/c1: ", " the pods with app=server0 in shop"
-		open        = "anybody could call" + pods + ", which lose authorization and mutual TLS"
-		emptied     = "on edge/c0, edge/c1, edge/c2: no intent would be left"
+		shops, pods = "on c0, c1: ", " the pods with app=server0 in shop"
+		open        = "anyone could call" + pods + ", which would lose authorization and mutual TLS"
+		emptied     = "on c0, c1, c2: no intents would remain"
 		strict      = `{"mtls":{"mode":"STRICT"}}`
 		denyAdmin   = `{"selector":{"matchLabels":{"app":"db"}},"action":"DENY","rules":[{"to":[{"operation":{"paths":["/admin"]}}]}]}`
 	)
@@ -96,11 +97,11 @@ func TestLosses(t *testing.T) {
 		before, write ops
 		want          []string
 	}{
-		"a mistyped label":    {nil, label(1, "shpo"), []string{"on edge/c1: no intent would be left", "on edge/c1: " + open}},
-		"a mistyped selector": {nil, group(tierGroup("shop", "shpo", "dc")), []string{shops + "no intent would be left", shops + open}},
-		"a client leaves":     {nil, group(tierGroup("shop", "shop", "shop")), []string{"on edge/c2: no intent would be left"}},
+		"a mistyped label":    {nil, label(1, "shpo"), []string{"on c1: no intents would remain", "on c1: " + open}},
+		"a mistyped selector": {nil, group(tierGroup("shop", "shpo", "dc")), []string{shops + "no intents would remain", shops + open}},
+		"a client leaves":     {nil, group(tierGroup("shop", "shop", "shop")), []string{"on c2: no intents would remain"}},
 		"another namespace":   {nil, group(tierGroup("shpo", "shop", "dc")), []string{shops + open}},
-		"a cluster goes":      {nil, remove(fleettest.ClusterPath(0)), []string{"on edge/c0: no intent would be left", "on edge/c0: " + open}},
+		"a cluster goes":      {nil, remove(fleettest.ClusterPath(0)), []string{"on c0: no intents would remain", "on c0: " + open}},
 		"a new shop":          {nil, label(3, "shop"), nil},
 		"a cluster joins":     {label(3, "spare"), label(3, "shop"), nil},
 		"another appLabel":    {nil, service(func(s *intent.ServiceSpec) { s.AppLabel = "app=sever0" }), []string{shops + open}},
@@ -113,33 +114,33 @@ func TestLosses(t *testing.T) {
 		"another name":        {nil, slices.Concat(remove(in), put(in+"-2", fleettest.ServiceSpec(0)), put(in+"-2/clients/c", fleettest.ClientSpec())), nil},
 		"authorization open": {
 			nil, service(func(s *intent.ServiceSpec) { s.Authorization = intent.AuthorizeOpen }),
-			[]string{shops + "every workload of the mesh could call" + pods + ", which lose authorization"},
+			[]string{shops + "every workload in the mesh could call" + pods + ", which would lose authorization"},
 		},
 		"no mutual TLS": {
 			nil, service(func(s *intent.ServiceSpec) { s.Management = &intent.Management{TLSType: intent.TLSNone} }),
-			[]string{shops + "callers without mutual TLS could connect to" + pods + ", which lose mutual TLS"},
+			[]string{shops + "callers without mutual TLS could connect to" + pods + ", which would lose mutual TLS"},
 		},
 		"one of two services goes": {second, remove(fleettest.ServicePath(0, 1)), nil},
 		"one of two services opens": {
 			slices.Concat(second, put(fleettest.ServicePath(0, 1)+"/clients/c", fleettest.ClientSpec())), service(func(s *intent.ServiceSpec) { s.Authorization = intent.AuthorizeOpen }),
-			[]string{shops + "every workload of the mesh could call" + pods + ", which lose authorization at port 8080"},
+			[]string{shops + "every workload in the mesh could call" + pods + ", which would lose authorization on port 8080"},
 		},
 		"a NetworkPolicy goes": {
 			withoutMesh, service(func(s *intent.ServiceSpec) { s.ServiceMesh, s.AppLabel = "none", "app=other" }),
-			[]string{shops + "anybody could call" + pods + ", which lose their NetworkPolicy"},
+			[]string{shops + "anyone could call" + pods + ", which would lose their NetworkPolicy"},
 		},
 		"sidecars replace a NetworkPolicy": {withoutMesh, put(in, fleettest.ServiceSpec(0)), nil},
 		"tokens go": {
 			service(func(s *intent.ServiceSpec) {
 				s.JWT = []intent.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
 			}), put(in, fleettest.ServiceSpec(0)),
-			[]string{shops + "the jwt of service in0 would no longer check the tokens of calls to" + pods},
+			[]string{shops + "the jwt setting of service in0 would no longer validate the tokens of calls to" + pods},
 		},
 
 		"an unrelated app":                 {nil, group(place("server", "new")), nil},
 		"a retired service":                {nil, slices.Concat(remove(in), group(place())), nil},
 		"a deleted service":                {nil, remove(in), []string{emptied, shops + open}},
-		"a mistyped app":                   {nil, group(place("sever")), []string{shops + "no intent would be left", shops + open}},
+		"a mistyped app":                   {nil, group(place("sever")), []string{shops + "no intents would remain", shops + open}},
 		"a deleted group":                  {nil, remove(fleettest.GroupPath(0)), []string{emptied, shops + open}},
 		"an emptied group":                 {nil, slices.Concat(remove(in), group(&intent.GroupSpec{Namespace: "shop"})), []string{emptied, shops + open}},
 		"a rename with a mistyped app":     {nil, slices.Concat(remove(in), put(in+"-2", fleettest.ServiceSpec(0)), group(place("sever"))), []string{emptied, shops + open}},
@@ -149,32 +150,32 @@ func TestLosses(t *testing.T) {
 		"a wider grant":  {nil, put(point+"2", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"*"}, Access: []string{"*"}}), nil},
 		"an emptied list": {
 			nil, put(point, edited(fleettest.AccessPointSpec("GET"), func(s *intent.AccessPointSpec) { s.URL = []string{} })),
-			[]string{shops + "client c could call" + pods + " without a limit on paths"},
+			[]string{shops + "client c could call" + pods + " with no restriction on paths"},
 		},
 		"the last access point is pruned": {
 			nil, slices.Concat(remove(point), put(client, fleettest.ClientSpec())),
-			[]string{shops + "client c could make every call to" + pods + " (access: listed keeps it to its access points)"},
+			[]string{shops + "client c could make any call to" + pods + " (set access: listed to restrict it to its allow rules)"},
 		},
 		"the last access point is deleted": {nil, remove(point), nil},
 		"a DENY grows":                     {deny("/admin"), deny("/admin*", "/debug"), nil},
-		"a DENY shrinks":                   {deny("/admin", "/debug"), deny("/admin"), []string{shops + "the DENY access points of client c would no longer refuse some calls to" + pods}},
+		"a DENY shrinks":                   {deny("/admin", "/debug"), deny("/admin"), []string{shops + "the deny rules of client c would no longer refuse some calls to" + pods}},
 		"a client goes with its DENY":      {slices.Concat(deny("/admin"), put(client+"2", fleettest.ClientSpec())), remove(client), nil},
-		"a lost account":                   {nil, caller(func(s *intent.ClientSpec) { s.ServiceAccount = "" }), []string{shops + "every workload in namespace shop could pass for client c and call" + pods}},
+		"a lost account":                   {nil, caller(func(s *intent.ClientSpec) { s.ServiceAccount = "" }), []string{shops + "every workload in namespace shop could impersonate client c and call" + pods}},
 		"a named namespace":                {nil, caller(func(s *intent.ClientSpec) { s.Namespaces = []string{"jobs"} }), nil},
 		"emptied namespaces": {
 			caller(func(s *intent.ClientSpec) { s.Namespaces = []string{"jobs"} }), put(client, fleettest.ClientSpec()),
-			[]string{shops + "workloads in namespace shop could pass for client c and call" + pods},
+			[]string{shops + "workloads in namespace shop could impersonate client c and call" + pods},
 		},
 		"an exposed service loses its tokens": {service(func(s *intent.ServiceSpec) {
 			s.ExternalSupport, s.ExternalName, s.JWT = true, "shop.example.com", []intent.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
 		}), exposed, []string{
 			shops + "callers outside the mesh could call" + pods + " without a token",
-			shops + "the jwt of service in0 would no longer check the tokens of calls to" + pods,
+			shops + "the jwt setting of service in0 would no longer validate the tokens of calls to" + pods,
 		}},
 		"an exposure": {nil, exposed, nil},
 		"the last cidrs are pruned": {
 			slices.Concat(exposed, caller(func(s *intent.ClientSpec) { s.CIDRs = []string{"198.51.100.0/24"} })), slices.Concat(exposed, put(client, fleettest.ClientSpec())),
-			[]string{shops + "every address outside the mesh could call" + pods + " (external.clientsOnly keeps it to the cidrs of clients)"},
+			[]string{shops + "every address outside the mesh could call" + pods + " (set external.clientsOnly to restrict access to the clients' cidrs)"},
 		},
 
 		"a raw DENY leaves": {
@@ -184,26 +185,26 @@ func TestLosses(t *testing.T) {
 		"a raw DENY passes to another intent": {policy("AuthorizationPolicy", "shop", denyAdmin, "shop"), slices.Concat(remove(raw), put(raw+"2", rawPolicySpec("AuthorizationPolicy", "shop", denyAdmin, "shop"))), nil},
 		"a raw policy admits everybody": {
 			nil, policy("AuthorizationPolicy", "shop", `{"rules":[{}]}`, "shop"),
-			[]string{shops + "every workload of the mesh could call" + pods + ", which lose authorization"},
+			[]string{shops + "every workload in the mesh could call" + pods + ", which would lose authorization"},
 		},
 		"a raw policy overrules one of the mesh": {
 			put(raw+"2", rawPolicySpec("AuthorizationPolicy", "istio-system", `{"selector":{"matchLabels":{"app":"db"}}}`, "shop")), policy("AuthorizationPolicy", "bank", `{"rules":[{}]}`, "shop"),
-			[]string{shops + "anybody could call the pods with app=db in bank, which lose authorization"},
+			[]string{shops + "anyone could call the pods with app=db in bank, which would lose authorization"},
 		},
 		"the mesh loses mutual TLS": {
 			policy("PeerAuthentication", "istio-system", strict, "dc"), remove(raw),
-			[]string{"on edge/c2: anybody could call the pods in all namespaces, which lose mutual TLS"},
+			[]string{"on c2: anyone could call the pods in all namespaces, which would lose mutual TLS"},
 		},
 		"an inbound overrules a raw policy": {
 			policy("PeerAuthentication", "shop", strict, "shop"),
 			put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *intent.ServiceSpec) {
 				s.Management, s.Authorization = &intent.Management{TLSType: intent.TLSNone}, intent.AuthorizeOpen
 			})),
-			[]string{shops + "anybody could call the pods with app=server1 in shop, which lose mutual TLS"},
+			[]string{shops + "anyone could call the pods with app=server1 in shop, which would lose mutual TLS"},
 		},
 		"a raw NetworkPolicy goes": {policy("NetworkPolicy", "bank", `{"podSelector":{},"policyTypes":["Ingress","Egress"]}`, "shop"), remove(raw), []string{
-			shops + "NetworkPolicy bank/own would no longer limit the connections from the pods in bank",
-			shops + "anybody could call the pods in bank, which lose their NetworkPolicy",
+			shops + "NetworkPolicy bank/own would no longer restrict connections from the pods in bank",
+			shops + "anyone could call the pods in bank, which would lose their NetworkPolicy",
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -232,7 +233,7 @@ func TestConsentCoversOnlyNamedObjects(t *testing.T) {
 	first, second := fleettest.ServicePath(0, 0), fleettest.ServicePath(0, 1)
 	old, next, changes := store.MustChange(t, fleettest.RemoveOp(first), fleettest.RemoveOp(second))
 	opens := func(pods string, objects ...intent.Path) LossReport {
-		return LossReport{Effects: []string{"on edge/c0: anybody could call the pods with " + pods + " in shop, which lose authorization and mutual TLS"}, Objects: objects}
+		return LossReport{Effects: []string{"on c0: anyone could call the pods with " + pods + " in shop, which would lose authorization and mutual TLS"}, Objects: objects}
 	}
 	both := opens("app=server0 or app=server1", first, second)
 	for consented, want := range map[intent.Path]LossReport{
@@ -249,7 +250,7 @@ func TestConsentCoversOnlyNamedObjects(t *testing.T) {
 	}
 }
 
-// chainGroup returns the operation that changes the group of a chain.
+// chainGroup returns the operation that applies edit to the chain's group.
 func chainGroup(t testing.TB, st *state.State, edit func(*intent.GroupSpec)) intent.Op {
 	return fleettest.PutOp(t, fleettest.ChainGroup, edited(fleettest.CopySpec(fleettest.ChainGroup, st.Get(fleettest.ChainGroup).GroupSpec()), edit))
 }
@@ -262,8 +263,8 @@ func TestLossesOfAChainAreShort(t *testing.T) {
 		}
 	}))
 	want := []string{
-		"on 300 clusters with tier=shop: no intent would be left",
-		"on 300 clusters with tier=shop: anybody could call the pods with app=local-0, app=local-1, app=local-10 or 17 other labels in shop, which lose authorization and mutual TLS",
+		"on 300 clusters with tier=shop: no intents would remain",
+		"on 300 clusters with tier=shop: anyone could call the pods with app=local-0, app=local-1, app=local-10 or 17 other labels in shop, which would lose authorization and mutual TLS",
 	}
 	if diff := cmp.Diff(want, must(Losses(t.Context(), diff.New(old, next, changes), nil, nil)).Effects); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
@@ -294,9 +295,9 @@ func BenchmarkLosses(b *testing.B) {
 	}
 }
 
-// TestUnconfirmedWritesOpenNothing commits each random write that has no losses, as the REST API does, and
-// checks all objects of all clusters. Some writes are judged at an earlier revision, like those on a
-// node that is behind.
+// TestUnconfirmedWritesOpenNothing commits each random write that causes no losses, as the REST API does
+// without confirmation, and then checks all objects in all clusters. Some writes are evaluated at an earlier
+// revision, as they would be on a lagging node.
 func TestUnconfirmedWritesOpenNothing(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		store := fleettest.NewMemoryStore()
@@ -370,8 +371,8 @@ func randomWrite(t *testing.T, rt *rapid.T) intent.Op {
 	return fleettest.RemoveOp(rapid.SampledFrom([]intent.Path{in, in + "/clients/c", in + "/clients/c/access-points/ap", raw, fleettest.ClusterPath(i)}).Draw(rt, "deleted"))
 }
 
-// defensesOf lists the defenses of some pods on every cluster, and the clusters that have objects. It
-// generates everything, and knows only the policies that randomWrite leads to.
+// defensesOf lists the protections of a sample of pods in every cluster, and the clusters that have objects. It
+// generates all objects, and understands only the policies that randomWrite can produce.
 func defensesOf(st *state.State) (out []string) {
 	for cluster := range st.List(intent.KindCluster, "") {
 		var objects []object
@@ -430,8 +431,8 @@ func defensesOfPods(objects []object, root, namespace, app string) (out []string
 
 func TestDataPlaneChangeThatCutsCalls(t *testing.T) {
 	const (
-		remote   = "on edge/c1: the calls of client p/ca/v1/g0/tg/in0/c would fail, because they need sidecars"
-		external = "on edge/c1: the calls of externalservice p/ca/v1/g0/tg/bank would fail, because they need sidecars"
+		remote   = "on c1: calls from client p/ca/v1/g0/tg/in0/c would fail, because they need sidecars"
+		external = "on c1: calls from externalservice p/ca/v1/g0/tg/bank would fail, because they need sidecars"
 	)
 	for name, test := range map[string]struct {
 		cluster int

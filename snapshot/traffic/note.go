@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// notes returns the effects of the changes that belong to no declared call, each as a sentence: ports of
-// the pods that open or close, and services whose identity callers can't check.
+// notes returns a sentence for each effect that is not tied to a declared call: pod ports that open or close,
+// and services whose identity callers can't verify.
 func (c *comparison) notes() (out []string) {
 	before, after, old, next := c.before, c.after, c.before.state, c.after.state
 	clusters := map[note][]string{}
@@ -35,7 +35,7 @@ func (c *comparison) notes() (out []string) {
 			}
 		}
 		if (len(servers) > 0 || after.canSee("", path)) && isUnverified(next, service) && !isUnverified(old, old.Get(path)) {
-			out = append(out, fmt.Sprintf("callers on other clusters accept any workload of the mesh as %s: set apps.%s.serviceAccount in its group",
+			out = append(out, fmt.Sprintf("callers on other clusters accept any workload in the mesh as %s: set apps.%s.serviceAccount in the service's group",
 				next.Host(service), service.ServiceSpec().App))
 		}
 	}
@@ -55,7 +55,7 @@ func (c *comparison) notes() (out []string) {
 	return slices.Compact(out)
 }
 
-// A note is a sentence without its clusters. It may be about the pods with a label in a namespace.
+// A note is a sentence without its list of clusters. It may be about the pods with a label in a namespace.
 type note struct{ subject, appLabel, namespace, predicate string }
 
 // sentences returns the note for the pods with each label, or once for the pods of many apps.
@@ -65,7 +65,7 @@ func (n note) sentences(labels []string) (out []string) {
 		return []string{n.subject + " " + n.predicate}
 	}
 	if len(labels) > most+1 {
-		labels = []string{fmt.Sprintf("%s and of %d more apps", strings.Join(labels[:most], ", "), len(labels)-most)}
+		labels = []string{fmt.Sprintf("%s and %d more apps", strings.Join(labels[:most], ", "), len(labels)-most)}
 	}
 	for _, label := range labels {
 		out = append(out, n.subject+" of the pods with "+label+" in "+n.namespace+" "+n.predicate)
@@ -73,7 +73,8 @@ func (n note) sentences(labels []string) (out []string) {
 	return out
 }
 
-// isUnverified reports whether other clusters call a service, which may be nil, without knowing its identity.
+// isUnverified reports whether other clusters call service without being able to verify its identity. service
+// may be nil.
 func isUnverified(st *state.State, service *intent.Object) bool {
 	if service == nil || st.Get(service.Path.Group()).GroupSpec().ServiceAccounts[service.ServiceSpec().App] != "" {
 		return false
@@ -92,16 +93,17 @@ func isUnverified(st *state.State, service *intent.Object) bool {
 	return false
 }
 
-// portNotes says how the ports of a service intent's pods that no service has close or open on a cluster.
+// portNotes reports the ports of service's pods that open or close on cluster, among the ports that no service
+// lists.
 func portNotes(before, after *graphBuilder, service *intent.Object, cluster intent.Path) (out []note) {
 	labels, namespace := after.state.PodLabels(service), after.state.Namespace(service.Path)
-	if namespace == plan.RootNamespace(clusterSpec(after.state, cluster)) { // it gets no policies
+	if namespace == plan.RootNamespace(clusterSpec(after.state, cluster)) { // no policies are generated in the root namespace
 		return nil
 	}
 	was, wasOpen := before.otherPorts(namespace, labels, cluster)
 	is, open := after.otherPorts(namespace, labels, cluster)
 	if is != "" && is != was {
-		out = append(out, note{"the other ports", labels, namespace, "are closed to " + is + ": openPorts leaves a port open"})
+		out = append(out, note{"the other ports", labels, namespace, "are closed to " + is + ": to keep a port open, list it in openPorts"})
 	}
 	for _, port := range open {
 		if is != "" && !slices.Contains(wasOpen, port) {
@@ -116,8 +118,8 @@ func portNotes(before, after *graphBuilder, service *intent.Object, cluster inte
 	return out
 }
 
-// otherPorts returns the callers to whom the intents close the unlisted ports of some pods, or "", and
-// the ports that stay open.
+// otherPorts returns a description of the callers that can't reach the selected pods' unlisted ports, or "" if
+// those ports are unrestricted. It also returns the ports that stay open.
 func (s *graphBuilder) otherPorts(namespace, appLabel string, cluster intent.Path) (closedTo string, open []int) {
 	record := s.state.Get(cluster)
 	var listed []int
@@ -136,7 +138,7 @@ func (s *graphBuilder) otherPorts(namespace, appLabel string, cluster intent.Pat
 		}
 	}
 	if isRestricted {
-		closedTo = "every caller that no intent admits there"
+		closedTo = "all callers that are not explicitly allowed"
 	}
 	return closedTo, slices.DeleteFunc(open, func(port int) bool { return slices.Contains(listed, port) })
 }

@@ -8,7 +8,8 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// TestNotes makes one write after the other for a service on one cluster, with a client on another.
+// TestNotes checks the notes for a series of writes to a service that runs in one cluster and has a client in
+// another.
 func TestNotes(t *testing.T) {
 	m, path := fleettest.Clusters(t, 2), fleettest.ServicePath(0, 0)
 	m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 1))...)
@@ -23,13 +24,13 @@ func TestNotes(t *testing.T) {
 		op   intent.Op
 		want []string
 	}{
-		{service(intent.AuthorizeOpen), []string{"on edge/c0 are closed to callers without a sidecar"}},
-		{service(intent.AuthorizeOpen, 9090), []string{"on edge/c0 is open to every caller"}},
-		{fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec()), []string{"accept any workload of the mesh as"}},
-		{service(intent.AuthorizeClients, 9090), []string{"closed to every caller that no intent admits", "can call all ports of its pods"}},
+		{service(intent.AuthorizeOpen), []string{"on c0 are closed to callers without a sidecar"}},
+		{service(intent.AuthorizeOpen, 9090), []string{"on c0 is open to every caller"}},
+		{fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec()), []string{"accept any workload in the mesh as"}},
+		{service(intent.AuthorizeClients, 9090), []string{"closed to all callers that are not explicitly allowed", "can call all ports of its pods"}},
 		{fleettest.PutOp(t, path.Group(), named), []string{"can now call each other"}},
 		{service(intent.AuthorizeClients), []string{"is no longer open to every caller"}},
-		{fleettest.PutOp(t, path.Group(), fleettest.GroupSpec("shop", 0, 1)), []string{"accept any workload of the mesh as", "can no longer call each other"}},
+		{fleettest.PutOp(t, path.Group(), fleettest.GroupSpec("shop", 0, 1)), []string{"accept any workload in the mesh as", "can no longer call each other"}},
 	} {
 		old, next, changes := m.MustChange(t, step.op)
 		got := effectsOf(t, old, next, changes).Notes

@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// NewOutage returns the effect of losing a cluster. The objects of the other clusters stay as they
-// are: their proxies notice that the instances fail, and use others.
+// NewOutage returns the effect of losing cluster. The other clusters' configuration doesn't change: their
+// proxies detect the failed instances and use other instances.
 func NewOutage(ctx context.Context, st *state.State, cluster intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (*response.Outage, error) {
 	return newOutage(ctx, newFleet(canSee, st), cluster)
 }
@@ -54,16 +54,17 @@ func newServiceLoss(st *state.State, service *intent.Object, cluster intent.Path
 	}
 	slices.Sort(loss.Clusters)
 	loss.Clusters = groups.shorten(loss.Clusters)
-	if loss.Text = loss.Host + " runs nowhere else, and is lost"; len(loss.Clusters) > 0 {
+	loss.Text = loss.Host + " runs nowhere else, and becomes unavailable"
+	if len(loss.Clusters) > 0 {
 		loss.Text = loss.Host + " still runs on " + listClusters(loss.Clusters)
 	}
 	return loss
 }
 
-// lossesOf returns the effect of a lost cluster on a call, for callers on other clusters.
+// lossesOf returns how the loss of the cluster named lost affects a call, for callers on other clusters.
 func (s *graphBuilder) lossesOf(key callKey, lost string, groups *clusterGroups) []response.CallLoss {
 	var out []response.CallLoss
-	var answering []string // the To of each loss in words
+	var answering []string // each loss's To field, as text
 	ways := s.calls[key].ways
 	for _, caller := range sortedKeys(ways) {
 		way := ways[caller]
@@ -87,7 +88,8 @@ func (s *graphBuilder) lossesOf(key callKey, lost string, groups *clusterGroups)
 	return out
 }
 
-// lossWithout returns the effect on calls when all instances on a cluster fail, and who answers them then.
+// lossWithout returns the effect on w's calls when all instances on the cluster named lost fail, and the
+// clusters that serve the calls instead.
 func lossWithout(w *response.Way, lost string) (effect response.Loss, to []string) {
 	to = []string{}
 	failing, answered, switching := false, false, false
@@ -98,7 +100,8 @@ func lossWithout(w *response.Way, lost string) (effect response.Loss, to []strin
 				left[i] = slices.DeleteFunc(slices.Clone(left[i]), func(c string) bool { return c == lost })
 			}
 			first := slices.IndexFunc(left, func(together []string) bool { return len(together) > 0 })
-			if failing = failing || first < 0 || r.ByName && slices.Contains(s.Clusters[0], lost); first < 0 {
+			failing = failing || first < 0 || r.ByName && slices.Contains(s.Clusters[0], lost)
+			if first < 0 {
 				continue
 			}
 			answered, switching = true, switching || first > 0
@@ -119,14 +122,14 @@ func lossWithout(w *response.Way, lost string) (effect response.Loss, to []strin
 }
 
 func describeLoss(l *response.CallLoss, caller, answering string) string {
-	calls := "calls of " + caller + " on " + listClusters(l.Clusters) + " to " + l.Host + ":" + strconv.Itoa(l.Port)
+	calls := "calls from " + caller + " on " + listClusters(l.Clusters) + " to " + l.Host + ":" + strconv.Itoa(l.Port)
 	switch l.Effect {
 	case response.AllFail:
 		return calls + " fail"
 	case response.SomeFail:
-		return "some " + calls + " fail, and " + answering + " answers the others"
+		return "some " + calls + " fail, and " + answering + " serves the rest"
 	case response.FailOver:
 		return calls + " fail over to " + answering
 	}
-	return calls + " are all answered by " + answering
+	return calls + " are all served by " + answering
 }

@@ -16,17 +16,17 @@ func TestOutage(t *testing.T) {
 		want           []string
 	}{
 		{"cross-cluster-http", "a", []string{
-			"reviews.shop.mesh.internal runs nowhere else, and is lost",
-			"calls of prod/web on edge/b to reviews.shop.mesh.internal:9080 fail",
+			"reviews.shop.mesh.internal runs nowhere else, and becomes unavailable",
+			"calls from prod/web on b to reviews.shop.mesh.internal:9080 fail",
 		}},
 		{"several-servers", "a", []string{
-			"reviews.shop.mesh.internal still runs on edge/b and edge/c",
-			"calls of prod/web on edge/d to reviews.shop.mesh.internal:9080 fail over to edge/b and edge/c",
+			"reviews.shop.mesh.internal still runs on b and c",
+			"calls from prod/web on d to reviews.shop.mesh.internal:9080 fail over to b and c",
 		}},
-		{"several-servers", "b", []string{"reviews.shop.mesh.internal still runs on edge/a and edge/c"}},
+		{"several-servers", "b", []string{"reviews.shop.mesh.internal still runs on a and c"}},
 		{"weighted-servers", "a", []string{
-			"reviews.shop.mesh.internal still runs on edge/b and edge/c",
-			"calls of prod/web on edge/b to reviews.shop.mesh.internal:9080 fail over to its own cluster",
+			"reviews.shop.mesh.internal still runs on b and c",
+			"calls from prod/web on b to reviews.shop.mesh.internal:9080 fail over to its own cluster",
 		}},
 	} {
 		st := fleettest.ReadFleet(t, "../generate/testdata/"+test.fleet+"/in.yaml")

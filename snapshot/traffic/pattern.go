@@ -16,20 +16,20 @@ type principalPattern struct {
 	excluded   []string
 }
 
-// patternNotes says how the patterns change by which a service admits its clients on a cluster. They
-// match more than the declared calls.
+// patternNotes reports changes to the principal patterns that service uses to admit its clients on cluster. A
+// pattern matches more than the declared calls.
 func patternNotes(before, after *graphBuilder, service *intent.Object, cluster intent.Path) (out []note) {
 	was, is := principalPatterns(before.state, service.Path, cluster), principalPatterns(after.state, service.Path, cluster)
 	for _, p := range is {
 		if !slices.ContainsFunc(was, func(o principalPattern) bool {
 			return o.principals == p.principals && slices.Equal(o.excluded, p.excluded)
 		}) {
-			out = append(out, note{subject: after.state.Host(service), predicate: "admits " + p.principals + describeExclusions(p.excluded) + ", which includes future clusters: exactPrincipals turns the pattern off"})
+			out = append(out, note{subject: after.state.Host(service), predicate: "admits " + p.principals + describeExclusions(p.excluded) + ", which includes future clusters: set exactPrincipals to disable the pattern"})
 		}
 	}
 	for _, p := range was {
 		if !slices.ContainsFunc(is, func(o principalPattern) bool { return o.principals == p.principals }) {
-			out = append(out, note{subject: after.state.Host(service), predicate: "no longer has the pattern " + p.principals})
+			out = append(out, note{subject: after.state.Host(service), predicate: "no longer admits the pattern " + p.principals})
 		}
 	}
 	return out

@@ -9,14 +9,14 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// TestPatternNotes follows a central service of a chain: the notes about its pattern, and whether its
-// policies admit the client of the first shop.
+// TestPatternNotes makes a series of writes that affect a chain's central service. After each write, it checks
+// the notes about the service's trust domain pattern, and whether its policies allow the first shop's client.
 func TestPatternNotes(t *testing.T) {
 	chain := fleettest.Chain{Shops: 7, HasTrustDomains: true}
 	m, path, center := fleettest.Shops(t, chain), fleettest.ChainService("central-0"), fleettest.DataCenterPath(0)
 	exact := fleettest.ChainServiceSpec("central-0")
 	exact.ExactPrincipals = true
-	const pattern, future = "shop-*/ns/shop/sa/local-0", ", which includes future clusters: exactPrincipals turns the pattern off"
+	const pattern, future = "shop-*/ns/shop/sa/local-0", ", which includes future clusters: set exactPrincipals to disable the pattern"
 	for _, step := range []struct {
 		write      string
 		op         intent.Op
@@ -31,7 +31,7 @@ func TestPatternNotes(t *testing.T) {
 			false,
 		},
 		{"a deleted record", fleettest.RemoveOp(fleettest.ShopPath(0)), nil, false},
-		{"exactPrincipals", fleettest.PutOp(t, path, exact), []string{"no longer has the pattern " + pattern}, false},
+		{"exactPrincipals", fleettest.PutOp(t, path, exact), []string{"no longer admits the pattern " + pattern}, false},
 	} {
 		old, next, _ := m.MustChange(t, step.op)
 		after := newGraphBuilder(next, newFleet(nil, next))

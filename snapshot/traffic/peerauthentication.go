@@ -19,9 +19,9 @@ const (
 	modePermissive = security.PeerAuthentication_MutualTLS_PERMISSIVE
 )
 
-// tlsModeAt returns the mode at a port of the pods to which some PeerAuthentications apply, and the one
-// that decides it, if any. As in Istio, the oldest policy of the mesh, of the namespace and of the
-// workload count, and the narrowest of them that sets a mode decides.
+// tlsModeAt returns the mutual TLS mode that the PeerAuthentications in policies set for port, and the deciding
+// policy, if any. As in Istio, only the oldest policy at each level (mesh, namespace and workload) applies, and
+// the narrowest of these that sets a mode wins.
 func tlsModeAt(policies []object, rootNamespace string, port int) (mode tlsMode, decidedBy object) {
 	var mesh, namespace, workload []object
 	for _, o := range policies {
@@ -41,10 +41,11 @@ func tlsModeAt(policies []object, rootNamespace string, port int) (mode tlsMode,
 		}
 		oldest := slices.MinFunc(level, func(a, b object) int { return cmp.Or(a.CreatedAt.Compare(b.CreatedAt), cmp.Compare(a.Name, b.Name)) })
 		spec := oldest.Spec.(*security.PeerAuthentication)
-		if mode = cmp.Or(spec.GetPortLevelMtls()[uint32(port)].GetMode(), spec.GetMtls().GetMode()); mode != security.PeerAuthentication_MutualTLS_UNSET {
+		mode = cmp.Or(spec.GetPortLevelMtls()[uint32(port)].GetMode(), spec.GetMtls().GetMode())
+		if mode != security.PeerAuthentication_MutualTLS_UNSET {
 			return mode, cmp.Or(decidedBy, oldest)
 		}
-		decidedBy = cmp.Or(decidedBy, oldest) // it hides the younger ones, and inherits the mode
+		decidedBy = cmp.Or(decidedBy, oldest) // it shadows newer policies, and inherits the mode
 	}
 	return modePermissive, decidedBy
 }
@@ -54,7 +55,8 @@ func acceptsConnection(mode tlsMode, isMutual bool) bool {
 	return mode == modePermissive || isMutual == (mode == modeStrict)
 }
 
-// portsWithOwnMode lists the ports for which some PeerAuthentications have exceptions, in no order.
+// portsWithOwnMode returns the ports that have a port-level mode in any of the PeerAuthentications, in no
+// particular order.
 func portsWithOwnMode(policies []object) (out []int) {
 	for _, o := range policies {
 		for port := range o.Spec.(*security.PeerAuthentication).GetPortLevelMtls() {

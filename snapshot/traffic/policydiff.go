@@ -17,8 +17,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// A policyDiff finds the pods whose policies may differ between two States, and compares their
-// protection once for all clusters with equal classes.
+// A policyDiff finds the pods whose policies may differ between two States, and compares their protection once
+// per cluster class.
 type policyDiff struct {
 	diff      *diff.Diff
 	old, next *state.State
@@ -32,14 +32,14 @@ func newPolicyDiff(d *diff.Diff) *policyDiff {
 	return &policyDiff{diff: d, old: d.Old, next: d.New, decoded: map[rawUnit][]rawPolicy{}, raw: map[rawNamespace][]rawPolicy{}}
 }
 
-// A target is the pods that one selector chooses in a namespace of some clusters.
+// A target is the set of pods that one selector matches in a namespace on a set of clusters.
 type target struct {
 	namespace string
 	labels    []string      // key=value, in order
 	clusters  []intent.Path // in path order
 }
 
-// isSelectedBy reports whether a selector certainly chooses all pods of the target.
+// isSelectedBy reports whether a selector with labels is certain to match all of t's pods.
 func (t *target) isSelectedBy(labels []string) bool {
 	return !slices.ContainsFunc(labels, func(label string) bool { return !slices.Contains(t.labels, label) })
 }
@@ -94,8 +94,8 @@ func (c *policyDiff) policiesOf(st *state.State, unit *intent.Object) []rawPolic
 	return out
 }
 
-// labelsOf returns the labels of the pods that a policy selects, in order. Any other way to select
-// pods counts as a label of its own, so that only the same way selects them again.
+// labelsOf returns the sorted labels of the pods that policy o selects. Any other selection mechanism is
+// represented as a pseudo-label, so that only an identical mechanism matches the same pods.
 func labelsOf(o object) (out []string) {
 	labels := selectorOf(o)
 	if o.Type.ID == resource.NetworkPolicy {
@@ -134,7 +134,7 @@ func (c *policyDiff) resourcesIn(st *state.State, namespace string) []rawPolicy 
 	return out
 }
 
-// clustersOf returns the clusters of a unit that the policy diff looks at, in path order.
+// clustersOf returns the clusters of unit that c examines, sorted by path.
 func (c *policyDiff) clustersOf(st *state.State, unit intent.Path) []intent.Path {
 	o := st.Get(unit)
 	switch {
@@ -146,7 +146,7 @@ func (c *policyDiff) clustersOf(st *state.State, unit intent.Path) []intent.Path
 	return plan.UnitClusters(st, o)
 }
 
-// targets returns the pods whose policies some units may change.
+// targets returns the pods whose policies may be changed by units.
 func (c *policyDiff) targets(units []intent.Path) []*target {
 	found := map[string]*target{}
 	add := func(namespace string, labels []string, clusters []intent.Path) {
@@ -181,14 +181,19 @@ func (c *policyDiff) targets(units []intent.Path) []*target {
 	return slices.Collect(maps.Values(found))
 }
 
-// changedClusters returns those clusters of a raw unit in a State on which it may select other pods in the other State.
+// changedClusters returns the clusters of the raw unit at path in st on which the unit may select different
+// pods in the other State.
 func (c *policyDiff) changedClusters(st *state.State, path intent.Path) (out []intent.Path) {
 	clusters, unit := c.clustersOf(st, path), c.old.Get(path)
 	if unit != c.next.Get(path) || unit.Kind() != intent.KindIstioResource || c.old.ResourceNamespace(unit) != c.next.ResourceNamespace(unit) {
 		return clusters
 	}
 	for i, r := range c.recordsOf(clusters) {
-		if r[0] != r[1] && (!plan.Concerns(c.old, unit, r[0]) || !plan.Concerns(c.next, unit, r[1]) || rootOf(r[0]) != rootOf(r[1]) || revisionOf(r[0].ClusterSpec()) != revisionOf(r[1].ClusterSpec())) {
+		if r[0] == r[1] {
+			continue
+		}
+		isInBoth := plan.Concerns(c.old, unit, r[0]) && plan.Concerns(c.next, unit, r[1])
+		if !isInBoth || rootOf(r[0]) != rootOf(r[1]) || revisionOf(r[0].ClusterSpec()) != revisionOf(r[1].ClusterSpec()) {
 			out = append(out, clusters[i])
 		}
 	}
@@ -198,11 +203,11 @@ func (c *policyDiff) changedClusters(st *state.State, path intent.Path) (out []i
 // allNamespaces is the namespace of the pods that only policies in Istio's root namespace select.
 const allNamespaces = "all namespaces"
 
-// addSelected adds the pods that a raw policy selects on some clusters. Those with policies of their own
-// are targets of their own, because it may overrule these.
+// addSelected adds the pods that policy selects on clusters. Pods that have their own policies become separate
+// targets, because policy may override those policies.
 func (c *policyDiff) addSelected(policy rawPolicy, clusters []intent.Path, add func(namespace string, labels []string, clusters []intent.Path)) {
 	var local, meshWide []intent.Path
-	namespaces := []string{policy.Namespace} // whose policies select pods in that of the policy
+	namespaces := []string{policy.Namespace} // the namespaces whose policies can select pods in policy's namespace
 	for i, r := range c.recordsOf(clusters) {
 		isRoot := func(record *intent.Object) bool {
 			return record != nil && rootOf(record) == policy.Namespace && policy.Type.ID != resource.NetworkPolicy
@@ -271,7 +276,7 @@ func revisionOf(cluster *intent.ClusterSpec) string {
 	return cmp.Or(cmp.Or(cluster.Istio, &intent.IstioInstall{}).Revision, "default")
 }
 
-// recordsOf returns the records of some clusters in the old and the next State.
+// recordsOf returns the old and the new record of each cluster.
 func (c *policyDiff) recordsOf(clusters []intent.Path) [][2]*intent.Object {
 	old, next := c.old.RecordsOf(clusters), c.next.RecordsOf(clusters)
 	out := make([][2]*intent.Object, len(clusters))
@@ -286,8 +291,7 @@ func selectingServices(st *state.State, t *target) []*intent.Object {
 	return slices.Collect(st.ServicesSelecting(t.namespace, strings.Join(t.labels, ",")))
 }
 
-// selectingPolicies returns those of some raw policies that select the pods of a target, on a cluster
-// with a root namespace.
+// selectingPolicies returns the policies that select t's pods on a cluster whose Istio root namespace is root.
 func selectingPolicies(policies []rawPolicy, t *target, root string) (out []rawPolicy) {
 	for _, p := range policies {
 		if (p.Namespace == t.namespace || p.Namespace == root && p.Type.ID != resource.NetworkPolicy) && t.isSelectedBy(p.labels) {
@@ -297,8 +301,8 @@ func selectingPolicies(policies []rawPolicy, t *target, root string) (out []rawP
 	return out
 }
 
-// resourcesOf returns the policies of Istio resources that select the pods of a target, on any cluster
-// with a root namespace.
+// resourcesOf returns the policies from IstioResources that select t's pods on any cluster whose Istio root
+// namespace is root.
 func (c *policyDiff) resourcesOf(st *state.State, t *target, root string) []rawPolicy {
 	var out []rawPolicy
 	for _, namespace := range slices.Compact([]string{t.namespace, root}) {
@@ -327,8 +331,8 @@ func (c *policyDiff) contributorsOf(st *state.State, t *target, root string) []c
 	return out
 }
 
-// classesOf divides the clusters of a target into those on which its pods have the same policies in both
-// States. It leaves out new clusters, which have no pods yet.
+// classesOf partitions t's clusters so that, within a class, the pods have the same policies in each State. It
+// omits new clusters, which have no pods yet.
 func (c *policyDiff) classesOf(t *target) (classes [][]intent.Path) {
 	states := [2]*state.State{c.old, c.next}
 	contributors := [2]map[string][]contributor{{}, {}} // by root namespace
@@ -427,9 +431,9 @@ func (c *policyDiff) compare(t *target, cluster intent.Path) (found []loss, subj
 	return found, subjects, origins
 }
 
-// isRetired reports whether a unit of the old State, which may be nil, is a service that the write deletes together
-// with the placement of its app. The writer has then stated that the pods are gone, provided that the group keeps
-// other apps, no service selects the pods, and no group places the app in their namespace.
+// isRetired reports whether unit, which comes from the old State and may be nil, is a service that the write
+// deletes together with its app's placement. Such a write declares that the pods are gone, provided that the
+// group keeps other apps, no other service selects the pods, and no group places the app in the same namespace.
 func isRetired(d *diff.Diff, unit *intent.Object) bool {
 	if unit == nil || unit.Kind() != intent.KindService || d.New.Get(unit.Path) != nil {
 		return false

@@ -23,10 +23,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// A protection has all policies of some pods on one cluster.
+// A protection holds all policies that apply to a set of pods on one cluster.
 type protection struct {
 	state    *state.State
-	cluster  *intent.ClusterSpec // nil if the State does not have it
+	cluster  *intent.ClusterSpec // nil if the cluster is not in the State
 	services []*intent.Object
 	policies []object                    // generated and raw
 	grants   map[intent.Path]plan.Policy // the enforced ALLOW policy of each client
@@ -60,7 +60,7 @@ func (p *protection) lossesIn(next *protection) []loss {
 	next.cluster = cmp.Or(next.cluster, p.cluster)
 	ports := p.ports()
 	out, isWideOpen := p.portLosses(next, ports)
-	if !isWideOpen { // otherwise these are no news
+	if !isWideOpen { // otherwise these losses are implied
 		out = slices.Concat(out, p.clientLosses(next), p.outsideLosses(next))
 	}
 	for _, o := range p.policies {
@@ -74,8 +74,8 @@ func (p *protection) lossesIn(next *protection) []loss {
 // otherPort stands for the ports that no policy names.
 const otherPort = 0
 
-// ports returns the ports that the pods are known to serve, and otherPort, in order. A port that a change
-// adds to a service or to its openPorts is not among them: nobody has relied on its protection.
+// ports returns the sorted ports that the pods are known to serve, plus otherPort. It excludes ports that the
+// change adds to a service or to its openPorts, because nobody has relied on their protection.
 func (p *protection) ports() []int {
 	ports := append(portsWithOwnMode(ofType(p.policies, resource.PeerAuthentication)), otherPort)
 	for _, service := range p.services {
@@ -97,16 +97,16 @@ func (p *protection) ports() []int {
 	return slices.Compact(ports)
 }
 
-// withAction returns the AuthorizationPolicies that have one of some actions.
+// withAction returns the AuthorizationPolicies whose action is one of actions.
 func (p *protection) withAction(actions ...security.AuthorizationPolicy_Action) []object {
 	return slices.DeleteFunc(ofType(p.policies, resource.AuthorizationPolicy), func(o object) bool { return !slices.Contains(actions, actionOf(o)) })
 }
 
-// A portState says how one port treats callers that no policy names.
+// A portState describes how one port treats callers that no policy mentions.
 type portState struct {
 	requiresMutualTLS             bool
 	refusesMesh, refusesPlaintext bool // AuthorizationPolicies refuse some of the calls of such a caller
-	hasNetworkPolicy              bool // it admits only some pods
+	hasNetworkPolicy              bool // a NetworkPolicy admits only some pods
 }
 
 func (p *protection) stateAt(port int) portState {
@@ -122,7 +122,8 @@ func (p *protection) stateAt(port int) portState {
 		if len(spec.PolicyTypes) > 0 && !slices.Contains(spec.PolicyTypes, networkingv1.PolicyTypeIngress) {
 			continue
 		}
-		if s.hasNetworkPolicy = !slices.ContainsFunc(spec.Ingress, func(r networkingv1.NetworkPolicyIngressRule) bool { return admitsEveryPod(&r, port) }); !s.hasNetworkPolicy {
+		s.hasNetworkPolicy = !slices.ContainsFunc(spec.Ingress, func(r networkingv1.NetworkPolicyIngressRule) bool { return admitsEveryPod(&r, port) })
+		if !s.hasNetworkPolicy {
 			break
 		}
 	}
@@ -146,7 +147,7 @@ func admitsEveryPod(rule *networkingv1.NetworkPolicyIngressRule, port int) bool 
 	return (len(rule.From) == 0 || slices.ContainsFunc(rule.From, isEveryPod)) && (len(rule.Ports) == 0 || slices.ContainsFunc(rule.Ports, hasPort))
 }
 
-// portLosses returns the ways in which ports open to callers that no policy names. isWideOpen reports
+// portLosses returns the ways in which ports become open to callers that no policy mentions. isWideOpen reports
 // whether every port loses its authorization.
 func (p *protection) portLosses(next *protection, ports []int) (out []loss, isWideOpen bool) {
 	portsOf := map[loss][]int{}
@@ -155,7 +156,8 @@ func (p *protection) portLosses(next *protection, ports []int) (out []loss, isWi
 		was, is := p.stateAt(port), next.stateAt(port)
 		var lost []string
 		losesAuthorization := was.refusesMesh && !is.refusesMesh || was.refusesPlaintext && !is.refusesPlaintext
-		if isWideOpen = isWideOpen && losesAuthorization; losesAuthorization {
+		isWideOpen = isWideOpen && losesAuthorization
+		if losesAuthorization {
 			lost = append(lost, "authorization")
 		}
 		if was.requiresMutualTLS && !is.requiresMutualTLS {
@@ -165,13 +167,13 @@ func (p *protection) portLosses(next *protection, ports []int) (out []loss, isWi
 			lost = append(lost, "their NetworkPolicy")
 		}
 		if len(lost) > 0 {
-			l := loss{opening: is.describeCallers(), closing: ", which lose " + joinWith(lost, " and ")}
+			l := loss{opening: is.describeCallers(), closing: ", which would lose " + joinWith(lost, " and ")}
 			portsOf[l] = append(portsOf[l], port)
 		}
 	}
 	for l, numbers := range portsOf {
 		if len(numbers) < len(ports) {
-			l.closing += " at " + describePorts(numbers)
+			l.closing += " on " + describePorts(numbers)
 		}
 		out = append(out, l)
 	}
@@ -182,7 +184,7 @@ func describePorts(ports []int) string {
 	var words []string
 	for _, port := range ports {
 		if port == otherPort {
-			words = append(words, "the ports of no service")
+			words = append(words, "the ports that no service lists")
 		} else {
 			words = append(words, "port "+strconv.Itoa(port))
 		}
@@ -190,15 +192,15 @@ func describePorts(ports []int) string {
 	return joinWith(words, " and ")
 }
 
-// describeCallers begins a sentence about the callers that get through to some pods.
+// describeCallers returns the start of a sentence about the callers that can reach the port.
 func (s portState) describeCallers() string {
 	switch {
 	case s.hasNetworkPolicy:
 		return "every caller that a NetworkPolicy admits could connect to"
 	case !s.requiresMutualTLS && !s.refusesPlaintext:
-		return "anybody could call"
+		return "anyone could call"
 	case !s.refusesMesh:
-		return "every workload of the mesh could call"
+		return "every workload in the mesh could call"
 	case !s.requiresMutualTLS:
 		return "callers without mutual TLS could connect to"
 	}
@@ -210,9 +212,9 @@ func describePolicy(o object) string {
 		return o.title()
 	}
 	if client := clientOf(o); client != "" {
-		return "the DENY access points of client " + client.Name()
+		return "the deny rules of client " + client.Name()
 	}
-	return "the jwt of service " + o.Origins[0].Name()
+	return "the jwt setting of service " + o.Origins[0].Name()
 }
 
 // clientOf returns the client that a generated AuthorizationPolicy belongs to, or "".
@@ -223,22 +225,24 @@ func clientOf(o object) intent.Path {
 	return ""
 }
 
-// lostEffect says what a policy does to the pods that none does in next, or returns "". It is for the
-// policies that [protection.portLosses] does not judge.
+// lostEffect describes the effect of policy o that no policy in next provides, or returns "". It handles the
+// policies that [protection.portLosses] does not evaluate.
 func (p *protection) lostEffect(o object, next *protection, ports []int) string {
 	others := ofType(next.policies, o.Type.ID)
 	switch o.Type.ID {
 	case resource.RequestAuthentication:
 		if len(others) == 0 {
-			return "check the tokens of calls to"
+			return "validate the tokens of calls to"
 		}
 	case resource.NetworkPolicy:
 		if limitsEgress(o) && !slices.ContainsFunc(others, limitsEgress) {
-			return "limit the connections from"
+			return "restrict connections from"
 		}
 	case resource.AuthorizationPolicy:
 		action := actionOf(o)
-		if _, mayCall := next.grants[clientOf(o)]; action != security.AuthorizationPolicy_DENY && action != security.AuthorizationPolicy_CUSTOM || !o.isRaw() && !mayCall {
+		_, mayCall := next.grants[clientOf(o)]
+		canRefuse := action == security.AuthorizationPolicy_DENY || action == security.AuthorizationPolicy_CUSTOM
+		if !canRefuse || !o.isRaw() && !mayCall {
 			return ""
 		}
 		isSuccessor := func(other object) bool {
@@ -256,8 +260,8 @@ func limitsEgress(o object) bool {
 	return slices.Contains(spec.PolicyTypes, networkingv1.PolicyTypeEgress) || len(spec.PolicyTypes) == 0 && len(spec.Egress) > 0
 }
 
-// refusesAll reports whether a policy matches all requests that its earlier version does. The callers don't
-// count, because they follow the placement of a client.
+// refusesAll reports whether policy o matches all requests that its earlier version matches. Callers are
+// ignored, because they change with the client's placement.
 func (p *protection) refusesAll(o, earlier object, ports []int) bool {
 	for _, port := range ports {
 		now := p.requestsOf(o, port)
@@ -297,13 +301,13 @@ func (p *protection) requestsOf(o object, port int) (out []response.Permission) 
 	return out
 }
 
-// isAboutCaller reports whether conditions with a key recognize the caller, and not its request.
+// isAboutCaller reports whether a condition on key identifies the caller rather than describing the request.
 func isAboutCaller(key string) bool {
 	return strings.HasPrefix(key, "source.") || key == "remote.ip" || key == "connection.sni"
 }
 
-// clientLosses returns the limits that declared clients lose. A new ALLOW access point is no loss, because
-// it says what it allows.
+// clientLosses returns the restrictions that are removed from declared clients. A new ALLOW access point is not
+// a loss, because it states explicitly what it allows.
 func (p *protection) clientLosses(next *protection) (out []loss) {
 	for path, is := range next.grants {
 		was, hadGrant := p.grants[path]
@@ -319,20 +323,20 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 		switch {
 		case !hadGrant && slices.ContainsFunc(is.Origins, isNew):
 		case intent.RestrictsCallers(p.state.Get(path.Service())) && p.state.RestrictsClient(client) && !next.state.RestrictsClient(next.state.Get(path)):
-			out = append(out, loss{about: path, opening: name + " could make every call to", closing: " (access: listed keeps it to its access points)"})
+			out = append(out, loss{about: path, opening: name + " could make any call to", closing: " (set access: listed to restrict it to its allow rules)"})
 		case hadGrant && !slices.ContainsFunc(is.Origins, isNewGrant):
 			if lost := lostLimits(&was, &is); len(lost) > 0 {
-				out = append(out, loss{about: path, opening: name + " could call", closing: " without a limit on " + joinWith(lost, " and ")})
+				out = append(out, loss{about: path, opening: name + " could call", closing: " with no restriction on " + joinWith(lost, " and ")})
 			}
 		}
 		if callers := newCallers(&was, &is, next.state.Get(path)); callers != "" {
-			out = append(out, loss{about: path, opening: callers + " could pass for " + name + " and call"})
+			out = append(out, loss{about: path, opening: callers + " could impersonate " + name + " and call"})
 		}
 	}
 	return out
 }
 
-// limitsOf lists, for each kind of call that a policy allows, the parts of a request that it limits.
+// limitsOf returns, for each kind of call that policy allows, the request attributes that it restricts.
 func limitsOf(policy *plan.Policy) (out [][]string) {
 	for _, rule := range policy.Rules {
 		for _, scope := range rule.Scopes {
@@ -361,12 +365,14 @@ func limitsOf(policy *plan.Policy) (out [][]string) {
 	return out
 }
 
-// lostLimits returns the limits that a policy lacks for some calls, if it had no calls with as few limits before.
+// lostLimits returns the restrictions that the policy is lacks for some kind of call, provided that the earlier
+// policy was allowed no calls with so few restrictions.
 func lostLimits(was, is *plan.Policy) (lost []string) {
 	earlier := limitsOf(was)
 	for _, limits := range limitsOf(is) {
 		for _, before := range earlier {
-			if lost = slices.DeleteFunc(slices.Clone(before), func(limit string) bool { return slices.Contains(limits, limit) }); len(lost) == 0 {
+			lost = slices.DeleteFunc(slices.Clone(before), func(limit string) bool { return slices.Contains(limits, limit) })
+			if len(lost) == 0 {
 				break
 			}
 		}
@@ -377,8 +383,8 @@ func lostLimits(was, is *plan.Policy) (lost []string) {
 	return nil
 }
 
-// newCallers describes the workloads that a client's policy newly admits although the client does not name
-// them, or returns "".
+// newCallers describes the workloads that client's policy newly admits even though the client does not list
+// them. It returns "" if there are none.
 func newCallers(was, is *plan.Policy, client *intent.Object) string {
 	before, named := workloadsOf(was), client.ClientSpec().Namespaces
 	if len(before) == 0 {
@@ -395,7 +401,7 @@ func newCallers(was, is *plan.Policy, client *intent.Object) string {
 	return ""
 }
 
-// workloadsOf returns the identities of a client's own workloads in its policy, and not those of ingress gateways.
+// workloadsOf returns the identities of the client's own workloads in policy, excluding ingress gateways.
 func workloadsOf(policy *plan.Policy) []plan.Identity {
 	if len(policy.Rules) == 0 || plan.IsOutsideRule(policy.Rules[0]) {
 		return nil
@@ -403,7 +409,8 @@ func workloadsOf(policy *plan.Policy) []plan.Identity {
 	return policy.Rules[0].Callers.Identities
 }
 
-// outsideLosses returns the limits on callers outside the mesh that a port loses while it stays exposed.
+// outsideLosses returns the restrictions on callers outside the mesh that are removed from a port that stays
+// exposed.
 func (p *protection) outsideLosses(next *protection) (out []loss) {
 	for _, port := range p.ports() {
 		was, is := p.exposureAt(port), next.exposureAt(port)
@@ -411,7 +418,7 @@ func (p *protection) outsideLosses(next *protection) (out []loss) {
 			continue
 		}
 		if was.limitsAddresses && !is.limitsAddresses {
-			out = append(out, loss{opening: "every address outside the mesh could call", closing: " (external.clientsOnly keeps it to the cidrs of clients)"})
+			out = append(out, loss{opening: "every address outside the mesh could call", closing: " (set external.clientsOnly to restrict access to the clients' cidrs)"})
 		}
 		if was.needsToken && !is.needsToken {
 			out = append(out, loss{opening: "callers outside the mesh could call", closing: " without a token"})
@@ -420,7 +427,7 @@ func (p *protection) outsideLosses(next *protection) (out []loss) {
 	return out
 }
 
-// An exposure says how ingress gateways offer a port of some pods.
+// An exposure describes how ingress gateways expose a pod port.
 type exposure struct{ isExposed, limitsAddresses, needsToken bool }
 
 func (p *protection) exposureAt(port int) (e exposure) {

@@ -9,49 +9,51 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A QueryContext has the sources from which calls are explained.
+// A QueryContext provides the data that is needed to explain calls.
 type QueryContext struct {
-	State *state.State // the current one
-	// Confirmed returns the revision that each of some clusters has confirmed, 0 for none.
+	State *state.State // the current State
+	// Confirmed returns the revision that each of clusters has acknowledged, or 0 if it has acknowledged none.
 	Confirmed func(clusters ...intent.Path) map[intent.Path]intent.Revision
-	// ExplainUnknown says why the configuration of a cluster at its confirmed revision is unknown, or returns "".
+	// ExplainUnknown returns the reason why cluster's configuration at its acknowledged revision is unknown, or
+	// "" if it is known.
 	ExplainUnknown func(cluster intent.Path, confirmed intent.Revision) string
 	// CanSee is as in a [Query], and must not be nil.
 	CanSee func(cluster intent.Path, intents ...intent.Path) bool
-	// Examine may change the hops of each destination before the verdict follows from them, and returns notes. It may be nil.
+	// Examine is called for each destination before the verdict is derived from its hops. It may modify the
+	// hops, and returns notes. It may be nil.
 	Examine func(Leg, *response.Destination) []string
 }
 
-// A Leg is a call from one cluster to another, or to the same.
+// A Leg is a call from one cluster to another, or within one cluster.
 type Leg struct {
 	From, To intent.Path    // To is "" if the call reaches no cluster
-	Service  *intent.Object // the service or outbound intent, or nil
+	Service  *intent.Object // the service or external service, or nil
 	Port     int
 
-	// These fields describe the calling app. The label and the account are "" if no intent states them.
+	// These fields describe the calling app. AppLabel and Account are "" if no intent specifies them.
 	Group                             intent.Path
 	App, Namespace, AppLabel, Account string
 
-	// Judge returns the last hop at the pods for a caller with another identity, or without any for "" and "".
-	// It is nil if the call reaches no cluster.
+	// Judge returns the last hop at the pods for a caller with a different identity. Empty arguments mean a
+	// caller without an identity. Judge is nil if the call reaches no cluster.
 	Judge func(trustDomain, account string) response.Hop
 	// NeedsWaypoint reports whether ambient pods refuse the call if it bypasses their waypoint.
 	// It is nil if the call reaches no pods.
 	NeedsWaypoint func() bool
 }
 
-// maxRevisions limits the earlier revisions among which the clusters of one list are judged. Each costs a
-// walk through the history.
+// maxRevisions limits the number of distinct acknowledged revisions that are evaluated for one list of
+// clusters. Each revision requires a walk through the history.
 const maxRevisions = 32
 
-// A callQuery keeps the configurations of clusters for one answer.
+// A callQuery caches the clusters' configurations for one response.
 type callQuery struct {
 	QueryContext
-	latest *state.State // has the changes of all rollouts that are not rolling back
+	latest *state.State // includes the changes of all rollouts that are not rolling back
 
 	revisions     map[intent.Path]intent.Revision
 	states        map[intent.Revision]*state.State
-	confirmations map[intent.Path]response.Confirmation
+	evidence      map[intent.Path]response.ClusterEvidence
 	graphBuilders map[*state.State]*graphBuilder
 	services      map[serviceKey]*serviceCalls
 }
@@ -64,16 +66,17 @@ type serviceKey struct {
 func newCallQuery(in QueryContext) *callQuery {
 	return &callQuery{
 		QueryContext: in, latest: withRollouts(in.State), revisions: map[intent.Path]intent.Revision{}, states: map[intent.Revision]*state.State{in.State.Revision(): in.State},
-		confirmations: map[intent.Path]response.Confirmation{}, graphBuilders: map[*state.State]*graphBuilder{}, services: map[serviceKey]*serviceCalls{},
+		evidence: map[intent.Path]response.ClusterEvidence{}, graphBuilders: map[*state.State]*graphBuilder{}, services: map[serviceKey]*serviceCalls{},
 	}
 }
 
-// loadRevisions finds the revisions that some clusters have confirmed.
+// loadRevisions looks up the revisions that clusters have acknowledged.
 func (in *callQuery) loadRevisions(clusters ...intent.Path) {
 	missing := slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { _, ok := in.revisions[cluster]; return ok })
 	confirmed := in.Confirmed(missing...)
 	for _, cluster := range missing {
-		if in.revisions[cluster] = confirmed[cluster]; in.State.IsShutOut(cluster) { // it never gets its empty configuration
+		in.revisions[cluster] = confirmed[cluster]
+		if in.State.IsShutOut(cluster) { // a quarantined or retired cluster never receives its empty configuration
 			in.revisions[cluster] = max(in.State.AcknowledgedSnapshot(cluster).Revision, in.State.InstallerStatus(cluster).Revision)
 		}
 	}
@@ -88,27 +91,27 @@ func (in *callQuery) stateAt(revision intent.Revision) *state.State {
 	return in.states[revision]
 }
 
-// confirmationOf says by which revision a cluster is judged.
-func (in *callQuery) confirmationOf(cluster intent.Path) response.Confirmation {
-	c, isKnown := in.confirmations[cluster]
+// evidenceOf returns the revision at which cluster is evaluated.
+func (in *callQuery) evidenceOf(cluster intent.Path) response.ClusterEvidence {
+	c, isKnown := in.evidence[cluster]
 	if isKnown {
 		return c
 	}
 	in.loadRevisions(cluster)
-	c = response.Confirmation{Cluster: cluster.ClusterName(), Revision: in.revisions[cluster], IsCurrent: in.revisions[cluster] == in.State.Revision()}
+	c = response.ClusterEvidence{Cluster: cluster.ClusterName(), Revision: in.revisions[cluster], IsCurrent: in.revisions[cluster] == in.State.Revision()}
 	if !c.IsCurrent {
 		c.Message = in.ExplainUnknown(cluster, c.Revision)
 	}
-	if c.Message == "" && in.stateAt(c.Revision).ForCluster(cluster).Get(cluster) == nil { // an installer may name any revision
+	if c.Message == "" && in.stateAt(c.Revision).ForCluster(cluster).Get(cluster) == nil { // an installer may report any revision
 		c.Revision, c.IsCurrent, c.Message = 0, false, in.ExplainUnknown(cluster, 0)
 	}
-	in.confirmations[cluster] = c
+	in.evidence[cluster] = c
 	return c
 }
 
-// confirmedState returns the intents that a cluster has confirmed. If these are unknown, it returns the latest.
-func (in *callQuery) confirmedState(cluster intent.Path) *state.State {
-	if c := in.confirmationOf(cluster); c.Message == "" {
+// acknowledgedState returns the State that cluster has acknowledged, or the latest State if that is unknown.
+func (in *callQuery) acknowledgedState(cluster intent.Path) *state.State {
+	if c := in.evidenceOf(cluster); c.Message == "" {
 		return in.stateAt(c.Revision).ForCluster(cluster)
 	}
 	return in.latest
@@ -129,9 +132,9 @@ func (in *callQuery) callsOf(s *graphBuilder, service *intent.Object) *serviceCa
 	return in.services[key]
 }
 
-// divideByConfirmed groups the like clusters that have confirmed the same intents. The rest are those that
-// exceed maxRevisions.
-func (in *callQuery) divideByConfirmed(clusters []intent.Path) (kinds [][]intent.Path, rest []intent.Path) {
+// divideByAcknowledged groups equivalent clusters that have acknowledged the same intents. rest lists the clusters
+// that are skipped because of maxRevisions.
+func (in *callQuery) divideByAcknowledged(clusters []intent.Path) (kinds [][]intent.Path, rest []intent.Path) {
 	type key struct {
 		revision intent.Revision
 		state    *state.State
@@ -145,7 +148,8 @@ func (in *callQuery) divideByConfirmed(clusters []intent.Path) (kinds [][]intent
 			rest = append(rest, cluster)
 			continue
 		}
-		if revisions[k.revision] = true; k.revision > 0 {
+		revisions[k.revision] = true
+		if k.revision > 0 {
 			k.state = in.stateAt(k.revision).ForCluster(cluster)
 		}
 		if members[k] == nil {
@@ -159,7 +163,7 @@ func (in *callQuery) divideByConfirmed(clusters []intent.Path) (kinds [][]intent
 	return in.refine(kinds, in.latest), rest
 }
 
-// refine divides groups of clusters into those that are alike in a State, in path order.
+// refine splits groups into clusters that are also equivalent in st. The result is sorted by path.
 func (in *callQuery) refine(groups [][]intent.Path, st *state.State) (kinds [][]intent.Path) {
 	for _, group := range groups {
 		kinds = append(kinds, in.graphBuilderOf(st).divide(group)...)
@@ -170,7 +174,7 @@ func (in *callQuery) refine(groups [][]intent.Path, st *state.State) (kinds [][]
 
 func (in *callQuery) canRead(p intent.Path) bool { return in.CanSee("", p) }
 
-// name returns the kind and name of an object, if the reader may know them.
+// name returns the kind and name of the object at p. It hides the name if the user may not read the object.
 func (in *callQuery) name(p intent.Path) string {
 	if !in.canRead(p) {
 		return "another tenant's " + document.NounOf(p.Kind()).Singular
@@ -178,12 +182,13 @@ func (in *callQuery) name(p intent.Path) string {
 	return document.Name(p)
 }
 
-// editFix returns a sentence that asks for a change of an object, such as "Widen the scope".
+// editFix returns a sentence that tells the user how to make change, such as "Widen the scope", to the object
+// at p.
 func (in *callQuery) editFix(change string, p intent.Path) string {
 	if in.latest.IsInherited(p) {
 		p = p.Group()
 	} else if service := p.Service(); service != "" {
-		p = service // its document has all objects within it
+		p = service // the service's document contains all objects below it
 	}
 	if !in.canRead(p) || p.Kind() == intent.KindGeneratorResult {
 		return change + ": ask an admin."

@@ -16,11 +16,11 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// An object is one that a cluster gets.
+// An object is an Istio or Kubernetes object that a cluster receives.
 type object struct {
 	*resource.Config
 	unit     intent.Path // the Istio resource or generator result of a raw object; "" for a generated one
-	isHidden bool        // the reader may not know its name
+	isHidden bool        // the user may not see its name
 	doubt    string      // why it may not apply to the pods in question; "" if it does
 }
 
@@ -34,7 +34,8 @@ func (o object) title() string {
 	return o.Type.Kind + " " + o.Namespace + "/" + o.Name
 }
 
-// unevaluated says that the object has an effect that is not known, such as "routes the calls".
+// unevaluated reports that o has an effect that can't be evaluated. effect is a phrase such as "routes the
+// calls".
 func (o object) unevaluated(effect string) response.Unevaluated {
 	u := response.Unevaluated{Text: o.title() + " " + effect}
 	if !o.isHidden {
@@ -43,7 +44,7 @@ func (o object) unevaluated(effect string) response.Unevaluated {
 	return u
 }
 
-// rawKey identifies the objects of a unit. Those of all clusters with one domain are the same.
+// rawKey identifies a unit's objects, which are the same on all clusters with the same cluster domain.
 type rawKey struct {
 	unit          intent.Path
 	clusterDomain string
@@ -54,7 +55,8 @@ func isDelivered(st *state.State, unit, cluster *intent.Object) bool {
 	return plan.Concerns(st, unit, cluster) && !st.IsLeftOut(unit, state.WholeIntent, cluster.Path)
 }
 
-// rawObjects returns the objects that a cluster gets from some Istio resources and from all generators.
+// rawObjects returns the objects that cluster receives from the IstioResources in resources and from all
+// generators.
 func (s *graphBuilder) rawObjects(cluster intent.Path, resources []*intent.Object) (out []object) {
 	record := s.state.Get(cluster)
 	for _, unit := range slices.AppendSeq(resources, s.state.GeneratorResults(cluster)) {
@@ -78,7 +80,7 @@ func (s *graphBuilder) hasRawObjects() bool {
 	return s.state.Len(intent.KindIstioResource)+s.state.Len(intent.KindGeneratorResult) > 0
 }
 
-// rawObjectsIn returns the raw objects of some types that a cluster gets in some namespaces.
+// rawObjectsIn returns the raw objects of the given types that cluster receives in namespaces.
 func (s *graphBuilder) rawObjectsIn(cluster intent.Path, namespaces []string, types ...resource.TypeID) []object {
 	if !s.hasRawObjects() {
 		return nil
@@ -98,7 +100,7 @@ func (s *graphBuilder) rawObjectsIn(cluster intent.Path, namespaces []string, ty
 type pods struct {
 	cluster   intent.Path
 	namespace string            // "" if it may be any
-	labels    map[string]string // they may have more
+	labels    map[string]string // the known labels; the pods may have more
 	isGateway bool
 	isTarget  bool // objects with targetRefs may apply to their calls
 
@@ -109,8 +111,8 @@ func gatewayPods(cluster intent.Path, g *intent.Gateway) pods {
 	return pods{cluster: cluster, namespace: g.Namespace, labels: g.Selector, isGateway: true}
 }
 
-// rawObjectsOf returns the raw objects of some types that apply to pods, or may. They are in the
-// namespace of the pods or in the root namespace.
+// rawObjectsOf returns the raw objects of the given types that apply, or may apply, to p. They are in p's
+// namespace or in the root namespace.
 func (s *graphBuilder) rawObjectsOf(p pods, types ...resource.TypeID) (out []object) {
 	record := clusterSpec(s.state, p.cluster)
 	for _, o := range s.rawObjectsIn(p.cluster, []string{p.namespace, plan.RootNamespace(record)}, types...) {
@@ -122,7 +124,7 @@ func (s *graphBuilder) rawObjectsOf(p pods, types ...resource.TypeID) (out []obj
 	return out
 }
 
-// isSelectedBy reports whether an object may apply to the pods, and why that is not certain.
+// isSelectedBy reports whether o may apply to p. If that is uncertain, doubt explains why.
 func (p pods) isSelectedBy(o object, cluster *intent.ClusterSpec) (isSelected bool, doubt string) {
 	if hasTargets(o) {
 		return p.isTarget, "may apply at the waypoint"
@@ -130,7 +132,7 @@ func (p pods) isSelectedBy(o object, cluster *intent.ClusterSpec) (isSelected bo
 	selector := selectorOf(o)
 	for _, key := range sortedKeys(selector) {
 		if value, isKnown := p.labels[key]; !isKnown {
-			doubt = "applies to pods with a label that no intent states"
+			doubt = "selects pods by a label that no intent specifies"
 		} else if value != selector[key] {
 			return false, ""
 		}
@@ -142,7 +144,7 @@ func (p pods) isSelectedBy(o object, cluster *intent.ClusterSpec) (isSelected bo
 		return false, ""
 	}
 	if chosen := o.Labels[resource.RevisionLabel]; chosen != "" && chosen != revisionOf(cluster) {
-		doubt = "is for another revision of Istio than the cluster's record names"
+		doubt = "targets a different Istio revision than the cluster record specifies"
 	}
 	return true, doubt
 }
@@ -155,7 +157,7 @@ func hasTargets(o object) bool {
 	return len(ambient.Targets(o.Spec)) > 0 || ok && single.GetTargetRef() != nil
 }
 
-// selectorOf returns the labels of the pods that an object is for. It is empty for all pods.
+// selectorOf returns the labels of the pods that o selects. An empty result means all pods.
 func selectorOf(o object) map[string]string {
 	switch spec := o.Spec.(type) {
 	case interface {

@@ -15,8 +15,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// putRaw writes an Istio resource for clusters c0 and c1. name is namespace/name, and body has the
-// other members of the object in YAML.
+// putRaw returns the operation that stores an IstioResource for clusters c0 and c1. name is namespace/name, and
+// body contains the object's other fields in YAML.
 func putRaw(t *testing.T, id resource.TypeID, name, body string) intent.Op {
 	t.Helper()
 	spec := fleettest.IstioResourceSpec("", 0, 1)
@@ -32,8 +32,8 @@ func rawPath(name string) intent.Path {
 	return fleettest.IstioResourcePath(0, 0).Parent() + "/istio-resources/" + intent.Path(name)
 }
 
-// TestRawObjects makes writes to a service on c0 with a client on c1, and compares the sentences about
-// each with testdata/raw.txt.
+// TestRawObjects makes writes that affect a service on c0 with a client on c1, and compares the description of
+// each write's effects with testdata/raw.txt.
 func TestRawObjects(t *testing.T) {
 	const (
 		selector = "selector: {matchLabels: {app: server0}}"

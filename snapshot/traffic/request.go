@@ -13,7 +13,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// A truth says whether a condition holds for a call. The conjunction of two is their minimum.
+// A truth is a three-valued result of whether a condition holds for a call. The conjunction of two truths is
+// their minimum.
 type truth int
 
 const (
@@ -29,10 +30,10 @@ func truthOf(holds bool) truth {
 	return never
 }
 
-// A request has the known attributes of a call. An empty field is unknown.
+// A request holds the known attributes of a call. An empty field is unknown.
 type request struct {
 	method, path string
-	query        string // it is known if the path is
+	query        string // known whenever path is known
 	serverName   string // of the TLS connection
 }
 
@@ -57,7 +58,7 @@ var (
 	repeatedSlashes = regexp.MustCompile(`//+`)
 )
 
-// normalized returns the request as proxies with one of Istio's path normalizations match and forward it.
+// normalized returns q as proxies match and forward it under the given Istio path normalization.
 func (q request) normalized(normalization string) request {
 	decodesSlashes := normalization == intent.DecodeAndMergeSlashes
 	if q.path == "" || normalization == "NONE" {
@@ -95,11 +96,12 @@ func removeDotSegments(p string) string {
 	return "/" + strings.Join(kept, "/")
 }
 
-// matchPermission reports whether a permission has the request. If that is not known, the cause says why.
+// matchPermission reports whether p matches q. If the result is maybe, cause explains why.
 func (q request) matchPermission(p *response.Permission) (result truth, cause response.Cause) {
 	result = always
 	add := func(t truth, c response.Cause) {
-		if result = min(result, t); t == maybe && (cause == "" || c == response.CauseDependsOnRequest) {
+		result = min(result, t)
+		if t == maybe && (cause == "" || c == response.CauseDependsOnRequest) {
 			cause = c
 		}
 	}
@@ -123,8 +125,8 @@ func (q request) matchPermission(p *response.Permission) (result truth, cause re
 	return result, cause
 }
 
-// matchAttribute reports whether an attribute, which is "" if it is unknown, matches one of some patterns
-// if there are any, and none of some others.
+// matchAttribute reports whether value matches at least one of patterns, if there are any, and none of
+// notPatterns. An empty value is unknown.
 func matchAttribute(value string, patterns, notPatterns []string, matches func(pattern, value string) bool) truth {
 	isMatch := func(pattern string) bool { return matches(pattern, value) }
 	switch {
@@ -136,10 +138,11 @@ func matchAttribute(value string, patterns, notPatterns []string, matches func(p
 	return truthOf((len(patterns) == 0 || slices.ContainsFunc(patterns, isMatch)) && !slices.ContainsFunc(notPatterns, isMatch))
 }
 
-// templateOperators replaces the operators of a quoted path template with the characters that Envoy takes for them.
+// templateOperators replaces the operators in a regexp-quoted path template with the character classes that
+// Envoy uses for them.
 var templateOperators = strings.NewReplacer(`\{\*\*\}`, `[\w.~%!$&'()+,;:@=*/-]*`, `\{\*\}`, `[\w.~%!$&'()+,;:@=*-]+`)
 
-// matchesPath is like [matchesPattern], and also takes templates with {*} and {**}.
+// matchesPath is like [matchesPattern], but also supports templates with {*} and {**}.
 func (q request) matchesPath(pattern, path string) bool {
 	if !strings.Contains(pattern, "{*") {
 		return matchesPattern(pattern, path)
@@ -162,7 +165,8 @@ func (q request) matchesString(m routing.StringMatch, text string) bool {
 	return strings.HasPrefix(text, m.Prefix)
 }
 
-// matchRoute reports whether the request meets one of the conditions of a route, if that has any.
+// matchRoute reports whether q meets any of a route's match conditions. A route without conditions matches
+// every request.
 func (q request) matchRoute(all []plan.RouteMatch) truth {
 	result := truthOf(len(all) == 0)
 	for i := range all {
@@ -199,8 +203,8 @@ func (q request) parameter(name string) (value string, isPresent bool) {
 	return "", false
 }
 
-// rewritten returns the requests that a routing rule, which may be nil, can make of this one. The match block
-// that applies decides which part of the path is replaced.
+// rewritten returns the requests that q can become after rule's rewrite. rule may be nil. The match block that
+// applies determines which part of the path is replaced.
 func (q request) rewritten(rule *intent.RoutingRuleSpec) (out []request) {
 	if rule == nil || rule.Rewrite == nil || rule.Rewrite.URI == "" || q.path == "" {
 		return []request{q}
@@ -218,10 +222,12 @@ func (q request) rewritten(rule *intent.RoutingRuleSpec) (out []request) {
 		if applies == never {
 			continue
 		}
-		if next.path = rule.Rewrite.URI; m.Path.Prefix != "" {
+		next.path = rule.Rewrite.URI
+		if m.Path.Prefix != "" {
 			next.path += q.path[len(m.Path.Prefix):]
 		}
-		if out = append(out, next); applies == always && len(block.Clients) == 0 {
+		out = append(out, next)
+		if applies == always && len(block.Clients) == 0 {
 			break
 		}
 	}

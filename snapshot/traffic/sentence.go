@@ -37,7 +37,8 @@ func describeMatch(m plan.RouteMatch) string {
 	return strings.Join(words, " ")
 }
 
-// DescribeMatch is describeMatch for a match as its routing rule has it.
+// DescribeMatch describes the calls that m matches, such as "GET /beta* with header x-beta yes". It takes the
+// match as written in a route.
 func DescribeMatch(m routing.Match) string {
 	planned := plan.RouteMatch{Methods: m.Methods, Headers: m.Headers, QueryParams: m.QueryParams}
 	if m.Path != nil {
@@ -92,7 +93,7 @@ func describeCalls(p *response.Permission) string {
 		words = append(words, strings.Join(paths, ", "))
 	}
 	if len(p.Users) > 0 {
-		words = append(words, "with a token of "+joinOr(p.Users))
+		words = append(words, "with a token for "+joinOr(p.Users))
 	}
 	return strings.Join(words, " ")
 }
@@ -116,14 +117,14 @@ func describeCondition(c intent.Condition) string {
 	return c.Key + " " + strings.Join(words, " and ")
 }
 
-// A fact is something that holds for calls, in words.
+// A fact is a statement about calls, as text.
 type fact struct {
 	aspect response.Aspect
 	text   string // such as "GET /items is allowed", or the words before the servers
 	suffix string // the words after the servers
 }
 
-// A routeFact is a fact that may hold for each of some servers, such as "fails over to".
+// A routeFact is a fact that may apply to each cluster in servers, such as "fails over to".
 type routeFact struct {
 	fact
 	servers []string
@@ -138,11 +139,11 @@ func listFacts(w *response.Way, v viewpoint) (out []routeFact) {
 	for _, r := range w.Routes {
 		prefix := routePrefix(&r)
 		if r.Redirect {
-			out = append(out, routeFact{fact: fact{aspect: response.AspectRoutes, text: prefix + "gets a redirect"}})
+			out = append(out, routeFact{fact: fact{aspect: response.AspectRoutes, text: prefix + "is redirected"}})
 		}
 		for _, s := range r.Shares {
 			for i, together := range s.Clusters {
-				if verb := []string{goesTo(&r), "fails over to ", "fails over at last to "}[min(i, 2)]; len(together) > 0 {
+				if verb := []string{goesTo(&r), "fails over to ", "finally fails over to "}[min(i, 2)]; len(together) > 0 {
 					out = append(out, routeFact{fact{response.AspectRoutes, prefix + sharePrefix(&s) + verb, shareSuffix(&s)}, together, s.Clusters[:i]})
 				}
 			}
@@ -154,7 +155,8 @@ func listFacts(w *response.Way, v viewpoint) (out []routeFact) {
 	return out
 }
 
-// missingFacts returns the facts that some others lack, each once and with its servers in its text.
+// missingFacts returns the elements of facts that are not in others, without duplicates, and with their servers
+// included in the text.
 func missingFacts(facts, others []routeFact, v viewpoint) (out []fact) {
 	known := map[fact][]string{} // the servers, in order
 	for _, f := range others {
@@ -189,7 +191,7 @@ func summarize(w *response.Way, v viewpoint) []string {
 	out := accessWords(w, v)
 	for _, r := range w.Routes {
 		if r.Redirect {
-			out = append(out, routePrefix(&r)+"gets a redirect")
+			out = append(out, routePrefix(&r)+"is redirected")
 		}
 		for _, s := range r.Shares {
 			if len(s.Clusters) == 0 {
@@ -198,7 +200,7 @@ func summarize(w *response.Way, v viewpoint) []string {
 			text := routePrefix(&r) + sharePrefix(&s) + goesTo(&r)
 			for i, together := range s.Clusters {
 				if i > 0 {
-					text += ", else to "
+					text += ", falling back to "
 				}
 				text += v.words(together, s.Clusters[:i]...)
 			}
@@ -256,12 +258,12 @@ func securityWords(w *response.Way) []string {
 	for _, r := range w.Routes {
 		for _, s := range r.Shares {
 			add(map[string]string{
-				intent.TLSMutual: "uses mutual TLS", intent.TLSSimple: "uses TLS without an identity of the caller", intent.TLSNone: "gets no TLS from the mesh",
+				intent.TLSMutual: "uses mutual TLS", intent.TLSSimple: "uses TLS without a caller identity", intent.TLSNone: "is not encrypted by the mesh",
 			}[s.TLS])
 		}
 	}
 	for _, role := range w.Gateways {
-		add("passes " + map[string]string{string(intent.EastWest): "an east-west", string(intent.Ingress): "an ingress", string(intent.Egress): "an egress"}[role] + " gateway")
+		add("passes through " + map[string]string{string(intent.EastWest): "an east-west", string(intent.Ingress): "an ingress", string(intent.Egress): "an egress"}[role] + " gateway")
 	}
 	return out
 }
@@ -281,7 +283,7 @@ func goesTo(r *response.Route) string {
 	return "goes to "
 }
 
-// sharePrefix says which part of the calls a share is.
+// sharePrefix describes the portion of the calls that s represents.
 func sharePrefix(s *response.Share) string {
 	text, conjunction := "", "for "
 	if s.Weight != 100 {
@@ -295,18 +297,22 @@ func sharePrefix(s *response.Share) string {
 
 func shareSuffix(s *response.Share) string {
 	if s.Refused {
-		return ", which refuses it"
+		return ", which refuses the calls"
 	}
 	return ""
 }
 
-// listClusters joins the names of a few clusters or groups.
+// listClusters joins the names of a few clusters or groups for use in a sentence. It omits the default provider.
 func listClusters(names []string) string {
-	if i := slices.Index(names, response.OwnCluster); i >= 0 {
-		names = slices.Clone(names)
-		names[i] = "its own cluster"
+	words := make([]string, len(names))
+	for i, name := range names {
+		if name == response.OwnCluster {
+			words[i] = "its own cluster"
+		} else {
+			words[i] = intent.FormatClusters(name)
+		}
 	}
-	return joinWith(names, " and ")
+	return joinWith(words, " and ")
 }
 
 // joinOr joins words to a list such as "a, b or c".
@@ -319,8 +325,8 @@ func joinWith(words []string, last string) string {
 	return strings.Join(words[:len(words)-1], ", ") + last + words[len(words)-1]
 }
 
-// callerTitle names the callers of a node that have an identity. It leaves out an identity that the name of
-// the app suggests, unless the app has several.
+// callerTitle names the callers of node n that have the identity id. It omits an identity that the app's name
+// implies, unless the app has several identities.
 func callerTitle(n *response.TrafficNode, id string, hasSeveral bool) string {
 	namespace, account, _ := strings.Cut(id, "/")
 	switch {
@@ -333,7 +339,7 @@ func callerTitle(n *response.TrafficNode, id string, hasSeveral bool) string {
 	return nodeTitle(n)
 }
 
-// nodeTitle names a node for people, such as shop/frontend.
+// nodeTitle returns a node's display name, such as shop/frontend.
 func nodeTitle(n *response.TrafficNode) string {
 	switch n.Kind {
 	case response.NodeApp:

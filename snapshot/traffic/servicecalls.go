@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// serviceCalls surveys the calls of one service.
+// serviceCalls collects the calls to one service.
 type serviceCalls struct {
 	*graphBuilder
 	service    *intent.Object
@@ -36,7 +36,7 @@ func (c *serviceCalls) from(cluster intent.Path) *plan.CallerRoutes {
 	return c.routes[cluster]
 }
 
-// A caller is a set of workloads that proxies can't tell apart.
+// A caller is a set of workloads that proxies can't distinguish.
 type caller struct {
 	plan.Caller
 	account string // "" if it may be any
@@ -47,8 +47,8 @@ func (from caller) identityOn(st *state.State, cluster intent.Path) identity {
 	return identity{trustDomain: clusterSpec(st, cluster).TrustDomain, namespace: from.Namespace, account: from.account}
 }
 
-// callersOf returns a caller for each identity of a client. If another client has the same app and service
-// account and other pods, the labels of the caller are not known.
+// callersOf returns a caller for each identity of the client o. If another client has the same app and service
+// account but different pod labels, the caller's labels are unknown.
 func (c *serviceCalls) callersOf(o *intent.Object) (out []caller) {
 	client := plan.NewClient(c.state, o)
 	var labels map[string]string
@@ -85,7 +85,8 @@ func (c *serviceCalls) addClient(client *intent.Object, ports []intent.ServicePo
 	}
 }
 
-// addCaller adds the calls that a caller of a node makes from a cluster: by the global name, and by per-cluster names.
+// addCaller adds the calls that from makes on cluster, both by the global name and by per-cluster names. node
+// is the caller's graph node.
 func (c *serviceCalls) addCaller(node string, from caller, cluster intent.Path, ports []intent.ServicePort) {
 	for _, port := range ports {
 		key := callKey{from: node, identity: from.identityOn(c.state, cluster).String(), to: c.to, host: c.from(cluster).Host, port: port.Port}
@@ -99,7 +100,7 @@ func (c *serviceCalls) addCaller(node string, from caller, cluster intent.Path, 
 	}
 }
 
-// wayOf returns the way of a caller's calls by the global name from a cluster.
+// wayOf returns the way of the calls that from makes on cluster using the global name.
 func (c *serviceCalls) wayOf(from caller, cluster intent.Path, port intent.ServicePort) response.Way {
 	r := c.from(cluster)
 	routes := r.OfCaller(from.Caller, port)
@@ -113,7 +114,8 @@ func (c *serviceCalls) wayOf(from caller, cluster intent.Path, port intent.Servi
 	return way
 }
 
-// wayByName returns the form of the service's per-cluster names, and the way of a caller's calls by them.
+// wayByName returns the pattern of the service's per-cluster names, and the way of the calls that from makes
+// using those names.
 func (c *serviceCalls) wayByName(from caller, cluster intent.Path, port intent.ServicePort) (host string, way response.Way, hasNames bool) {
 	r := c.from(cluster)
 	host, routes := routesByName(r, from, cluster)
@@ -137,7 +139,8 @@ func (c *serviceCalls) wayByName(from caller, cluster intent.Path, port intent.S
 	return host, way, true
 }
 
-// routesByName returns the form of a service's per-cluster names, and a route for the instances with each TLS mode.
+// routesByName returns the pattern of a service's per-cluster names, and one route per TLS mode of the
+// instances.
 func routesByName(r *plan.CallerRoutes, from caller, cluster intent.Path) (host string, routes []plan.CallRoute) {
 	add := func(tlsMode string, servers ...intent.Path) {
 		routes = append(routes, plan.CallRoute{Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{servers}, TLSMode: tlsMode}}})
@@ -155,7 +158,7 @@ func routesByName(r *plan.CallerRoutes, from caller, cluster intent.Path) (host 
 
 func mayBePossible(w *response.Way) bool { return w.Possible || len(w.NotEvaluated) > 0 }
 
-// addRawRoutes names the raw objects that take part when some pods call the service by a host name.
+// addRawRoutes adds to way the raw objects that affect calls to host from the pods in from.
 func (c *serviceCalls) addRawRoutes(way *response.Way, r *plan.CallerRoutes, from pods, host string, routes []plan.CallRoute) {
 	if !r.Service.IsInMesh() {
 		return
@@ -191,14 +194,14 @@ func (c *serviceCalls) addRawRoutes(way *response.Way, r *plan.CallerRoutes, fro
 	addUnevaluated(way, c.unevaluatedAtProxy(from, false)...)
 }
 
-// wayFromAddresses returns the way of a client that runs on no cluster. It may run outside the mesh, and be
-// recognized by its addresses, if the service accepts calls without an identity.
+// wayFromAddresses returns the way of a client that doesn't run on any cluster. Such a client may run outside
+// the mesh and be recognized by its addresses, if the service accepts calls without an identity.
 func (c *serviceCalls) wayFromAddresses(client *intent.Object, port intent.ServicePort) response.Way {
 	spec := client.ClientSpec()
 	isOutside := len(spec.CIDRs) > 0 && len(spec.Namespaces) == 0
 	usesPlaintext := spec.Plaintext || isOutside && c.service.ServiceSpec().TLSMode() != intent.TLSMutual
 	if !usesPlaintext || len(c.servers) == 0 {
-		return response.Way{Problems: []string{"the calling app runs on no cluster"}}
+		return response.Way{Problems: []string{"the calling app doesn't run on any cluster"}}
 	}
 	return c.plaintextWay(c.servers[0], port, client.Path)
 }
@@ -209,8 +212,9 @@ func (c *serviceCalls) plaintextWay(cluster intent.Path, port intent.ServicePort
 	return c.newWay(c.from(cluster), []plan.CallRoute{direct}, port, cluster, identity{}, plan.Caller{Client: client})
 }
 
-// addOthers adds the calls of workloads that are not declared as clients. They call the Kubernetes name
-// where the service runs. Elsewhere they have the global name if they share a namespace with a client.
+// addOthers adds the calls of workloads that are not declared as clients. On clusters that run the service,
+// they call its Kubernetes name. On other clusters, they can use the global name if they share a namespace with
+// a client.
 func (c *serviceCalls) addOthers(ports []intent.ServicePort) {
 	servers := slices.DeleteFunc(c.among(c.servers), func(cluster intent.Path) bool { return !c.mayAdmitOthers(cluster) })
 	if len(servers) == 0 && !c.mayAdmitNeighbors() {
@@ -239,9 +243,9 @@ func (c *serviceCalls) addOthers(ports []intent.ServicePort) {
 	c.addNeighbors(node, ports)
 }
 
-// addNeighbors adds the calls of other workloads in the clients' namespaces, from clusters where the
-// service does not run, or where only its global name may give them an identity. There are no others
-// in a namespace that is a client as a whole.
+// addNeighbors adds the calls of other workloads in the clients' namespaces, from clusters where the service
+// does not run, or where only calls to its global name may carry an identity. It skips namespaces that are
+// admitted as a whole, because all of their workloads are clients.
 func (c *serviceCalls) addNeighbors(node string, ports []intent.ServicePort) {
 	var clients []plan.Client
 	var whole []string
@@ -267,9 +271,10 @@ func (c *serviceCalls) addNeighbors(node string, ports []intent.ServicePort) {
 	}
 }
 
-// mayAdmitNeighbors is like mayAdmitOthers for the servers that the surveyed clusters reach, which may not be surveyed themselves.
+// mayAdmitNeighbors is like mayAdmitOthers, but checks the serving clusters that the evaluated clusters can
+// reach, which may not be evaluated themselves.
 func (c *serviceCalls) mayAdmitNeighbors() bool {
-	if !c.hasRawObjects() { // all servers are alike then
+	if !c.hasRawObjects() { // without raw objects, all serving clusters are equivalent
 		return len(c.servers) > 0 && c.mayAdmitOthers(c.servers[0])
 	}
 	var reached clusterLists
@@ -281,8 +286,8 @@ func (c *serviceCalls) mayAdmitNeighbors() bool {
 	return slices.ContainsFunc(c.divide(reached.Union()), func(kind []intent.Path) bool { return c.mayAdmitOthers(kind[0]) })
 }
 
-// mayAdmitOthers reports whether the pods on a cluster may accept calls of others than the declared clients.
-// It saves the evaluation for most services.
+// mayAdmitOthers reports whether the pods on cluster may accept calls from workloads other than the declared
+// clients. This check avoids a full evaluation for most services.
 func (c *serviceCalls) mayAdmitOthers(cluster intent.Path) bool {
 	if !intent.RestrictsCallers(c.service) {
 		return true
@@ -351,7 +356,7 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 					if !isEvaluated[server] {
 						v := c.verdictAt(r, server, port, id.over(c.clientTLSMode(share.TLSMode, c.service, cluster, server, port)), from)
 						if share.TLSMode == intent.TLSSimple && port.Protocol.IsHTTP() && c.hasSidecarOn(r, server) {
-							v = verdict{problem: "the service's sidecar refuses TLS for the app on an HTTP port", notEvaluated: v.notEvaluated}
+							v = verdict{problem: "the service's sidecar doesn't pass TLS through to the app on an HTTP port", notEvaluated: v.notEvaluated}
 						}
 						answers[server].add(&way, v)
 						isEvaluated[server], to.Refused = true, to.Refused && !allowsAny(&v.Access)
@@ -394,7 +399,7 @@ func (c *serviceCalls) representativeOf(caller, server intent.Path) intent.Path 
 	return c.standIn(caller, server)
 }
 
-// firstProblems shortens a list that has a problem for each of many servers.
+// firstProblems truncates a long list of problems, such as one with an entry per serving cluster.
 func firstProblems(all []string) []string {
 	const most = 5
 	if len(all) <= most+1 {
@@ -403,8 +408,8 @@ func firstProblems(all []string) []string {
 	return append(all[:most:most], "the cluster's status has "+strconv.Itoa(len(all)-most)+" more problems")
 }
 
-// unevaluatedAtEastWestGateway returns the raw objects that may change how a cluster's gateway passes
-// connections to the service. Istio applies no AuthorizationPolicy to these.
+// unevaluatedAtEastWestGateway returns the raw objects that may change how cluster's gateway passes connections
+// to the service. Istio applies no AuthorizationPolicy to these connections.
 func (c *serviceCalls) unevaluatedAtEastWestGateway(cluster intent.Path) []response.Unevaluated {
 	g := clusterSpec(c.state, cluster).Gateway(intent.EastWest)
 	if g == nil {

@@ -15,17 +15,17 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// A Question describes a call as a user does.
+// A Question is a user's description of a call.
 type Question struct {
-	Client       string      // an app or a client of the service, perhaps after a group and a slash; or [response.AnyClient]
-	Service      intent.Path // a service or outbound intent, which may have been deleted; or "" with a Host
+	Client       string      // an app or a client of the service, optionally prefixed with "group/"; or [response.AnyClient]
+	Service      intent.Path // a service or external service, which may have been deleted; "" if Host is set
 	Host         string
-	Cluster      intent.Path // of the client; "" if it runs on only one
+	Cluster      intent.Path // the client's cluster; may be "" if the client runs on only one
 	Port         int         // 0 for the service's main port
-	Method, Path string      // both or none
+	Method, Path string      // set both or neither
 }
 
-// A subject is the call that a question means.
+// A subject is the call that a Question resolves to.
 type subject struct {
 	known   *state.State   // the latest State that has the service
 	service *intent.Object // the service with the port, or an external service; nil for an undeclared host
@@ -51,13 +51,13 @@ func (s *subject) servicePath() intent.Path {
 type workload struct {
 	group              intent.Path
 	name               string
-	client             intent.Path // by which the question names it, or ""
+	client             intent.Path // the client that the question refers to, or ""
 	namespace, account string      // the account is "" if no intent states it
 	appLabel           string      // see [intent.FormatLabels]; "" if no intent states the labels
 }
 
 // String names the app in a sentence.
-func (w *workload) String() string { return cmp.Or(w.name, "an app of another namespace") }
+func (w *workload) String() string { return cmp.Or(w.name, "an app in another namespace") }
 
 func (w *workload) fullName() string {
 	if w.name == "" {
@@ -114,7 +114,7 @@ func (in *callQuery) findService(q *Question) (*subject, error) {
 	}
 	switch {
 	case s.service == nil && q.Service != "":
-		return nil, intent.Errorf(intent.NotFound, "there is no %s", document.Name(q.Service))
+		return nil, intent.Errorf(intent.NotFound, "%s not found", document.Name(q.Service))
 	case s.service == nil:
 		s.port.Port = q.Port
 		return s, nil
@@ -139,10 +139,11 @@ func (in *callQuery) findService(q *Question) (*subject, error) {
 			}
 		}
 	}
-	return nil, intent.Errorf(intent.NotFound, "%s has no port %d: give %s", document.Name(s.service.Path), number, joinOr(others))
+	return nil, intent.Errorf(intent.NotFound, "%s has no port %d: specify %s", document.Name(s.service.Path), number, joinOr(others))
 }
 
-// lastStateWith returns the latest State that has an object. Clusters that are behind may still have a deleted one.
+// lastStateWith returns the latest State that contains the object at p. Clusters that are behind may still have
+// a deleted object.
 func (in *callQuery) lastStateWith(p intent.Path) *state.State {
 	if in.latest.Get(p) != nil {
 		return in.graphBuilderOf(in.latest).state
@@ -153,7 +154,7 @@ func (in *callQuery) lastStateWith(p intent.Path) *state.State {
 	return in.State
 }
 
-// newSubject returns the call that a question means.
+// newSubject resolves q to a call.
 func (in *callQuery) newSubject(q *Question) (*subject, error) {
 	s, err := in.findService(q)
 	if err != nil {
@@ -164,15 +165,16 @@ func (in *callQuery) newSubject(q *Question) (*subject, error) {
 			return nil, err
 		}
 	}
-	if s.cluster = q.Cluster; s.cluster == "" {
+	s.cluster = q.Cluster
+	if s.cluster == "" {
 		if s.cluster, err = s.onlyCluster(); err != nil {
 			return nil, err
 		}
 	}
 	if in.latest.Get(s.cluster) == nil {
-		return nil, intent.Errorf(intent.NotFound, "there is no %s", document.Name(s.cluster))
+		return nil, intent.Errorf(intent.NotFound, "%s not found", document.Name(s.cluster))
 	}
-	if in.isForeign(s) && !s.isAppPlaced() { // or the reader could probe each cluster for the service
+	if in.isForeign(s) && !s.isAppPlaced() { // otherwise the user could probe each cluster for the service
 		return nil, intent.Errorf(intent.NotFound, "app %s is not placed on %s", s.app.fullName(), document.Name(s.cluster))
 	}
 	in.describeApp(s)
@@ -180,7 +182,7 @@ func (in *callQuery) newSubject(q *Question) (*subject, error) {
 		in.findExternalService(s)
 	}
 	if labels := strings.Split(s.host, "."); s.service == nil && len(labels) > 2 && labels[2] == "svc" {
-		return nil, intent.Errorf(intent.Malformed, "%s is a name of Kubernetes, and no external host: give the name of the service", s.host)
+		return nil, intent.Errorf(intent.Malformed, "%s is a Kubernetes service name, not an external host: specify the service's name instead", s.host)
 	}
 	if !s.port.Protocol.IsHTTP() { // proxies see no requests
 		s.request = request{}
@@ -188,15 +190,16 @@ func (in *callQuery) newSubject(q *Question) (*subject, error) {
 	return s, nil
 }
 
-// findApp returns the app with a name: a client of the service, or else an app of the service's group, or
-// else one of any group. An app that no group places belongs to the named group, or to the service's.
+// findApp resolves word to an app. It tries the service's clients first, then the apps in the service's group,
+// then the apps in any group. An app that is not placed anywhere is assumed to belong to the group that word
+// names, or else to the service's group.
 func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 	spelling, name := "", word
 	if i := strings.LastIndexByte(word, '/'); i >= 0 {
 		spelling, name = word[:i], word[i+1:]
 	}
 	if fault := field.CheckName(name); fault != "" {
-		return workload{}, intent.Errorf(intent.Malformed, "the name of the client: %s", fault)
+		return workload{}, intent.Errorf(intent.Malformed, "invalid client name: %s", fault)
 	}
 	const asClient, asClientName, inServiceGroup, inOtherGroup, unplaced = 0, 1, 2, 3, 4
 	var ranks [unplaced + 1][]workload
@@ -241,13 +244,13 @@ func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 			for _, w := range found {
 				names = append(names, w.fullName())
 			}
-			return workload{}, intent.Errorf(intent.Malformed, "several groups have an app %s: give %s", name, listSome(names))
+			return workload{}, intent.Errorf(intent.Malformed, "app %s exists in several groups: specify %s", name, listSome(names))
 		}
 	}
-	return workload{}, intent.Errorf(intent.NotFound, "no group places an app %s: `meshwright get groups` lists the groups", field.Clip(word))
+	return workload{}, intent.Errorf(intent.NotFound, "app %s not found in any group's placements: run `meshwright get groups` to list the groups", field.Clip(word))
 }
 
-// listSome joins the first of some alternatives.
+// listSome joins the first few names as alternatives.
 func listSome(names []string) string {
 	const most = 5
 	if len(names) > most {
@@ -270,21 +273,21 @@ func (s *subject) onlyCluster() (intent.Path, error) {
 	}
 	switch len(clusters) {
 	case 0:
-		return "", intent.Errorf(intent.Malformed, "no group places the app %s on a cluster: check its name, or name its cluster with --on", s.app.fullName())
+		return "", intent.Errorf(intent.Malformed, "app %s is not placed on any cluster: check its name, or specify its cluster with --on", s.app.fullName())
 	case 1:
 		return clusters[0], nil
 	}
-	return "", intent.Errorf(intent.Malformed, "%s runs on several clusters: choose %s with --on", s.app.name, listSome(clusterNames(clusters)))
+	return "", intent.Errorf(intent.Malformed, "%s runs on several clusters: specify %s with --on", s.app.name, listSome(clusterNames(clusters)))
 }
 
 func clusterNames(clusters []intent.Path) (names []string) {
 	for _, cluster := range clusters {
-		names = append(names, cluster.ClusterName())
+		names = append(names, cluster.ShortClusterName())
 	}
 	return names
 }
 
-// shutOutClusters returns the clusters that a choice would include if they were not quarantined.
+// shutOutClusters returns the quarantined or retired clusters that selector would otherwise include.
 func shutOutClusters(st *state.State, selector intent.ClusterSelector) (out []intent.Path) {
 	for record := range st.List(intent.KindCluster, "") {
 		if !record.IsShutOut() {
@@ -298,8 +301,9 @@ func shutOutClusters(st *state.State, selector intent.ClusterSelector) (out []in
 	return out
 }
 
-// describeApp fills in the namespace, service account and label of the app's pods. These are facts that any
-// intent may state: first a client of the service, even a revoked one that its cluster still has.
+// describeApp fills in the namespace, service account and labels of the app's pods. Any intent may specify
+// them. A client of the service takes precedence, even a revoked client that is still in effect on the app's
+// cluster.
 func (in *callQuery) describeApp(s *subject) {
 	w := &s.app
 	if w.name == "" {
@@ -312,7 +316,7 @@ func (in *callQuery) describeApp(s *subject) {
 		}
 		w.namespace, w.account, w.appLabel = cmp.Or(w.namespace, st.Namespace(w.group)), cmp.Or(w.account, c.ServiceAccount), cmp.Or(w.appLabel, c.PodLabels)
 	}
-	for _, st := range []*state.State{s.known, in.confirmedState(s.cluster)} {
+	for _, st := range []*state.State{s.known, in.acknowledgedState(s.cluster)} {
 		if !s.isExternal() {
 			if client := w.clientIn(st, s.service); client != nil {
 				learn(st, client)

@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"context"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,8 +15,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/grant"
 )
 
-// suggest adds a document to an explanation if the latest intents lack an object that would allow the call. The
-// document has only new objects, so it replaces none. It is tried on a copy of the store.
+// suggest adds a document to e if the latest intents lack an object that would allow the call. The document
+// only adds to the intents, so it never revokes anything. It is tested on a copy of the store first.
 func (in *callQuery) suggest(ctx context.Context, e *response.Explanation, intended *trace) error {
 	objects := intended.missingObjects()
 	next, changes := in.createInCopy(objects)
@@ -24,6 +25,9 @@ func (in *callQuery) suggest(ctx context.Context, e *response.Explanation, inten
 	}
 	after := (&trace{callQuery: in, subject: intended.subject, assumed: withRollouts(next), skipsFacts: true}).run().result
 	noun := document.NounOf(objects[0].Kind()).Singular
+	if objects[0].Kind() == intent.KindAccessPoint {
+		noun = document.RuleNoun
+	}
 	if after.Verdict == response.VerdictRefused {
 		e.Notes = append(e.Notes, strings.TrimSpace("A new "+noun+" would not be enough: "+after.Message+". "+after.Fix))
 		return nil
@@ -35,11 +39,11 @@ func (in *callQuery) suggest(ctx context.Context, e *response.Explanation, inten
 	if after.Verdict == response.VerdictUnknown {
 		e.Notes = append(e.Notes, "The document may not be enough: "+after.Message+".")
 	}
-	text, err := document.Marshal(document.FromStored(objects...))
+	text, err := document.Marshal(document.FromStored(inAuthorsForm(in.State, objects)...))
 	e.Document = string(text)
-	fix := "Apply the document."
+	fix := "Apply the suggested document."
 	if !intended.isExternal() {
-		fix = "Apply the document. If a file describes the service, add it there, or the next apply of that file revokes it."
+		fix = "Apply the suggested document. If you manage the service in a file, add the change to that file; otherwise the next apply of the file will revert it."
 	}
 	if e.Pending != nil {
 		e.Pending.Fix = fix
@@ -48,17 +52,70 @@ func (in *callQuery) suggest(ctx context.Context, e *response.Explanation, inten
 		e.Fix = fix
 	}
 	if objects[0].Kind() == intent.KindClient && intended.app.account == "" {
-		e.Notes = append(e.Notes, "Without a serviceAccount, the document admits every workload of the namespace "+intended.app.namespace+".")
+		e.Notes = append(e.Notes, "Without a serviceAccount, the document admits every workload in namespace "+intended.app.namespace+".")
 	}
 	return err
 }
 
-// createInCopy returns the current State with some new objects. It is nil if there are none, if the store would refuse
-// them, or if they would interfere with a rollout.
+// inAuthorsForm returns the objects to show for a suggestion. If the suggestion is a new access point for a client that
+// was written with an allow list, it returns the client and all of its rules, with the new call added. Otherwise it
+// returns objects unchanged.
+func inAuthorsForm(st *state.State, objects []*intent.Object) []*intent.Object {
+	added := objects[0]
+	if added.Kind() != intent.KindAccessPoint || len(added.AccessPointSpec().Ports) > 0 {
+		return objects
+	}
+	client := st.Get(added.Path.Parent())
+	if client == nil || client.ClientSpec().Access != intent.AccessListed {
+		return objects
+	}
+	if isChangedByRollout(st, client.Path) { // Applying the stored rules again would undo the rollout's change.
+		return objects
+	}
+
+	merged, isAdded := []*intent.Object{client}, false
+	for rule := range st.List(intent.KindAccessPoint, client.Path) {
+		if !document.IsAllowRule(rule.Path) {
+			return objects
+		}
+		extended, candidate := *rule.AccessPointSpec(), *added.AccessPointSpec()
+		candidate.URL = extended.URL
+		if !isAdded && reflect.DeepEqual(extended, candidate) {
+			extended.URL = slices.Concat(extended.URL, added.AccessPointSpec().URL)
+			rule, isAdded = &intent.Object{Path: rule.Path, Metadata: rule.Metadata, Spec: &extended}, true
+		}
+		merged = append(merged, rule)
+	}
+	if !isAdded {
+		rule := *added
+		if set, ok := client.Metadata.Labels[intent.SetLabel]; ok { // A document can contain only objects of one apply set.
+			rule.Metadata.Labels = map[string]string{intent.SetLabel: set}
+		}
+		merged = append(merged, &rule)
+	}
+	return merged
+}
+
+// isChangedByRollout reports whether an active rollout writes the object at p, one of its ancestors, or one of its
+// descendants.
+func isChangedByRollout(st *state.State, p intent.Path) bool {
+	for _, rollout := range st.ActiveRollouts() {
+		for _, op := range rollout.RolloutSpec().Ops {
+			if op.Path.IsWithin(p) || p.IsWithin(op.Path) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// createInCopy returns a copy of the current State with objects added. It returns nil if objects is empty, if
+// the store would reject them, or if they would interfere with a rollout.
 func (in *callQuery) createInCopy(objects []*intent.Object) (*state.State, []state.Change) {
 	var ops []intent.Op
 	for _, o := range objects {
-		if o.Normalize(); o.Validate() != nil {
+		o.Normalize()
+		if o.Validate() != nil {
 			return nil, nil
 		}
 		ops = append(ops, intent.Op{Method: intent.Create, Path: o.Path, Object: o})
@@ -66,7 +123,7 @@ func (in *callQuery) createInCopy(objects []*intent.Object) (*state.State, []sta
 	if len(ops) == 0 || len(rules.Overlaps(in.State, ops)) > 0 {
 		return nil, nil
 	}
-	// The store's rejection of a host would tell a tenant that another project has it.
+	// If the store rejected the host, a tenant would learn that another project owns it.
 	if ops[len(ops)-1].Path.Kind() == intent.KindExternalService && !in.CanSee("", unreadable) && grant.CheckOperations(in.State, ops) != nil {
 		return nil, nil
 	}
@@ -77,12 +134,12 @@ func (in *callQuery) createInCopy(objects []*intent.Object) (*state.State, []sta
 	return next, result.Changes
 }
 
-// findLostCall describes a call that some changes would end, or returns "". Even a new client can do that, if it
-// brings a second service of one name to a cluster.
+// findLostCall describes a call that changes would break, or returns "". Even a new client can break a call, if
+// it brings a second service with the same name to a cluster.
 func (in *callQuery) findLostCall(ctx context.Context, next *state.State, changes []state.Change) string {
 	effects, err := Compare(ctx, in.State, next, changes, in.CanSee)
 	if err != nil {
-		return "it concerns too many other calls to check them"
+		return "it affects too many other calls to check"
 	}
 	if i := slices.IndexFunc(effects, func(c response.CallChange) bool { return c.Effect == response.BecomesImpossible }); i >= 0 {
 		return "then " + effects[i].Text
@@ -117,13 +174,13 @@ func (t *trace) missingObjects() []*intent.Object {
 	}
 	pointName, isLimited := strings.TrimSuffix("allow-"+strings.ToLower(point.Access[0]), "-*"), point.URL[0] != "*" || len(point.Ports) > 0
 	switch {
-	case strings.ContainsAny(q.path, "*{}"): // an access point would take it for a pattern
+	case strings.ContainsAny(q.path, "*{}"): // an access point would interpret the path as a pattern
 		return nil
-	case client != nil && st.IsInherited(client.Path): // it takes no access points
+	case client != nil && st.IsInherited(client.Path): // an inherited client can't have access points of its own
 		return nil
-	case encodedSlash.MatchString(q.path): // the access point would make the service reject it
+	case encodedSlash.MatchString(q.path): // adding the access point would make the service refuse the path
 		return nil
-	case client != nil && cause == response.CauseNoAccessPoint && st.RestrictsClient(client):
+	case client != nil && cause == response.CauseNoMatchingRule && st.RestrictsClient(client):
 		return []*intent.Object{newObject(st, client.Path+"/access-points", pointName, point)}
 	case client != nil || !slices.Contains([]response.Cause{response.CauseNotAClient, response.CauseSidecarScope, response.CauseCondition, response.CauseTLSMode}, cause):
 		return nil
@@ -153,8 +210,9 @@ func (s *subject) newClient() *intent.ClientSpec {
 	return spec
 }
 
-// newExternalService gives the app the called host, with the settings that other apps of its namespace have for it, or else
-// those of the external service in the question: the call must not evade its gateway or its TLS. It never copies credentials.
+// newExternalService returns an external service that declares the called host for the app. It copies the
+// settings that other apps in the namespace use for the host, or else those of the external service in the
+// question, so that the call can't bypass their gateway or TLS. It never copies credentials.
 func (t *trace) newExternalService() []*intent.Object {
 	spec := intent.ExternalServiceSpec{ExternalServiceName: t.host, Port: t.port.Port, Protocol: t.port.Protocol}
 	others := t.externalServicesIn(t.known)
@@ -162,7 +220,8 @@ func (t *trace) newExternalService() []*intent.Object {
 		others = append(others, t.service)
 	}
 	if len(others) > 0 {
-		if spec = *others[0].ExternalServiceSpec(); spec.HasCredentials() || !t.canRead(others[0].Path) {
+		spec = *others[0].ExternalServiceSpec()
+		if spec.HasCredentials() || !t.canRead(others[0].Path) {
 			return nil
 		}
 		if spec.AppLabel != "" {
@@ -184,7 +243,8 @@ func (t *trace) newExternalService() []*intent.Object {
 	return append(objects, newObject(t.known, trafficGroup+"/outbound-intents", strings.TrimPrefix(spec.ExternalServiceName, "*."), &spec))
 }
 
-// newObject returns an object of a collection. Its name gets a number if a State has it already.
+// newObject returns a new object in collection. If st already has an object with that name, a number is
+// appended to the name.
 func newObject(st *state.State, collection intent.Path, name string, spec intent.Spec) *intent.Object {
 	p := collection + "/" + intent.Path(name)
 	for n := 2; st.Get(p) != nil; n++ {

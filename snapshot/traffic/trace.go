@@ -9,27 +9,27 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// maxDestinations limits the destinations that one trace judges. Beyond maxShown it judges no cluster that
-// gets calls only after a failure.
+// maxDestinations limits the number of destinations that one trace evaluates. Once it has maxShown
+// destinations, a trace skips clusters that receive calls only on failover.
 const maxDestinations, maxShown = 64, 6
 
 // A trace follows a call through the configurations of its clusters.
 type trace struct {
 	*callQuery
 	*subject
-	assumed     *state.State // that all clusters have; if it is nil, each has the one that it has confirmed
+	assumed     *state.State // the State that all clusters are assumed to have; if nil, each uses the State that it has acknowledged
 	skipsFacts  bool
-	isAtZtunnel bool // the pods are judged as by ztunnel, which sees only connections
+	isAtZtunnel bool // evaluate the pods as ztunnel does, which sees only connections
 
-	result       response.Hop // that decides
+	result       response.Hop // the deciding hop
 	destinations []response.Destination
 	omitted      int
-	judged       []intent.Path // the clusters whose configuration it has read
+	judged       []intent.Path // the clusters whose configuration the trace has read
 	notes        []string
-	unlisted     *request // that no access point allows, as the service sees it
+	unlisted     *request // the request that no access point allows, as the service sees it
 }
 
-// try judges a call. assumed is as in a [trace].
+// try evaluates a call. assumed is as in a [trace].
 func (in *callQuery) try(s *subject, assumed *state.State) *trace {
 	return (&trace{callQuery: in, subject: s, assumed: assumed}).run()
 }
@@ -47,8 +47,9 @@ func (t *trace) run() *trace {
 	return t
 }
 
-// noteConflicts makes the result unknown if a conflict leaves out a part of the service on a cluster
-// along the way. The call then depends on the intent that has won, which a trace does not follow.
+// noteConflicts makes the result unknown if a conflict causes part of the service to be omitted on a cluster
+// along the call's path. The call then depends on the intent that won the conflict, which a trace does not
+// follow.
 func (t *trace) noteConflicts() {
 	for _, cluster := range t.judged {
 		st := t.graphBuilderOn(cluster).state
@@ -58,7 +59,7 @@ func (t *trace) noteConflicts() {
 			}
 			t.result = t.newHop(response.HopName, cluster, response.Outcome{
 				Verdict: response.VerdictUnknown, Cause: response.CauseNotEvaluated, DecidedBy: t.servicePath(),
-				Message: fmt.Sprintf("%s has a conflict in %s, so %s is left out on %s", t.name(t.servicePath()), c.Field(), c.Part, cluster.ClusterName()),
+				Message: fmt.Sprintf("%s has a conflict in %s, so %s is omitted on %s", t.name(t.servicePath()), c.Field(), c.Part, cluster.ShortClusterName()),
 				Fix:     t.editFix("Resolve the conflict", t.servicePath()),
 			})
 			return
@@ -66,7 +67,7 @@ func (t *trace) noteConflicts() {
 	}
 }
 
-// graphBuilderOn returns the graph builder of the configuration by which a cluster is judged.
+// graphBuilderOn returns the graph builder for the configuration against which cluster is evaluated.
 func (t *trace) graphBuilderOn(cluster intent.Path) *graphBuilder {
 	if !slices.Contains(t.judged, cluster) {
 		t.judged = append(t.judged, cluster)
@@ -74,7 +75,7 @@ func (t *trace) graphBuilderOn(cluster intent.Path) *graphBuilder {
 	if t.assumed != nil {
 		return t.graphBuilderOf(t.assumed)
 	}
-	return t.graphBuilderOf(t.confirmedState(cluster))
+	return t.graphBuilderOf(t.acknowledgedState(cluster))
 }
 
 func (t *trace) addNote(format string, args ...any) {
@@ -108,10 +109,11 @@ func unknown(cause response.Cause, by intent.Path, fix, format string, args ...a
 
 func shutOut(record *intent.Object) response.Outcome {
 	cluster := record.Path
-	return refused(response.CauseQuarantined, cluster, "An admin can end that: `meshwright cluster release "+cluster.ClusterName()+"`.", "%s is %s", cluster.ClusterName(), record.ShutOutReason())
+	return refused(response.CauseQuarantined, cluster, "An admin can release the cluster: `meshwright cluster release "+cluster.ShortClusterName()+"`.", "%s is %s", cluster.ShortClusterName(), record.ShutOutReason())
 }
 
-// unlessUnevaluated returns an outcome, or an unknown one if some objects may change it.
+// unlessUnevaluated returns o, or an unknown outcome if all contains any objects, since they may change the
+// result.
 func unlessUnevaluated(o response.Outcome, all []response.Unevaluated) response.Outcome {
 	if len(all) == 0 {
 		return o
@@ -124,8 +126,8 @@ func (t *trace) conclude(hops ...response.Hop) response.Hop {
 	return t.addDestination(Leg{}, response.Destination{Hops: hops})
 }
 
-// addDestination adds a destination with its hops, and returns the hop that decides. A rejection outweighs an earlier
-// unknown hop, unless that one may send the call elsewhere.
+// addDestination adds a destination with its hops, and returns the deciding hop. A refusal overrides an earlier
+// unknown hop, unless the unknown hop may send the call elsewhere.
 func (t *trace) addDestination(leg Leg, d response.Destination) (result response.Hop) {
 	for i := range d.Hops {
 		if o, isUnknown := t.unconfirmed(d.Hops[i].Cluster); isUnknown {
@@ -160,15 +162,15 @@ func (t *trace) unconfirmed(name string) (o response.Outcome, isUnknown bool) {
 	if t.assumed != nil {
 		return o, false
 	}
-	c, cause := t.confirmationOf(intent.ParseClusterName(name)), response.CauseUnknownRevision
+	c, cause := t.evidenceOf(intent.ParseClusterName(name)), response.CauseUnknownRevision
 	if c.Revision == 0 {
-		cause = response.CauseNotConfirmed
+		cause = response.CauseNotAcknowledged
 	}
-	return unknown(cause, "", connectFix(name), "the configuration of %s is unknown, because %s", name, c.Message), c.Message != ""
+	return unknown(cause, "", connectFix(intent.FormatClusters(name)), "the configuration of %s is unknown, because %s", intent.FormatClusters(name), c.Message), c.Message != ""
 }
 
 func connectFix(cluster string) string {
-	return "Bring " + cluster + " up to date: `meshwright status " + cluster + "` says what it lacks."
+	return "Bring " + cluster + " up to date: `meshwright status " + cluster + "` shows what it is missing."
 }
 
 // combine returns the hop that decides for calls that take any of several ways.

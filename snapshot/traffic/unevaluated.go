@@ -12,13 +12,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// proxyTypes are the types of objects that can change anything in the proxies that they select.
+// proxyTypes are the object types that can make arbitrary changes to the proxies that they select.
 var proxyTypes = []resource.TypeID{resource.Sidecar, resource.EnvoyFilter, resource.WasmPlugin, resource.TrafficExtension}
 
 // gatewayRouteTypes are the routes of the Gateway API, which may have a Service as their parent.
 var gatewayRouteTypes = []resource.TypeID{resource.HTTPRoute, resource.GRPCRoute, resource.TLSRoute, resource.TCPRoute}
 
-// addUnevaluated adds objects to those that a way does not evaluate, each once.
+// addUnevaluated appends the objects in all to w.NotEvaluated, skipping duplicates.
 func addUnevaluated(w *response.Way, all ...response.Unevaluated) {
 	if len(all) == 0 {
 		return
@@ -34,18 +34,18 @@ func addUnevaluated(w *response.Way, all ...response.Unevaluated) {
 	}
 }
 
-// unevaluatedAtProxy returns the raw objects that change the proxies of some pods in unknown ways. A
-// Sidecar counts for calls to the pods only if it has ingress listeners, and never for a gateway.
+// unevaluatedAtProxy returns the raw objects that change p's proxies in ways that can't be evaluated. A Sidecar
+// affects calls to the pods (isCalled) only if it has ingress listeners, and never affects a gateway.
 func (s *graphBuilder) unevaluatedAtProxy(p pods, isCalled bool) (out []response.Unevaluated) {
 	for _, o := range s.rawObjectsOf(p, proxyTypes...) {
 		if sidecar, ok := o.Spec.(*networking.Sidecar); !ok || !p.isGateway && (!isCalled || len(sidecar.Ingress) > 0) {
-			out = append(out, o.unevaluated("changes a proxy that the calls pass"))
+			out = append(out, o.unevaluated("modifies a proxy on the call's path"))
 		}
 	}
 	return out
 }
 
-// unevaluatedAtGateway returns the raw objects that may judge or change calls at an ingress or egress gateway.
+// unevaluatedAtGateway returns the raw objects that may refuse or modify calls at an ingress or egress gateway.
 func (s *graphBuilder) unevaluatedAtGateway(cluster intent.Path, g *intent.Gateway) []response.Unevaluated {
 	p := gatewayPods(cluster, g)
 	out := s.unevaluatedAtProxy(p, true)
@@ -59,17 +59,17 @@ func (s *graphBuilder) unevaluatedAtGateway(cluster intent.Path, g *intent.Gatew
 // objects for the host have an effect.
 type hostUse struct {
 	host string
-	// ruleNamespace has the generated DestinationRule. istiod looks in the proxy's namespace first,
-	// where a wildcard is enough, and then in that of the service.
+	// ruleNamespace is the namespace of the generated DestinationRule. istiod looks in the proxy's namespace
+	// first, where a wildcard host is enough to match, and then in the service's namespace.
 	ruleNamespace string
-	// hasOwnRoutes says that the proxy's namespace has a private VirtualService, which precedes
-	// those of other namespaces and those for wildcards.
+	// hasOwnRoutes is true if the proxy's namespace has a private VirtualService, which takes precedence over
+	// VirtualServices in other namespaces and those with wildcard hosts.
 	hasOwnRoutes bool
-	// isDestination says that calls are routed to the host, so that its own routes don't count.
+	// isDestination is true if the host is the destination of a route, so the host's own routes don't apply.
 	isDestination bool
 }
 
-// unevaluatedForHost returns the raw objects that take part when some pods call a host.
+// unevaluatedForHost returns the raw objects that affect calls to use.host from the pods in from.
 func (s *graphBuilder) unevaluatedForHost(from pods, use hostUse) (out []response.Unevaluated) {
 	for _, o := range s.rawObjects(from.cluster, s.state.ResourcesNaming(use.host)) {
 		isOwn := from.namespace == "" || o.Namespace == from.namespace
@@ -81,14 +81,18 @@ func (s *graphBuilder) unevaluatedForHost(from pods, use hostUse) (out []respons
 		case *networking.DestinationRule:
 			isSelected, _ := from.isSelectedBy(o, clusterSpec(s.state, from.cluster))
 			competes := o.Namespace == use.ruleNamespace
-			if isSelected && isVisible(spec.ExportTo) && (competes && spec.Host == use.host || isOwn && !competes && matchesHost(use.host, spec.Host)) {
-				out = append(out, o.unevaluated("may replace the generated rule for "+use.host))
+			isDuplicate := competes && spec.Host == use.host
+			takesPrecedence := isOwn && !competes && matchesHost(use.host, spec.Host)
+			if isSelected && isVisible(spec.ExportTo) && (isDuplicate || takesPrecedence) {
+				out = append(out, o.unevaluated("may override the generated DestinationRule for "+use.host))
 			}
 		case *networking.VirtualService:
 			isForMesh := len(spec.Gateways) == 0 || slices.Contains(spec.Gateways, "mesh")
 			isForGateway := slices.ContainsFunc(spec.Gateways, func(name string) bool { return name != "mesh" })
 			isOverridden := use.isDestination || use.hasOwnRoutes && (!isOwn || !slices.Contains(spec.Hosts, use.host))
-			if (from.isGateway && isForGateway || !from.isGateway && isForMesh) && isVisible(spec.ExportTo) && !isOverridden && matchesHost(use.host, spec.Hosts...) {
+			isForCaller := from.isGateway && isForGateway || !from.isGateway && isForMesh
+			appliesToCaller := isForCaller && isVisible(spec.ExportTo)
+			if appliesToCaller && !isOverridden && matchesHost(use.host, spec.Hosts...) {
 				out = append(out, o.unevaluated("routes calls to "+use.host))
 			}
 		case *networking.ServiceEntry:
@@ -108,8 +112,8 @@ func matchesHost(host string, names ...string) bool {
 	})
 }
 
-// unevaluatedGatewayRoutes returns the raw routes of the Gateway API that are attached to a Service and
-// apply to calls from some pods.
+// unevaluatedGatewayRoutes returns the raw Gateway API routes that are attached to service and apply to calls
+// from the pods in from.
 func (s *graphBuilder) unevaluatedGatewayRoutes(from pods, namespace, service string) (out []response.Unevaluated) {
 	for _, o := range s.rawObjectsIn(from.cluster, []string{from.namespace, namespace}, gatewayRouteTypes...) {
 		for _, parent := range o.Spec.(*structpb.Struct).GetFields()["spec"].GetStructValue().GetFields()["parentRefs"].GetListValue().GetValues() {

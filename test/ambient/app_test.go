@@ -13,8 +13,9 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestSelector checks that the Kubernetes name leads to only the ready pods that the Kubernetes Service selects, as a blue-green
-// deployment or a database with a replica requires. The global name can't do that, and the write must say so.
+// TestSelector checks that the Kubernetes name reaches only the ready pods that the Kubernetes Service selects,
+// as required for a blue-green deployment or a database with a replica. The global name cannot do this, and the
+// write must warn about that.
 func TestSelector(t *testing.T) {
 	t.Parallel()
 	m, a := sharedCluster(t)
@@ -44,7 +45,7 @@ func TestSelector(t *testing.T) {
 		}
 	}
 
-	expectWarning(t, m.Apply(t, groupDoc("ambient", "web", "till")+serviceDoc("web", "clients: [till]")), "its global name leads to all ready pods")
+	expectWarning(t, m.Apply(t, groupDoc("ambient", "web", "till")+serviceDoc("web", "clients: [till]")), "the global name routes to all ready pods")
 	t.Run("ztunnel", check)
 	m.Apply(t, serviceDoc("web", "clients: [{name: till, allow: [GET /items]}]"))
 	a.StartWaypoint(t)
@@ -70,7 +71,7 @@ func TestAppLabels(t *testing.T) {
 	thief.Expect(t, 200, "GET", mesh.Expand(t, "http://billing.${NS}.svc.cluster.local"))
 }
 
-// TestGroupClients lets a backup app call the present and later services of its group.
+// TestGroupClients checks that a backup app can call both existing and future services in its group.
 func TestGroupClients(t *testing.T) {
 	t.Parallel()
 	m, a := sharedCluster(t)
@@ -88,7 +89,8 @@ func TestGroupClients(t *testing.T) {
 	expect(t, m, call{backup, "GET orders/export", 200}, call{backup, "GET orders/items", 403})
 }
 
-// TestSharedAccount checks that the write and `meshwright why` report an app that gains access through a client's account.
+// TestSharedAccount checks that both the write and `meshwright why` report an app that gains access by sharing
+// a client's service account.
 func TestSharedAccount(t *testing.T) {
 	t.Parallel()
 	m, a := sharedCluster(t)
@@ -101,7 +103,7 @@ func TestSharedAccount(t *testing.T) {
 	expect(t, m, call{carts, "GET web/", 200}, call{thief, "GET web/", reset})
 }
 
-// TestPeers has two members of a StatefulSet, which call each other on a port that the service does not list.
+// TestPeers runs two StatefulSet pods that call each other on a port that the service does not list.
 func TestPeers(t *testing.T) {
 	t.Parallel()
 	m, a := sharedCluster(t)
@@ -127,7 +129,8 @@ func TestPeers(t *testing.T) {
 	check("peers: deny", reset)
 }
 
-// TestOmittedProtocol calls a database and an outside host whose documents state no protocol. In both, the server speaks first.
+// TestOmittedProtocol calls a database and an external host whose documents specify no protocol. Both use
+// server-first protocols.
 func TestOmittedProtocol(t *testing.T) {
 	t.Parallel()
 	m, a := sharedCluster(t)
@@ -164,7 +167,8 @@ func TestOmittedProtocol(t *testing.T) {
 	expectWhy(t, m, call{till, "GET mail/", 200})
 }
 
-// TestPlaintextClient admits a scraper outside the mesh to the port that mesh clients call through a waypoint.
+// TestPlaintextClient allows a scraper outside the mesh to call the same port that mesh clients call through a
+// waypoint.
 func TestPlaintextClient(t *testing.T) {
 	t.Parallel()
 	m, a := sharedCluster(t)
@@ -180,14 +184,15 @@ func TestPlaintextClient(t *testing.T) {
 	a.StartWaypoint(t)
 	expect(t, m, call{till, "GET web/items", 200}, call{till, "GET web/metrics", 403})
 	stranger.Expect(t, reset, "GET", metrics)
-	till.Expect(t, reset, "GET", metrics) // A mesh pod gains nothing from being in the range.
+	till.Expect(t, reset, "GET", metrics) // Being in the CIDR range gives a mesh pod no additional access.
 	scraper.Expect(t, 200, "GET", metrics)
 
 	expectWarning(t, m.Apply(t, service("allow: [GET /metrics]")), "from outside the mesh are refused")
 	scraper.Expect(t, reset, "GET", metrics)
 }
 
-// TestPreflights checks the warning that a token requirement blocks CORS preflights, and the remedy that it names.
+// TestPreflights checks the warning that requiring a token blocks CORS preflight requests, and the fix that the
+// warning suggests.
 func TestPreflights(t *testing.T) {
 	t.Parallel()
 	m, a := sharedCluster(t)
@@ -213,8 +218,8 @@ func TestPreflights(t *testing.T) {
 	check(200)
 }
 
-// TestEncodedPaths checks that a service without path rules gets paths as they were sent, and that an encoded
-// slash does not bypass the path rules of another service.
+// TestEncodedPaths checks that a service without path rules receives paths unchanged, and that an encoded slash
+// does not bypass another service's path rules.
 func TestEncodedPaths(t *testing.T) {
 	t.Parallel()
 	m, a := sharedCluster(t)

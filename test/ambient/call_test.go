@@ -18,7 +18,7 @@ import (
 // reset is the status of a call that ztunnel refuses. A waypoint or a sidecar responds with 403.
 const reset = mesh.NoAnswer
 
-// A call is a request to a service in the test's namespace, and the status that it must get.
+// A call is a request to a service in the test's namespace, and its expected status.
 type call struct {
 	from    *mesh.Pod
 	request string // such as "GET web/items"
@@ -38,8 +38,9 @@ func (c call) urls() []string {
 	return []string{prefix + ".mesh.internal" + parsed.Path, prefix + ".svc.cluster.local" + parsed.Path}
 }
 
-// expect waits until all calls get their status by both names, and `meshwright why` agrees.
-// A call also gets no answer before the proxies are configured, so include one that succeeds.
+// expect waits until every call returns its expected status under both service names, and `meshwright why`
+// agrees. Calls also get no answer before the proxies are configured, so include at least one call that
+// succeeds.
 func expect(t *testing.T, m *mesh.Mesh, calls ...call) {
 	t.Helper()
 	awaitStatus(t, calls...)
@@ -62,8 +63,8 @@ func awaitStatus(t *testing.T, calls ...call) {
 	})
 }
 
-// expectWhy waits until `meshwright why` has the verdict for the call's status. It does not accept
-// "unknown", which [why.Check] would excuse whenever another test makes the shared cluster unhealthy.
+// expectWhy waits until the verdict of `meshwright why` matches the call's expected status. It does not accept
+// "unknown", which [why.Check] would tolerate whenever another test makes the shared cluster unhealthy.
 func expectWhy(t *testing.T, m *mesh.Mesh, c call) {
 	t.Helper()
 	wait.Every(t, time.Second, 2*time.Minute, "why to agree", func() error {
@@ -75,7 +76,8 @@ func expectWhy(t *testing.T, m *mesh.Mesh, c call) {
 	})
 }
 
-// expectWhyOrUnknown is like expectWhy, for a cluster that the test itself has made unhealthy or out of sync.
+// expectWhyOrUnknown is like expectWhy, but accepts "unknown". Use it when the test itself has made the cluster
+// unhealthy or out of sync.
 func expectWhyOrUnknown(t *testing.T, m *mesh.Mesh, c call) {
 	t.Helper()
 	wait.Every(t, time.Second, time.Minute, "why not to disagree", func() error {

@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestWrongPlane checks that ambient pods fail closed if their intents say sidecar.
+// TestWrongPlane checks that ambient pods fail closed if their intents specify the sidecar data plane.
 func TestWrongPlane(t *testing.T) {
 	t.Parallel()
 	m := mesh.NewWithFacts(t) // No other group may declare ambient pods in the cluster.
@@ -52,7 +52,7 @@ func TestNoTargetPort(t *testing.T) {
 	expect(t, m, call{desk, "GET web/", 200}, call{till, "GET web/", 200})
 }
 
-// A podKind is a data plane in the intents, together with the way in which a pod really runs.
+// A podKind pairs the data plane that the intents declare with the mode in which the pod actually runs.
 type podKind struct {
 	name, plane string
 	isAmbient   bool
@@ -60,8 +60,8 @@ type podKind struct {
 
 var podKinds = []podKind{{"sidecar", "sidecar", false}, {"mixed-sidecar", "mixed", false}, {"mixed-ambient", "mixed", true}, {"ambient", "ambient", true}}
 
-// startServers starts a server of each kind in the cluster a. It writes a group with these apps, and with
-// an app from-KIND for each kind in the clients' cluster.
+// startServers starts a server of each podKind in cluster a. It writes a group that contains these apps, plus
+// an app named from-KIND in clientCluster for each kind.
 func startServers(t *testing.T, clientCluster string) {
 	t.Helper()
 	m, a := sharedCluster(t)
@@ -75,7 +75,7 @@ func startServers(t *testing.T, clientCluster string) {
 	m.Apply(t, document("Group", "prod", appsField(apps...)+", placements: ["+strings.Join(placements, ", ")+"]"))
 }
 
-// TestWithinCluster checks the rows for one cluster in the table of docs/tasks/ambient.md.
+// TestWithinCluster checks the same-cluster rows of the table in docs/tasks/ambient.md.
 func TestWithinCluster(t *testing.T) {
 	t.Parallel()
 	m, a := sharedCluster(t)
@@ -111,7 +111,7 @@ func TestWithinCluster(t *testing.T) {
 	for _, from := range clients {
 		output := admitOnly(t, from, pathRule)
 		if from.App != "from-ambient" {
-			expectWarning(t, output, "its calls from sidecars and from outside the mesh are refused")
+			expectWarning(t, output, "the client's calls from sidecars and from outside the mesh are refused")
 		}
 		for _, server := range podKinds {
 			t.Run("paths/"+from.App+"/"+server.name, func(t *testing.T) {
@@ -125,7 +125,7 @@ func TestWithinCluster(t *testing.T) {
 	}
 }
 
-// TestBetweenClusters checks the rows for another cluster in the table of docs/tasks/ambient.md.
+// TestBetweenClusters checks the cross-cluster rows of the table in docs/tasks/ambient.md.
 func TestBetweenClusters(t *testing.T) {
 	t.Parallel()
 	m, a := sharedCluster(t)

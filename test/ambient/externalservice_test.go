@@ -10,7 +10,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestPlainExternalService declares one port of some hosts, and calls all their ports from another namespace.
+// TestPlainExternalService declares one port on several external hosts, and calls all of their ports from
+// another namespace.
 func TestPlainExternalService(t *testing.T) {
 	t.Parallel()
 	m, a := sharedCluster(t)
@@ -26,7 +27,8 @@ func TestPlainExternalService(t *testing.T) {
 		external("http", "app: pay, protocol: HTTP")+external("tcp", "app: pay")+external("old-http", "app: old, protocol: HTTP"))
 	waitForSync(t, m)
 
-	// This one can't be confined. Its effect also shows that ztunnel has received the earlier write.
+	// This external service cannot be confined to the group's namespace. When it takes effect, ztunnel has also
+	// received the earlier write.
 	expectWarning(t, m.Apply(t, external("old-tcp", "app: old")), "can't reach the other ports")
 	mesh.Await(t, "a virtual address", func() error {
 		addresses, err := foreign.Lookup(t.Context(), mesh.Expand(t, "old-tcp.${NS}.example"))

@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestOwnPolicies checks that ztunnel keeps the mesh-wide policies of a cluster through an import and
-// a hand-over, and gets a new one, although no app is placed in the cluster.
+// TestOwnPolicies checks that ztunnel keeps a cluster's mesh-wide policies through an import and a hand-over,
+// and receives a new policy, even though no app is placed on the cluster.
 func TestOwnPolicies(t *testing.T) {
 	t.Parallel()
 	m := mesh.NewWithFacts(t)

@@ -30,7 +30,7 @@ func ambientPod(t *testing.T, c *mesh.Cluster, app string) *mesh.Pod {
 // httpPort is the port of the Kubernetes Service for a [serviceDoc].
 var httpPort = mesh.Port{Name: "http", Port: 80, TargetPort: 8080}
 
-// document returns a document in the test's group. Documents can be joined with +.
+// document returns a document in the test's group. Documents can be concatenated.
 func document(kind, name, spec string) string {
 	group := ", group: prod"
 	if kind == "Group" {
@@ -44,7 +44,7 @@ func groupDoc(plane string, apps ...string) string {
 	return document("Group", "prod", fmt.Sprintf("dataPlane: %s, %s, placements: [{apps: [%s], clusters: [a]}]", plane, appsField(apps...), strings.Join(apps, ", ")))
 }
 
-// appsField returns the field of a group that declares the labels and service accounts of apps.
+// appsField returns a group's apps field, which declares the labels and service account of each app.
 func appsField(apps ...string) string {
 	var entries []string
 	for _, app := range apps {
@@ -53,7 +53,7 @@ func appsField(apps ...string) string {
 	return "apps: {" + strings.Join(entries, ", ") + "}"
 }
 
-// serviceDoc returns an HTTP service of the app with the same name.
+// serviceDoc returns the document of an HTTP service whose app has the same name.
 func serviceDoc(name, fields string) string {
 	return document("Service", name, "port: 80, targetPort: 8080, protocol: HTTP, "+fields)
 }
@@ -64,7 +64,7 @@ func waitForSync(t *testing.T, m *mesh.Mesh) {
 	m.Hub.Run(t, "", "wait", "project", mesh.Namespace(t), "--for=in-sync", "--timeout=2m")
 }
 
-// expectRefusal checks that the hub refuses a write for a reason.
+// expectRefusal checks that the hub rejects a write with a message that contains reason.
 func expectRefusal(t *testing.T, m *mesh.Mesh, documents, reason string) {
 	t.Helper()
 	if output, err := m.TryApply(t, documents, "--confirm"); err == nil || !strings.Contains(output, reason) {
@@ -79,7 +79,8 @@ func expectWarning(t *testing.T, output, want string) {
 	}
 }
 
-// newLogin returns the jwt field of a service for the issuer "login", and a function that returns the header for a user.
+// newLogin returns a service's jwt field for the issuer "login", and a function that returns the Authorization
+// header for a user.
 func newLogin(t *testing.T) (field string, header func(user string) string) {
 	t.Helper()
 	key := accesstest.NewIssuer(t).Key()

@@ -12,10 +12,11 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestMigration moves a cluster with its own CA from sidecars to ambient mode and back, by the steps of
-// docs/tasks/ambient.md. No allowed call may fail or lose its route, and no forbidden call may succeed.
+// TestMigration migrates a cluster with its own CA from sidecars to ambient mode and back, following
+// docs/tasks/ambient.md. No allowed call may fail or be misrouted, and no forbidden call may succeed.
 //
-// It does not run in parallel, because other tests could delay istiod beyond the pause between two stages of a change.
+// It does not run in parallel, because other tests could delay istiod for longer than the pause between two
+// stages of a change.
 func TestMigration(t *testing.T) {
 	s := startMigration(t)
 	s.step("installing ambient mode", func() {
@@ -45,8 +46,8 @@ func TestMigration(t *testing.T) {
 	})
 }
 
-// migration is a group under steady calls. The service catalog has path rules and a route, db has
-// only rules by identity, and orders requires tokens.
+// migration is a group that receives continuous calls. The service catalog has path rules and a route, db has
+// only identity-based rules, and orders requires tokens.
 type migration struct {
 	t       *testing.T
 	mesh    *mesh.Mesh
@@ -54,7 +55,7 @@ type migration struct {
 	tokenOf func(user string) string
 
 	servers, clients []*mesh.Pod
-	calls            []call // of the current clients, without those that depend on a token
+	calls            []call // the current clients' calls, except calls that depend on a token
 	steady           *steadyCalls
 }
 
@@ -87,7 +88,8 @@ func (s *migration) setPlane(plane string) {
 		apps: {catalog: {labels: {name: catalog}}, db: {labels: {app: db}}, orders: {labels: {app: orders}}, till: {labels: {app: till}}, reader: {labels: {app: reader}}}`))
 }
 
-// step makes a change, lets the steady calls see its result, and compares them with `meshwright why`.
+// step makes a change, waits until the steady calls have exercised it, and compares the calls with `meshwright
+// why`.
 func (s *migration) step(name string, change func()) {
 	s.t.Log(name)
 	change()
@@ -98,7 +100,8 @@ func (s *migration) step(name string, change func()) {
 	}
 }
 
-// awaitHBONEFinding waits until `meshwright doctor` does or does not report sidecars that need a restart.
+// awaitHBONEFinding waits until `meshwright doctor` reports sidecars that need a restart or, if want is false,
+// no longer reports them.
 func (s *migration) awaitHBONEFinding(want bool) {
 	mesh.Await(s.t, fmt.Sprint("the HBONE finding to be ", want), func() error {
 		output, err := s.mesh.Hub.TryRun(s.t, "", "doctor", "a")
@@ -161,7 +164,7 @@ func (s *migration) restartClients(isAmbient bool) {
 	s.clients = []*mesh.Pod{till, reader}
 }
 
-// startVisitor starts the ingress gateway, and steady calls through it.
+// startVisitor starts the ingress gateway, and starts steady calls through it.
 func (s *migration) startVisitor() {
 	s.cluster.Gateway(s.t, "ingress")
 	from, url := s.mesh.Outside(s.t, "").Host, "http://"+s.cluster.IngressIP+"/items/new"

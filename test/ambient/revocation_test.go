@@ -14,14 +14,14 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestRevocation checks that a revoked client can't keep using an open connection, and that the other
-// clients keep theirs. Each service has a different change.
+// TestRevocation checks that a revoked client cannot keep using an open connection, and that other clients keep
+// their connections. Each service tests a different change.
 func TestRevocation(t *testing.T) {
 	t.Parallel()
 	const reader = "{name: desk, allow: [GET /items]}"
 	changes := []struct {
 		service, before, after string
-		want                   int // for the client till afterwards
+		want                   int // the status that client till receives after the change
 	}{
 		{"only", "till", "", reset},
 		{"swapped", "till", "desk", reset},

@@ -35,7 +35,7 @@ func probes(calls ...call) (all []probe) {
 	return all
 }
 
-// servedBy makes probes require a response from a certain server.
+// servedBy makes probes require a response from a pod whose name starts with server.
 func servedBy(server string, probes []probe) []probe {
 	for i := range probes {
 		probes[i].server = server
@@ -87,7 +87,7 @@ func startSteadyCalls(t *testing.T, probes []probe) *steadyCalls {
 	running.Go(func() {
 		for ticks := time.Tick(50 * time.Millisecond); ctx.Err() == nil; <-ticks {
 			for _, p := range probes {
-				// When the test ends, its pods are deleted under the last calls.
+				// When the test ends, its pods are deleted while the last calls are in flight.
 				if err := p.check(); err != nil && t.Context().Err() == nil {
 					t.Errorf("at %s: %v", time.Now().UTC().Format("15:04:05.000"), err)
 				}

@@ -10,10 +10,11 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestFirstAndLastPathRule adds and removes a service's only path rule, and with it the waypoint.
-// The other clients must not notice, and a revocation must not wait for the waypoint.
+// TestFirstAndLastPathRule adds and removes a service's only path rule, which also adds and removes the
+// waypoint. Other clients must be unaffected, and a revocation must not wait for the waypoint.
 //
-// It does not run in parallel, because `meshwright why` has no verdict for a cluster that waits for a waypoint.
+// It does not run in parallel, because `meshwright why` has no verdict for a cluster that is waiting for a
+// waypoint.
 func TestFirstAndLastPathRule(t *testing.T) {
 	m, a := sharedCluster(t)
 	a.Service(t, "web", httpPort)
@@ -65,7 +66,7 @@ func awaitNoWaypoint(t *testing.T, c *mesh.Cluster) {
 	})
 }
 
-// TestOtherProject checks that the writes of another project leave a waypoint and its calls alone.
+// TestOtherProject checks that another project's writes do not affect a waypoint or its calls.
 func TestOtherProject(t *testing.T) {
 	t.Parallel()
 	m, a := sharedCluster(t)

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/test/bench/edges"
 	"github.com/meshwright/meshwright/test/bench/peers"
+	"github.com/meshwright/meshwright/test/bench/xdsclients"
 	"github.com/meshwright/meshwright/test/grpcecho"
 	"github.com/meshwright/meshwright/test/istiod"
 )
@@ -21,7 +21,7 @@ func TestB6(t *testing.T) {
 			run(t, part, name, func(r row) {
 				s, backends := r.startServer(1, nil), []string{"a", "b"}
 				if s.hub != nil {
-					s.hub.write(write{clustersPath + edges.Name(0), `{"authorities":["127.0.0.1"]}`})
+					s.hub.write(write{clustersPath + xdsclients.Name(0), `{"authorities":["127.0.0.1"]}`})
 				}
 				for _, name := range backends {
 					backend := grpcecho.StartServer(r, name)

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/internal/testing/wait"
-	"github.com/meshwright/meshwright/test/bench/edges"
 	"github.com/meshwright/meshwright/test/bench/report"
+	"github.com/meshwright/meshwright/test/bench/xdsclients"
 )
 
-// TestSoak fails if an edge misses a change, or if the memory grows. Each minute is one measurement.
+// TestSoak fails if a client misses a change or if memory use grows. It takes one measurement per minute.
 func TestSoak(t *testing.T) {
 	const shops, live = 10_000, "live memory by minute, MB"
 	run(t, newPart(t, "10,000 edges, a change a second, 1 % of them reconnect each minute", live, p99Metric), ours, func(r row) {
@@ -23,7 +23,7 @@ func TestSoak(t *testing.T) {
 		p.fleet.Resumes = true
 		p.sync("first sync")
 		change := p.change
-		p.change = func(n int) { // every 6 seconds ten edges go, and miss three changes
+		p.change = func(n int) { // every 6 seconds, ten clients disconnect and miss three changes
 			switch first := n / 6 * 10 % shops; n % 6 {
 			case 1:
 				p.fleet.Disconnect(first, first+10)
@@ -33,7 +33,7 @@ func TestSoak(t *testing.T) {
 			change(n)
 		}
 		for range int(soakTime.Minutes()) {
-			p.measure(1, 60, time.Second) // which fails if an edge misses a change
+			p.measure(1, 60, time.Second) // fails if a client misses a change
 			r.add(live, p.hub.liveMemory())
 		}
 		r.add("changes that reached every edge", float64(p.last))
@@ -43,7 +43,8 @@ func TestSoak(t *testing.T) {
 	})
 }
 
-// TestReconnects has as many reconnects as ten hours of TestSoak, in which a small leak of each would not show.
+// TestReconnects performs as many reconnects as ten hours of TestSoak would, to reveal small per-reconnect
+// leaks that TestSoak would miss.
 func TestReconnects(t *testing.T) {
 	const shops, live = 2000, "live memory by round, MB"
 	run(t, newPart(t, "2,000 edges reconnect 30 times", live, "goroutines"), ours, func(r row) {
@@ -123,7 +124,7 @@ func TestCapacityThreeNodes(t *testing.T) {
 func TestCapacityAgents(t *testing.T) {
 	run(t, newPart(t, "10,000 agents, each with its own TLS connection"), ours, func(r row) {
 		p := r.startHub(10_000).shopPushes(10_000)
-		p.fleet = p.hub.agents(p.edges)
+		p.fleet = p.hub.agents(p.clients)
 		p.measureFleet(5, 3*time.Second)
 	})
 }
@@ -133,7 +134,7 @@ func TestCapacityMillion(t *testing.T) {
 		h := r.startHub(1_000_000)
 		h.put(route(0, 0))
 		r.settle(h.pid)
-		p := &pushes{row: r, server: h.server, fleet: h.newFleet(edges.Delta), edges: 1000, change: func(n int) { h.put(route(0, n)) }}
+		p := &pushes{row: r, server: h.server, fleet: h.newFleet(xdsclients.Delta), clients: 1000, change: func(n int) { h.put(route(0, n)) }}
 		p.sync("first sync")
 		p.measure(3, 1, 0)
 		r.add("live memory, MB", h.liveMemory())

@@ -93,7 +93,8 @@ func (c *chainHub) bundle() string {
 	return string(objects)
 }
 
-// measureNewShops fails if a new shop changes another one.
+// measureNewShops measures the cost of adding a shop. It fails if a new shop changes an existing shop's
+// configuration.
 func (c *chainHub) measureNewShops() {
 	before, shops := c.bundle(), c.chain.Shops
 	addShop := func() { c.putOne(c.chain.ShopOp(c, shops), ""); shops++ }
@@ -110,7 +111,7 @@ func (c *chainHub) measureNewShops() {
 	c.profile(addShop)
 }
 
-// measureChanges changes one service of all shops, and then their group, on which all services depend.
+// measureChanges changes one service that runs in all shops, and then the group, on which all services depend.
 func (c *chainHub) measureChanges() {
 	accessPoint := func(n int) intent.Op {
 		spec := fleettest.AccessPointSpec("GET")

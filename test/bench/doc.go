@@ -1,9 +1,11 @@
-// Package bench measures Meshwright beside other servers, in one run and with the same clients. Each test is
-// one part of docs/reference/benchmarks.md. A test fails if an edge misses a change, and never because of a time.
+// Package bench benchmarks Meshwright against other servers, in the same run and with the same clients. Each
+// test corresponds to one part of docs/reference/benchmarks.md. A test fails if a simulated cluster misses a
+// change, but never because of timing.
 //
 // The tests have the build tag manual, because CI does not run them.
 //
-// Each server has a process of its own, and Meshwright is the real program: changes come in by REST, are
-// validated, and are synced to the disk. Package peers has the other xDS servers, stores the other stores,
-// edges the clients, and report writes the results. It all needs Linux, and stays on loopback.
+// Each server runs in its own process. Meshwright is the real binary: changes arrive over REST, are validated,
+// and are synced to disk. Package peers contains the other xDS servers, package stores the other stores, and
+// package xdsclients the clients. Package report writes the results. The benchmarks require Linux and use
+// only loopback.
 package bench

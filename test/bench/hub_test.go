@@ -21,7 +21,7 @@ import (
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/server/enrollment"
-	"github.com/meshwright/meshwright/test/bench/edges"
+	"github.com/meshwright/meshwright/test/bench/xdsclients"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
@@ -32,13 +32,13 @@ const (
 	allShops     = `"selector":{"matchLabels":{"tier":"shop"}}`
 )
 
-// hub is a node of Meshwright.
+// hub is a single Meshwright node.
 type hub struct {
 	*server
 	row
 	node      *meshwright.Node
 	pprof     string
-	authority *accesstest.CA // of its certificate
+	authority *accesstest.CA // the CA that signed the node's certificate
 }
 
 // write is a PUT of a spec.
@@ -52,14 +52,15 @@ func (r row) startNode(flags ...string) *hub {
 	return h
 }
 
-// startHub starts a node with shops, each a cluster with its own record, and a data center.
+// startHub starts a node with one data center and the given number of shops. Each shop has its own cluster
+// record.
 func (r row) startHub(shops int, flags ...string) *hub {
 	r.part.Settings[ours] = strings.TrimSpace("each edge is a cluster, and they share a view unless it says otherwise; defaults but for addresses and certificates " + strings.Join(flags, " "))
 	h := r.startNode(flags...)
 	const gateway = `"gateways":[{"name":"eastwest","role":"eastwest","addresses":["10.%d.%d.%d"]}]`
 	writes := []write{{clustersPath + "center", fmt.Sprintf(`{"network":"center",`+gateway+`}`, 255, 0, 1)}}
 	for i := range shops {
-		name := edges.Name(i)
+		name := xdsclients.Name(i)
 		writes = append(writes, write{clustersPath + name, fmt.Sprintf(`{"network":%q,"authorities":[%q],`+gateway+`}`, name, name, i>>16, i>>8&255, i&255)})
 	}
 	h.write(append(writes, write{groupsPath + "prod", `{"namespace":"shop"}`}, write{intentsPath, "{}"})...)
@@ -74,7 +75,7 @@ func (w write) body() string {
 	return fmt.Sprintf(`{"metadata":{"name":%q%s},"spec":%s}`, path.Base(w.path), labels, w.spec)
 }
 
-// write sends one PUT, or transactions.
+// write sends a single write as a PUT, and multiple writes as transactions.
 func (h *hub) write(writes ...write) {
 	if len(writes) == 1 {
 		h.send("PUT", h.node.URL()+writes[0].path, writes[0].body())
@@ -97,21 +98,21 @@ func (h *hub) putObjects(objects ...object) {
 	h.write(writes...)
 }
 
-// addOwnRoutes gives each shop an object that no other has.
+// addOwnRoutes gives each shop one object that is unique to that shop.
 func (h *hub) addOwnRoutes(shops int) {
 	var writes []write
 	for i := range shops {
 		o := route(shops+i, 0)
 		writes = append(writes, write{
 			intentsPath + "/istio-resources/" + o.name,
-			fmt.Sprintf(`{"clusters":{"clusters":[{"clusterProvider":"edge","cluster":%q}]},"resource":%s}`, edges.Name(i), o.manifest()),
+			fmt.Sprintf(`{"clusters":{"clusters":[{"clusterProvider":"edge","cluster":%q}]},"resource":%s}`, xdsclients.Name(i), o.manifest()),
 		})
 	}
 	h.write(writes...)
 	h.settle(h.pid)
 }
 
-// service returns the writes of an inbound intent and its client.
+// service returns the writes that create a service and its client.
 func service(intents string, i int) []write {
 	svc := fmt.Sprintf("%s/inbound-intents/service-%d", intents, i)
 	return []write{
@@ -120,11 +121,12 @@ func service(intents string, i int) []write {
 	}
 }
 
-// addServices has all shops call services in the data center. It returns a function that changes a routing rule.
+// addServices adds n services in the data center, which all shops call. It returns a function that changes a
+// routing rule.
 func (h *hub) addServices(n int) func(change int) {
 	h.write(write{groupsPath + "prod", `{"namespace":"shop","placements":[{"app":"server","clusters":[{"clusterProvider":"edge","cluster":"center"}]},{"app":"till",` + allShops + `}]}`})
 	rule := func(i, change int) write {
-		return write{service(intentsPath, i)[0].path + "/routing-rules/slow", `{"match":[{"path":{"prefix":"/` + edges.Mark(change) + `"}}],"timeout":"5s"}`}
+		return write{service(intentsPath, i)[0].path + "/routing-rules/slow", `{"match":[{"path":{"prefix":"/` + xdsclients.Mark(change) + `"}}],"timeout":"5s"}`}
 	}
 	for i := range n {
 		h.write(append(service(intentsPath, i), rule(i, 0))...)
@@ -134,7 +136,7 @@ func (h *hub) addServices(n int) func(change int) {
 }
 
 // agents returns a fleet of agents that have joined.
-func (h *hub) agents(shops int) *edges.Fleet {
+func (h *hub) agents(shops int) *xdsclients.Fleet {
 	showing := func(own ...tls.Certificate) grpc.DialOption {
 		return grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{RootCAs: h.authority.Pool, ServerName: "localhost", Certificates: own}))
 	}
@@ -145,13 +147,13 @@ func (h *hub) agents(shops int) *edges.Fleet {
 	for i := range shops {
 		key := accesstest.NewKey(h)
 		var made struct{ Token string }
-		h.check(json.Unmarshal([]byte(h.send("POST", h.node.URL()+clustersPath+edges.Name(i)+"/join-tokens", "{}")), &made))
+		h.check(json.Unmarshal([]byte(h.send("POST", h.node.URL()+clustersPath+xdsclients.Name(i)+"/join-tokens", "{}")), &made))
 		joined, err := agentpb.NewEnrollmentClient(conn).Join(h.Context(), enrollment.NewJoinRequest(made.Token, accesstest.CertificateRequest(h, key)))
 		h.check(err)
 		options = append(options, showing(tls.Certificate{Certificate: [][]byte{joined.Certificate}, PrivateKey: key}))
 	}
-	return &edges.Fleet{
-		Addrs: []string{h.node.TLSAddr()}, Protocol: edges.Agent, Types: allTypes,
+	return &xdsclients.Fleet{
+		Addrs: []string{h.node.TLSAddr()}, Protocol: xdsclients.Agent, Types: allTypes,
 		Credentials: func(i int) grpc.DialOption { return options[i] },
 	}
 }
@@ -160,14 +162,15 @@ func (h *hub) metric(name string) float64 {
 	return h.numberAfter("meshwright_"+name, h.send("GET", h.node.URL()+"/metrics", ""))
 }
 
-// liveMemory returns the heap and the stacks after a garbage collection, in MB.
+// liveMemory returns the size of the heap and the stacks after a garbage collection, in MB.
 func (h *hub) liveMemory() float64 {
-	h.send("GET", "http://"+h.pprof+"/debug/pprof/heap?gc=1", "") // the first one only empties pools
+	h.send("GET", "http://"+h.pprof+"/debug/pprof/heap?gc=1", "") // the first collection only empties the sync.Pools
 	stats := h.send("GET", "http://"+h.pprof+"/debug/pprof/heap?gc=1&debug=1", "")
 	return (h.numberAfter("# HeapAlloc =", stats) + h.numberAfter("# Stack =", stats)) / 1e6
 }
 
-// measure adds the CPU time of some work and its aftermath. A goal of 0 is none.
+// measure records the CPU time that the node uses from the start of work until it is idle again. A goal of 0
+// means no goal.
 func (h *hub) measure(metric string, goal float64, work func()) {
 	before := h.cpu(h.pid)
 	work()
@@ -177,7 +180,7 @@ func (h *hub) measure(metric string, goal float64, work func()) {
 	}
 }
 
-// profile writes profiles of the CPU and the heap while it repeats some work, if the flag asks for it.
+// profile writes CPU and heap profiles while it repeats work. It does nothing unless -profile is set.
 func (h *hub) profile(work func()) {
 	if h == nil || !*profiles {
 		return

@@ -39,10 +39,10 @@ func TestMain(m *testing.M) {
 	case "peer":
 		err = peers.Serve(flag.Arg(1), flag.Arg(2), flag.Arg(3))
 	case "store":
-		nodes, _ := strconv.Atoi(flag.Arg(2)) // TestB5 has written it
+		nodes, _ := strconv.Atoi(flag.Arg(2)) // TestB5 passes a valid number
 		err = stores.Measure(flag.Arg(1), nodes, os.Stdout)
 	default:
-		debug.SetGCPercent(400) // the edges should leave the cores to the server
+		debug.SetGCPercent(400) // leave as much CPU as possible to the server
 		debug.SetMemoryLimit(8 << 30)
 		if m.Run(); *outDir != "" {
 			err = results.Write(*outDir, *outName)
@@ -53,14 +53,14 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// child returns the command that runs a part of TestMain.
+// child returns a command that re-executes the test binary, so that TestMain runs a server or a store.
 func child(t *testing.T, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
 	cmd.Stderr, cmd.SysProcAttr = os.Stderr, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	return cmd
 }
 
-// newPart starts the part of a test. Its table is printed when the test ends.
+// newPart adds a report part for the test. The part's table is printed when the test ends.
 func newPart(t *testing.T, title string, plotted ...string) *report.Part {
 	p := &report.Part{Name: strings.TrimPrefix(t.Name(), "Test"), Title: title, Settings: map[string]string{}, Plotted: plotted}
 	results.Parts = append(results.Parts, p)
@@ -84,7 +84,7 @@ type row struct {
 	name string
 }
 
-// run measures one server, which ends with the subtest.
+// run measures one server in a subtest. The server stops when the subtest ends.
 func run(t *testing.T, p *report.Part, name string, measure func(r row)) {
 	t.Run(name, func(t *testing.T) { measure(row{t, p, name}) })
 	debug.FreeOSMemory()
@@ -92,7 +92,7 @@ func run(t *testing.T, p *report.Part, name string, measure func(r row)) {
 
 func (r row) add(metric string, value float64) { r.part.Add(r.name, metric, value) }
 
-// atMost sets a goal, if the server is ours.
+// atMost sets an upper-bound goal for metric if the row's server is Meshwright.
 func (r row) atMost(metric string, goal float64) {
 	if strings.HasPrefix(r.name, ours) {
 		r.part.Figure(r.name, metric).Goal = &report.Goal{AtMost: goal}

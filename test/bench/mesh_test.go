@@ -81,7 +81,8 @@ func (s meshShape) group(change int) string {
 	return formatDocument("Group", "name: prod, project: retail", "apps: {"+strings.Join(labels, ", ")+"}, placements: [{apps: ["+strings.Join(apps, ", ")+"], selector: {tier: site}}]")
 }
 
-// service returns a service that the next two services call. One path of its first client depends on change.
+// service returns a service whose clients are the next two services. One allowed path of the first client
+// depends on change.
 func (s meshShape) service(i, change int) string {
 	const client = "{name: svc-%d, allow: [GET /items/*, POST /orders/%d]}"
 	spec := fmt.Sprintf("port: 8080, targetPort: 8080, scope: %s, clients: ["+client+", "+client+"]", s.scope, (i+1)%s.services, change, (i+2)%s.services, 0)

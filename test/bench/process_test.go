@@ -14,14 +14,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// cpu returns the CPU time that a process has used, in ms. The clock is that of clock_getcpuclockid(3).
+// cpu returns the CPU time that a process has used, in ms. It uses the clock that clock_getcpuclockid(3) would
+// return.
 func (r row) cpu(pid int) float64 {
 	var used unix.Timespec
 	r.check(unix.ClockGettime(int32(^pid<<3|2), &used))
 	return float64(used.Nano()) / 1e6
 }
 
-// memory returns the resident memory of a process without the pages of files, in MB.
+// memory returns a process's anonymous resident memory, in MB.
 func (r row) memory(pid int) float64 {
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	r.check(err)
@@ -42,8 +43,8 @@ func (r row) settle(pid int) {
 	}
 }
 
-// isRunnable reports whether a thread of a process runs or waits for a core. On a busy machine, a process
-// that uses little CPU may still have work.
+// isRunnable reports whether any thread of a process is running or waiting for a core. On a busy machine, a
+// process that uses little CPU may still have work to do.
 func (r row) isRunnable(pid int) bool {
 	files, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid))
 	r.check(err)
@@ -53,7 +54,7 @@ func (r row) isRunnable(pid int) bool {
 	})
 }
 
-// pin gives a server one half of the cores, and the edges the other, until the test ends.
+// pin pins the server to one half of the cores and the clients to the other half, until the test ends.
 func (r row) pin(pid int) {
 	var all unix.CPUSet
 	var halves [2]unix.CPUSet

@@ -14,8 +14,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/resource"
-	"github.com/meshwright/meshwright/test/bench/edges"
 	"github.com/meshwright/meshwright/test/bench/peers"
+	"github.com/meshwright/meshwright/test/bench/xdsclients"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/kubernetes"
 )
@@ -30,12 +30,12 @@ const (
 type server struct {
 	pid   int
 	addr  string
-	types []string                // to which edges subscribe
-	put   func(objects ...object) // gives all edges objects of one kind
+	types []string                // the types that clients subscribe to
+	put   func(objects ...object) // publishes objects of one kind to all clients
 	hub   *hub                    // nil unless it is Meshwright
 }
 
-// allTypes are those to which an istiod subscribes.
+// allTypes are the types that an istiod subscribes to.
 var allTypes = func() (urls []string) {
 	for _, t := range resource.XDSTypes {
 		urls = append(urls, t.APIVersion()+"/"+t.Kind)
@@ -43,7 +43,7 @@ var allTypes = func() (urls []string) {
 	return urls
 }()
 
-// startServer starts the server of the row, for a number of clusters and with objects.
+// startServer starts the row's server for the given number of clusters, and loads objects into it.
 func (r row) startServer(clusters int, objects []object) (s *server) {
 	switch name, _, _ := strings.Cut(r.name, ","); name {
 	case ours:
@@ -79,7 +79,8 @@ func (r row) startPeer(name string) *server {
 	return s
 }
 
-// startIstiod starts an istiod that serves the ServiceEntries of a real API server, whose work is not counted.
+// startIstiod starts an istiod that serves ServiceEntries from a real API server. The API server's work is not
+// measured.
 func (r row) startIstiod(objects []object) *server {
 	api := kubernetes.Start(r)
 	put := func(objects ...object) {
@@ -98,7 +99,7 @@ func (r row) startIstiod(objects []object) *server {
 		config.DebounceAfter = time.Millisecond
 		config.Env = append(config.Env, "PILOT_MAX_REQUESTS_PER_SECOND=10000", "PILOT_PUSH_THROTTLE=100", "GOGC=400")
 	}
-	config.Env = append(config.Env, "PILOT_ENABLE_IP_AUTOALLOCATE=false") // or it would change all 10,000 objects meanwhile
+	config.Env = append(config.Env, "PILOT_ENABLE_IP_AUTOALLOCATE=false") // otherwise istiod would modify all 10,000 objects during the measurement
 	r.part.Settings[r.name] = fmt.Sprintf("PILOT_DEBOUNCE_AFTER=%s %s", config.DebounceAfter, strings.Join(config.Env, " "))
 	i := istiod.Start(r, config)
 	return &server{pid: i.PID(), addr: i.XDSAddr(), types: allTypes, put: put}
@@ -130,7 +131,7 @@ func (o object) manifest() string {
 // route returns a VirtualService with three routes, and with the mark of a change.
 func route(i, change int) object {
 	var routes []string
-	for _, path := range []string{edges.Mark(change), "cart", "orders"} {
+	for _, path := range []string{xdsclients.Mark(change), "cart", "orders"} {
 		routes = append(routes, fmt.Sprintf(`{"match":[{"uri":{"prefix":"/%s"}}],"route":[{"destination":{"host":"%s-%05d.default.svc.cluster.local","port":{"number":8080}}}],"timeout":"5s"}`, path, path, i))
 	}
 	return object{"VirtualService", fmt.Sprintf("route-%05d", i), fmt.Sprintf(`{"hosts":["route-%05d.example"],"http":[%s]}`, i, strings.Join(routes, ","))}
@@ -138,15 +139,15 @@ func route(i, change int) object {
 
 // entry returns a ServiceEntry with the mark of a change.
 func entry(i, change int) object {
-	return object{"ServiceEntry", fmt.Sprintf("entry-%05d", i), fmt.Sprintf(`{"hosts":["entry-%05d.example"],"endpoints":[{"address":"%s.example"}],"ports":[{"number":80,"name":"http","protocol":"HTTP"}],"resolution":"DNS"}`, i, edges.Mark(change))}
+	return object{"ServiceEntry", fmt.Sprintf("entry-%05d", i), fmt.Sprintf(`{"hosts":["entry-%05d.example"],"endpoints":[{"address":"%s.example"}],"ports":[{"number":80,"name":"http","protocol":"HTTP"}],"resolution":"DNS"}`, i, xdsclients.Mark(change))}
 }
 
-// many returns objects as they are before the first change.
+// many returns n objects in their initial state.
 func many(n int, of func(i, change int) object) (objects []object) {
 	for i := range n {
 		o := of(i, 0)
 		if i > 0 { // thousands of marks would slow down the search for the next one
-			o.spec = strings.Replace(o.spec, edges.Mark(0), "as-in-the-past", 1)
+			o.spec = strings.Replace(o.spec, xdsclients.Mark(0), "as-in-the-past", 1)
 		}
 		objects = append(objects, o)
 	}

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/test/bench/edges"
 	"github.com/meshwright/meshwright/test/bench/report"
 	"github.com/meshwright/meshwright/test/bench/stores"
+	"github.com/meshwright/meshwright/test/bench/xdsclients"
 )
 
 func TestB5(t *testing.T) {
@@ -22,7 +22,7 @@ func TestB5(t *testing.T) {
 	part := newPart(t, "durable writes of small objects", metric(1, 16), metric(3, 16))
 	part.Settings["all"] = "defaults, fsync on; the nodes and the writers share a process; raft and bolt are set up as in Meshwright"
 	for _, nodes := range []int{1, 3} {
-		for range 3 { // in turns, so that a busy moment hits all alike
+		for range 3 { // interleave the contenders, so that load spikes affect them equally
 			for _, c := range stores.Contenders {
 				r, round := row{t, part, c.Name}, []stores.Result{}
 				out, err := child(t, "store", c.Name, strconv.Itoa(nodes)).Output()
@@ -48,22 +48,22 @@ func TestB7(t *testing.T) {
 		run(t, part, fmt.Sprintf("%s, %d clusters, %d intents", ours, size.clusters, size.intents), func(r row) {
 			h := r.startHub(size.clusters)
 			accessPoint := func(client write, change int) write {
-				return write{client.path + "/access-points/read", `{"action":"ALLOW","url":["/` + edges.Mark(change) + `"],"access":["GET"]}`}
+				return write{client.path + "/access-points/read", `{"action":"ALLOW","url":["/` + xdsclients.Mark(change) + `"],"access":["GET"]}`}
 			}
 			var writes []write
 			for g := range size.clusters { // each group has 20 intents
 				const placement = `{"app":%q,"clusters":[{"clusterProvider":"edge","cluster":%q}]}`
-				group := groupsPath + edges.Name(g)
+				group := groupsPath + xdsclients.Name(g)
 				intents := group + "/traffic-group-intents/main"
 				writes = append(writes, write{group, fmt.Sprintf(`{"namespace":%q,"placements":[`+placement+`,`+placement+`]}`,
-					edges.Name(g), "server", edges.Name(g), "till", edges.Name((g+1)%size.clusters))}, write{intents, "{}"})
+					xdsclients.Name(g), "server", xdsclients.Name(g), "till", xdsclients.Name((g+1)%size.clusters))}, write{intents, "{}"})
 				for i := range 6 {
 					s := service(intents, i)
 					writes = append(writes, s[0], s[1], accessPoint(s[1], 0))
 				}
 			}
 			h.write(writes...)
-			p := &pushes{row: r, server: h.server, fleet: h.newFleet(edges.Delta), edges: 1, change: func(n int) { h.write(accessPoint(writes[3], n)) }}
+			p := &pushes{row: r, server: h.server, fleet: h.newFleet(xdsclients.Delta), clients: 1, change: func(n int) { h.write(accessPoint(writes[3], n)) }}
 			p.sync("first sync")
 			r.pin(p.pid)
 			building := func() float64 { return 1000 * h.metric("snapshot_build_seconds_sum") }
@@ -79,7 +79,7 @@ func TestB7(t *testing.T) {
 	}
 }
 
-// TestB8 runs the benchmark of package node, which can fill a store in less time than REST would take.
+// TestB8 runs the benchmark in package node, which fills a store faster than the REST API could.
 func TestB8(t *testing.T) {
 	run(t, newPart(t, "restart with 1,000,000 intents"), ours, func(r row) {
 		cmd := exec.CommandContext(r.Context(), "go", "test", "-C", "../..", "-run=^$", "-bench=Restart", "-benchtime=3x", "./cmd/meshwright/node")

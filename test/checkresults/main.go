@@ -1,11 +1,11 @@
-// Command checkresults fails if a test of the repository has passed in no recorded run:
-// it was always skipped, or no target of make selected it.
+// Command checkresults fails if any test in the repository did not pass in at least one recorded run, for
+// example because it was always skipped or no make target selected it.
 //
 //	checkresults REPOSITORY RESULTS
 //
-// RESULTS is a folder of files with the output of go test -json. The tests are all Test,
-// Fuzz and Example functions of all modules in REPOSITORY, and the subtests in the results.
-// Only files with the line "//go:build manual" are exempt.
+// RESULTS is a directory of files that contain go test -json output. The command checks all Test, Fuzz and
+// Example functions of all modules in REPOSITORY, and the subtests that appear in the results. Only files with
+// the line "//go:build manual" are exempt.
 package main
 
 import (

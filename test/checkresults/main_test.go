@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// TestCheck records real runs of go test in a repository with two modules. Each way in
-// which a test can be left out must be reported, until another run makes up for it.
+// TestCheck records real go test runs in a repository with two modules. Every way of omitting a test must be
+// reported until the test passes in another run.
 func TestCheck(t *testing.T) {
 	file := func(text string) *fstest.MapFile { return &fstest.MapFile{Data: []byte(text)} }
 	repository, results := t.TempDir(), t.TempDir()

@@ -18,7 +18,7 @@ const (
 	notSelected result = "never selected"
 )
 
-// resultOfAction has the actions of go test -json that end a test.
+// resultOfAction maps the go test -json actions that end a test to their results.
 var resultOfAction = map[string]result{"pass": passed, "fail": failed, "skip": skipped}
 
 // readResults reads the output of go test -json from all files in a folder.

@@ -15,8 +15,8 @@ import (
 	"strings"
 )
 
-// manualConstraint marks a file whose tests CI does not run. Other build constraints exempt
-// nothing: a test that no target compiles is a test that never runs.
+// manualConstraint marks a file whose tests CI does not run. Other build constraints do not exempt a file,
+// because a test that no target compiles never runs.
 const manualConstraint = "//go:build manual"
 
 var (
@@ -27,7 +27,7 @@ var (
 // findTests returns the tests in the source files of all modules below a folder.
 func findTests(root string) ([]testID, error) {
 	var tests []testID
-	importPaths := map[string]string{} // by folder
+	importPaths := map[string]string{} // by directory
 	source := os.DirFS(root)
 	err := fs.WalkDir(source, ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
@@ -56,7 +56,7 @@ func findTests(root string) ([]testID, error) {
 	return tests, err
 }
 
-// isIgnoredFolder reports whether a folder has no packages of the repository.
+// isIgnoredFolder reports whether a directory with this name cannot contain any of the repository's packages.
 func isIgnoredFolder(name string) bool {
 	return name == "testdata" || name == "node_modules" || strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_")
 }

@@ -33,11 +33,11 @@ func TestGenerationProblems(t *testing.T) {
 	node.Run(t, documents.String(), "apply", "-f", "-")
 	p.see("2 of 2 clusters need attention")
 	p.see("2 have generation problems")
-	p.see("it has 600 generation problems")
+	p.see("the cluster has 600 generation problems")
 	p.checkAccessibility("fleet with problems")
 	p.setColors("dark")
 	p.checkAccessibility("fleet with problems in the dark")
-	if status := node.Run(t, "", "status"); !strings.Contains(status, "edge/shop-2       Incomplete") {
+	if status := node.Run(t, "", "status"); !strings.Contains(status, "\nshop-2            Incomplete") {
 		t.Errorf("the status of the fleet is\n%s", status)
 	}
 	p.click("shop-2")
@@ -85,10 +85,10 @@ func TestDegradedCluster(t *testing.T) {
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL())
 	p.see("1 is degraded")
-	p.see("DNS capture is off")
+	p.see("DNS capture is disabled")
 	p.checkAccessibility("fleet with a degraded cluster")
 	p.click("shop-1")
-	p.see("DNS capture is off")
+	p.see("DNS capture is disabled")
 	p.see("Then restart the pods.")
 	p.see("Unknown: Facts")
 	p.setColors("dark")
@@ -110,7 +110,7 @@ func TestQuarantinedCluster(t *testing.T) {
 	p.see("1 is quarantined")
 	p.checkAccessibility("fleet with a quarantined cluster")
 	p.click("shop-1")
-	p.see("An admin shut it out at")
+	p.see("An admin quarantined the cluster at")
 	p.setColors("dark")
 	p.checkAccessibility("a quarantined cluster in the dark")
 }
@@ -135,12 +135,12 @@ func TestDeletionOnOfflineCluster(t *testing.T) {
 	p := newPage(t, browser(t), 1400, 900)
 	node.Run(t, "", "delete", catalog+"/clients/frontend", "--cascade")
 	p.open(node.URL() + "/ui/deletion?path=" + catalog + "/clients/frontend")
-	p.see("is still in force on these clusters")
+	p.see("but still in effect on these clusters")
 	p.see("the cluster is disconnected")
 	p.checkAccessibility("a deletion")
 	wait.Until(t, "the store to record the cluster's acknowledgment", func() error {
 		var status response.ClusterStatus
-		if node.Get(t, "/v2/status/clusters/edge/shop-1", &status); status.Pending == nil || status.Pending.ConfirmedRevision == 0 {
+		if node.Get(t, "/v2/status/clusters/edge/shop-1", &status); status.Pending == nil || status.Pending.AcknowledgedRevision == 0 {
 			return fmt.Errorf("its pending changes are %+v", status.Pending)
 		}
 		return nil
@@ -152,12 +152,12 @@ func TestDeletionOnOfflineCluster(t *testing.T) {
 	p.do("an object that only the cluster has", "[...document.querySelectorAll('.objects summary')].find((e) => e.textContent.includes('frontend-allow'))", "")
 	p.checkAccessibility("a cluster that is behind")
 	p.open(node.URL() + "/ui/graph?cluster=shop-1")
-	p.see("the last one that edge/shop-1 has confirmed")
+	p.see("the last revision that shop-1 acknowledged")
 	p.seeAllowedCall("frontend → catalog.shop.mesh.internal:8080")
 
 	p.click("Activity")
 	p.do("the deleted client", "[...document.querySelectorAll('a')].find((e) => e.textContent === 'client frontend')", "e.click()")
-	p.see("is still in force on these clusters")
+	p.see("but still in effect on these clusters")
 	connectCluster(t, node.XDSAddr(1), "shop-1.edge.example")
-	p.see("is in force on no registered cluster")
+	p.see("no longer in effect on any registered cluster")
 }

@@ -75,8 +75,8 @@ func TestClusterGroups(t *testing.T) {
 		`{"waves":[{"percent":100}]}`)
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL() + "/ui/rollouts/" + path.Base(rollout))
-	p.see("4 disconnected")
-	p.click("4 clusters with tier=kiosk: disconnected")
+	p.see("4 never seen")
+	p.click("4 clusters with tier=kiosk: never seen")
 	p.see("kiosk-3")
 	p.checkAccessibility("a group of clusters")
 }
@@ -89,20 +89,20 @@ func TestRollout(t *testing.T) {
 		`{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8081, targetPort: 8081, protocol: HTTP}}`,
 		`{"waves":[{"percent":100}],"soak":"5m"}`)
 	p.open(node.URL() + "/ui/rollouts/" + path.Base(rollout))
-	p.see("wave 1 soaks until")
+	p.see("wave 1 is soaking until")
 	p.see("2 in sync · 2 health unknown · 2 with evidence from acknowledgment")
 	p.checkAccessibility("rollout")
 	p.click("Pause")
-	p.see("it waits to be resumed")
+	p.see("waiting to be resumed")
 	p.click("Resume")
-	p.see("wave 1 soaks until")
+	p.see("wave 1 is soaking until")
 	p.click("Skip this wait")
 	p.see("Succeeded")
-	p.see("confirmed the change (evidence: acknowledgment)")
+	p.see("acknowledged the change (evidence: acknowledgment)")
 
 	p.click("shop-1")
 	p.click("Show the impact of losing this cluster")
-	p.see("catalog.shop.mesh.internal runs nowhere else, and is lost")
+	p.see("catalog.shop.mesh.internal runs nowhere else, and becomes unavailable")
 	p.do("the latest revision", "document.querySelector('.history summary')", "e.click()")
 	p.see(`"8081"`)
 	p.checkAccessibility("cluster with its history")
@@ -253,7 +253,7 @@ const reservedPort = 8666
 
 // connectCluster connects a simulated istiod. The node identifies its cluster by the :authority header.
 func connectCluster(t testing.TB, addr, authority string) (disconnect func()) {
-	e := &meshwright.Edge{Authority: authority, Addrs: []string{addr}, ReservedPort: reservedPort}
+	e := &meshwright.XDSClient{Authority: authority, Addrs: []string{addr}, ReservedPort: reservedPort}
 	e.Connect(t)
 	return e.Disconnect
 }

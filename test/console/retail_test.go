@@ -96,7 +96,7 @@ func startRetail(t *testing.T) (*meshwright.Node, []view) {
 	connectCluster(t, node.XDSAddr(1), "dc-virginia.edge.example")
 	var disconnect []func()
 	for i := 1; i <= shops-3; i++ {
-		istiod := &meshwright.Edge{Authority: fmt.Sprintf("shop-%04d.edge.example", i), Addrs: []string{node.XDSAddr(1)}}
+		istiod := &meshwright.XDSClient{Authority: fmt.Sprintf("shop-%04d.edge.example", i), Addrs: []string{node.XDSAddr(1)}}
 		if i == 42 {
 			istiod.ReservedPort = 8080
 		}
@@ -181,7 +181,7 @@ func TestNothingIsClipped(t *testing.T) {
 		p.open(node.URL())
 		p.see("5 are disconnected and 3 have never connected")
 		p.see("Access logs in all shops · wave 2 of 4")
-		p.click("Never connected")
+		p.click("Never seen")
 		p.see("3 clusters shown")
 		p.see("shop-0300")
 		if text := p.text(); strings.Contains(text, "edge/") || strings.Contains(text, "provider") {

@@ -37,8 +37,8 @@ func TestWhy(t *testing.T) {
 	p.click("Explain")
 	const call = " shop/prod/frontend on shop-2 calls POST catalog.shop.mesh.internal:8080/items/<b>"
 	seeVerdict("Refused" + call)
-	p.see("No access point of client shop/prod/catalog/frontend allows POST /items/<b>.")
-	p.see("The gateway at 192.0.2.10 leads to the service.")
+	p.see("No rule of client shop/prod/catalog/frontend allows POST /items/<b>.")
+	p.see("The gateway at 192.0.2.10 routes to the service.")
 	p.checkAccessibility("a refused call")
 
 	// The URL contains the whole query.
@@ -54,7 +54,7 @@ func TestWhy(t *testing.T) {
 	}
 	disconnect()
 	node.Run(t, document, "apply", "-f", "-")
-	p.see("edge/shop-1 still has revision 1")
+	p.see("shop-1 is still at revision 1")
 	p.see("After the pending changes")
 	seeVerdict("Refused" + call)
 	p.setColors("dark")
@@ -64,6 +64,6 @@ func TestWhy(t *testing.T) {
 
 	p.fill("Client's cluster", "none")
 	p.click("Explain")
-	p.see("edge/none")
+	p.see("Cluster none not found")
 	p.do("the error in place of the verdict", "!document.getElementById('verdict') && document.querySelector('[role=status] .refused')", "")
 }

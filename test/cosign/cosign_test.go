@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestCosign runs the command of the documentation with the right public key, and with another one.
+// TestCosign runs the documented command with the correct public key and with a wrong key.
 func TestCosign(t *testing.T) {
 	verify := doctest.Blocks(t, "docs/integrations/gitops.md")[0].Commands[0]
 	node := meshwright.New(t)

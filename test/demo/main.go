@@ -1,6 +1,6 @@
-// Command demo starts the two clusters of deploy/example/fleet.yaml, and then a shell in their
-// namespaces. `make demo` runs it, and docs/tutorial/quickstart.md has commands to try. Arguments name another
-// command than the shell. Everything ends with that command.
+// Command demo starts the two clusters of deploy/example/fleet.yaml, and then starts a shell in their
+// namespaces. `make demo` runs it, and docs/tutorial/quickstart.md lists commands to try. If arguments are
+// given, they are run as a command instead of the shell. The demo stops when that command exits.
 package main
 
 import (
@@ -39,8 +39,8 @@ func main() { os.Exit(mesh.Main(demo{})) }
 
 type demo struct{}
 
-// Run runs the demo as a test, because package mesh reports failures to one. The test's name
-// is the namespace of its pods.
+// Run runs the demo as a test, because package mesh reports failures through testing.TB. The test's name
+// becomes the pods' namespace.
 func (demo) Run() int {
 	testing.Main(regexp.MatchString, []testing.InternalTest{{Name: "shop", F: run}}, nil, nil)
 	return 1 // testing.Main does not return.
@@ -48,7 +48,7 @@ func (demo) Run() int {
 
 func run(t *testing.T) {
 	m := mesh.New(t)
-	// The istiods reach the hub over a network, and have no agents.
+	// The istiods connect to the hub directly over the network, without agents.
 	fleet := testfile.Read(t, repository.Path(t, "deploy/example/fleet.yaml"))
 	m.Apply(t, strings.ReplaceAll(fleet, "\n  authorities:", "\n  allowUnauthenticated: true\n  authorities:"))
 	first, second := startShop(t, m, "shop-1"), startShop(t, m, "shop-2")
@@ -56,7 +56,7 @@ func run(t *testing.T) {
 	stranger := second.Pod(t, mesh.PodConfig{App: "stranger"})
 	frontend.Expect(t, http.StatusOK, http.MethodGet, catalogURL)
 
-	dir := first.Dir // It is in memory, and ends with the namespaces.
+	dir := first.Dir // The directory is in memory, and disappears with the namespaces.
 	testfile.Write(t, filepath.Join(dir, "contexts"), m.Kubeconfig())
 	writeFromPod(t, filepath.Join(dir, "bin"), frontend, stranger)
 	args := flag.Args()
@@ -69,14 +69,14 @@ func run(t *testing.T) {
 	shell.Env = append(os.Environ(), "PS1=demo$ ", "HISTFILE=", "MESHWRIGHT_SERVER="+m.Hub.URL(),
 		"PATH="+filepath.Join(dir, "bin")+":"+filepath.Dir(meshwright.Binary(t))+":"+os.Getenv("PATH"),
 		"KUBECONFIG="+filepath.Join(dir, "contexts"), "KUBECACHEDIR="+filepath.Join(dir, "cache"))
-	// A shell exits with the code of the reader's last command, which is no failure of the demo.
+	// A shell exits with the code of the user's last command, which does not mean that the demo failed.
 	if err := shell.Run(); err != nil && !errors.As(err, new(*exec.ExitError)) {
 		t.Fatal(err)
 	}
-	os.Exit(0) // The kernel ends all processes of the PID namespace with this one.
+	os.Exit(0) // When this process exits, the kernel kills all other processes in the PID namespace.
 }
 
-// startShop starts a cluster with a pod of the catalog.
+// startShop starts a cluster with one catalog pod.
 func startShop(t *testing.T, m *mesh.Mesh, name string) *mesh.Cluster {
 	fmt.Printf("Starting the cluster %s.\n", name)
 	c := m.StartCluster(t, name)
@@ -85,7 +85,7 @@ func startShop(t *testing.T, m *mesh.Mesh, name string) *mesh.Cluster {
 	go catalog.FollowDeletion()
 	listener := catalog.Listen(t, 8080)
 	go func() {
-		_ = http.Serve(listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { // It ends with the demo.
+		_ = http.Serve(listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { // Serves until the demo exits.
 			fmt.Fprintf(w, "The catalog in %s answers %s %s.\n", name, r.Method, r.URL.Path)
 		}))
 	}()

@@ -18,17 +18,16 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestBrokenDisk makes the disk of the leader fail, or stall. The node must exit and
-// say why, the others must continue, and all data must be there when the node is
-// back.
+// TestBrokenDisk makes the leader's disk fail or stall. The node must exit and log the reason, the other nodes
+// must continue, and all data must be present when the node restarts.
 func TestBrokenDisk(t *testing.T) {
 	s := Start(t, 3)
 	all := []int{0, 1, 2}
 	load := s.Clients(t, 4, all...)
-	edge := s.Edge(t, 0)
+	xdsClient := s.XDSClient(t, 0)
 	for _, fault := range []struct{ name, inject, reason string }{
 		{"fails", "error=EIO", "input/output error"},
-		{"stalls", "delay_enter=120000000", "the disk does not answer"},
+		{"stalls", "delay_enter=120000000", "the disk has not responded"},
 	} {
 		leader := s.Leader(t, all...)
 		h := s.Nodes[leader]
@@ -38,7 +37,7 @@ func TestBrokenDisk(t *testing.T) {
 		load.Fault()
 		t.Logf("the leader's disk %s: writes go on within %s", fault.name, load.Resumed(t).Round(time.Millisecond))
 		wait.ForText(t, wait.Limit, "meshwright: raftstore: ", h.Logs) // the node gives up
-		endFault()                                                     // a process can't end during a sync
+		endFault()                                                     // a process cannot exit during a sync
 		select {
 		case <-h.Exited():
 		case <-time.After(time.Minute):
@@ -53,11 +52,11 @@ func TestBrokenDisk(t *testing.T) {
 	}
 	s.runFor(t, time.Second)
 	load.Stop(t)
-	edge.Stop(t, load)
+	xdsClient.Stop(t, load)
 }
 
-// inject makes strace fail or delay each sync of a running node. The returned
-// function ends that.
+// inject uses strace to fail or delay each disk sync of a running node. The returned function stops the
+// injection.
 func inject(t *testing.T, h *meshwright.Node, how string) (endFault func()) {
 	t.Helper()
 	cmd := exec.Command(meshwright.Strace(t), "-f", "-qq", "-o", "/dev/null", "-e", "trace=fdatasync", "-e", "inject=fdatasync:"+how, "-p", fmt.Sprint(h.PID()))
@@ -66,7 +65,7 @@ func inject(t *testing.T, h *meshwright.Node, how string) (endFault func()) {
 		t.Fatal(err)
 	}
 	endFault = sync.OnceFunc(func() {
-		_ = cmd.Process.Kill() // it may have ended with the node
+		_ = cmd.Process.Kill() // strace may have exited with the node
 		_ = cmd.Wait()
 	})
 	t.Cleanup(endFault)
@@ -80,14 +79,13 @@ func inject(t *testing.T, h *meshwright.Node, how string) (endFault func()) {
 	return endFault
 }
 
-// TestFullDisk fills the disk of the leader of three nodes, and the disk of a single
-// node.
+// TestFullDisk fills the disk of the leader in a three-node store, and the disk of a single-node store.
 func TestFullDisk(t *testing.T) {
 	s := Start(t, 3, smallDisk)
 	all := []int{0, 1, 2}
 	load := s.Clients(t, 4, all...)
 	leader := s.Leader(t, all...)
-	edge := s.Edge(t, leader)
+	xdsClient := s.XDSClient(t, leader)
 	load.UseNodes((leader+1)%3, (leader+2)%3)
 	s.runFor(t, 200*time.Millisecond)
 	load.Fault()
@@ -106,7 +104,7 @@ func TestFullDisk(t *testing.T) {
 	load.UseNodes(all...)
 	s.runFor(t, time.Second)
 	load.Stop(t)
-	edge.Stop(t, load)
+	xdsClient.Stop(t, load)
 
 	s = Start(t, 1, smallDisk)
 	h := s.Nodes[0]
@@ -158,8 +156,8 @@ func fill(t *testing.T, h *meshwright.Node) (free func()) {
 
 const probe = "/v2/cluster-providers/edge/clusters/probe"
 
-// waitWritesRefused waits until a node refuses writes because its disk is full, and
-// checks that it still answers reads.
+// waitWritesRefused waits until a node rejects writes because its disk is full, and checks that it still serves
+// reads.
 func waitWritesRefused(t *testing.T, h *meshwright.Node) {
 	t.Helper()
 	wait.Until(t, "writes to be refused", func() error {

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// testDuration returns for how long a test runs when TEST_DURATION is set, or 0.
+// testDuration returns the value of TEST_DURATION, or 0 if it is not set.
 func testDuration(t *testing.T) time.Duration {
 	t.Helper()
 	text := os.Getenv("TEST_DURATION")
@@ -24,16 +24,15 @@ func testDuration(t *testing.T) time.Duration {
 	return d
 }
 
-// TestKill kills one, two or all three nodes with SIGKILL, again and again, during
-// writes and during starts.
+// TestKill repeatedly kills one, two or all three nodes with SIGKILL, both during writes and during startup.
 func TestKill(t *testing.T) {
 	kills := 200
 	if testDuration(t) > 0 {
-		kills = 2000 // however long that takes
+		kills = 2000 // regardless of the actual duration
 	}
 	s := Start(t, 3)
 	load := s.Clients(t, 4, 0, 1, 2)
-	edge := s.Edge(t, 0)
+	xdsClient := s.XDSClient(t, 0)
 	var after [4]gaps // by the number of killed nodes
 	done := 0
 	kill := func(n int) {
@@ -60,7 +59,7 @@ func TestKill(t *testing.T) {
 		n := 1 + rand.IntN(3)
 		kill(n)
 		after[n] = append(after[n], load.Resumed(t))
-		for range 2 { // also while the nodes start
+		for range 2 { // also kill nodes while they are starting
 			s.runFor(t, time.Duration(rand.IntN(1000))*time.Millisecond)
 			kill(1 + rand.IntN(3))
 		}
@@ -69,14 +68,14 @@ func TestKill(t *testing.T) {
 		h.WaitReady(t)
 	}
 	load.Stop(t)
-	edge.Stop(t, load)
+	xdsClient.Stop(t, load)
 	t.Logf("%d kills, 0 failed starts", done)
 	for n, g := range after[1:] {
 		t.Logf("after kill -9 of %d of 3 at once, writes go on within %s", n+1, g)
 	}
 }
 
-// runFor waits for a while, and fails the test if a node exits.
+// runFor waits for the duration d, and fails the test if a node exits.
 func (s *Store) runFor(t *testing.T, d time.Duration) {
 	t.Helper()
 	timer := time.NewTimer(d)
@@ -95,7 +94,7 @@ func (s *Store) runFor(t *testing.T, d time.Duration) {
 	}
 }
 
-// gaps are times without an acknowledged write.
+// gaps are periods without an acknowledged write.
 type gaps []time.Duration
 
 func (g gaps) String() string {

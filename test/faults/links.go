@@ -15,22 +15,22 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// links forwards the traffic between nodes, and can block it. Each node knows the
-// others by addresses of links.
+// links proxies the traffic between nodes, and can block it. The nodes reach each other only through the proxy
+// addresses.
 type links struct {
-	mu        sync.Mutex // guards the rest
+	mu        sync.Mutex // guards the fields below
 	nodes     []*meshwright.Node
 	blocked   map[direction]bool
-	unblocked chan struct{} // closed when nothing is blocked any more
+	unblocked chan struct{} // closed by unblockAll
 }
 
-// direction leads from one node to another, by their numbers.
+// direction identifies one-way traffic between two nodes, by node number.
 type direction struct{ from, to int }
 
 func newLinks() *links { return &links{blocked: map[direction]bool{}, unblocked: make(chan struct{})} }
 
-// block blocks a direction. Data that is sent meanwhile arrives after unblockAll, because
-// TCP repeats it.
+// block blocks traffic in direction d. Data sent while blocked is delivered after unblockAll, as TCP
+// retransmission would deliver it.
 func (l *links) block(d direction) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -59,7 +59,7 @@ func (l *links) wait(d direction) {
 	}
 }
 
-// add returns the address at which the others reach a new node.
+// add registers a new node, and returns the proxy address at which the other nodes reach it.
 func (l *links) add(t testing.TB, h *meshwright.Node) string {
 	t.Helper()
 	l.mu.Lock()
@@ -87,7 +87,7 @@ func (l *links) forward(in net.Conn, node int, target string) {
 	l.wait(direction{node, from})
 	out, err := net.Dial("tcp", target)
 	if err != nil {
-		return // so the caller learns that nobody is there
+		return // closing in tells the caller that the node is down
 	}
 	defer out.Close()
 	var both sync.WaitGroup
@@ -96,7 +96,7 @@ func (l *links) forward(in net.Conn, node int, target string) {
 	both.Wait()
 }
 
-// copy copies one direction of a connection. At its end it closes both connections.
+// copy copies one direction of a connection, and closes both connections when it finishes.
 func (l *links) copy(to, from net.Conn, d direction) {
 	buf := make([]byte, 32<<10)
 	for {
@@ -110,8 +110,8 @@ func (l *links) copy(to, from net.Conn, d direction) {
 	from.Close()
 }
 
-// caller returns which node opened a connection, by the sockets of its process: all
-// nodes have the same address. It returns -1 if the connection is closed already.
+// caller returns the number of the node that opened conn, or -1 if conn is already closed. All nodes have the
+// same IP address, so it searches the open sockets of each node's process.
 func (l *links) caller(conn net.Conn) int {
 	inode, err := inodeOf(conn.RemoteAddr().(*net.TCPAddr), conn.LocalAddr().(*net.TCPAddr))
 	if err != nil {
@@ -123,7 +123,7 @@ func (l *links) caller(conn net.Conn) int {
 	return slices.IndexFunc(nodes, func(h *meshwright.Node) bool { return holdsSocket(h.PID(), inode) })
 }
 
-// inodeOf finds a connection of this machine by its two ends.
+// inodeOf returns the socket inode of the TCP connection from local to remote.
 func inodeOf(local, remote *net.TCPAddr) (string, error) {
 	table, err := os.ReadFile("/proc/net/tcp")
 	if err != nil {

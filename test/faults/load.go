@@ -19,26 +19,26 @@ import (
 // requestTimeout is how long a client waits for a node, which may be paused.
 const requestTimeout = 4 * time.Second
 
-// Load is a group of clients that write without a pause, each through all nodes in turn. Each client has an object with a number. It increases the number on the
-// condition that nobody else has changed the object, and then reads it from another
-// node. So it finds writes that are lost, applied twice, or missing in a later read.
+// Load is a group of clients that write continuously, each through all nodes in turn. Each client owns an
+// object that holds a number. The client increments the number with a conditional write, and then reads the
+// object from another node. This detects writes that are lost, applied twice, or missing from a later read.
 type Load struct {
 	store   *Store
 	clients []*client
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 
-	mu      sync.Mutex         // guards the rest
-	nodes   []*meshwright.Node // that get the requests
-	writes  int                // acknowledged
-	unknown int                // of unknown outcome
-	refused int                // not carried out
+	mu      sync.Mutex         // guards the fields below
+	nodes   []*meshwright.Node // nodes that receive the requests
+	writes  int                // acknowledged writes
+	unknown int                // writes with an unknown outcome
+	refused int                // writes that were definitely not applied
 	reads   int                // linearizable reads that were checked
 	wrong   []error
-	last    time.Time     // when a write was acknowledged
-	gap     time.Duration // the longest without one since Gap
+	last    time.Time     // time of the last acknowledged write
+	gap     time.Duration // longest time without an acknowledged write since the last call to Gap
 	fault   time.Time     // when Fault was called
-	resumed time.Duration // from then to the acknowledgment of the first write that began later
+	resumed time.Duration // time from the fault until the first write started after it was acknowledged
 }
 
 // Clients starts n clients that write through the given nodes. They stop at the end
@@ -73,7 +73,7 @@ func (l *Load) UseNodes(nodes ...int) {
 	}
 }
 
-// Fault records that the test breaks something now.
+// Fault records that the test is injecting a fault now.
 func (l *Load) Fault() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -143,10 +143,10 @@ type client struct {
 	turn   int
 	path   string
 
-	next    int    // number to write
-	at      int    // number that the object had last, 0 for no object
-	etag    string // of the object
-	pending []int  // numbers of writes of unknown outcome
+	next    int    // number of the most recent write attempt
+	at      int    // last known number in the object; 0 if the object does not exist
+	etag    string // the object's ETag
+	pending []int  // numbers of the writes whose outcome is unknown
 }
 
 // node returns the node for the next request.
@@ -174,14 +174,14 @@ func (c *client) write(ctx context.Context) {
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED), err == nil && status == http.StatusServiceUnavailable && said.Outcome == "":
 		c.load.count(&c.load.refused)
-		time.Sleep(10 * time.Millisecond) // as a client would before it tries again
+		time.Sleep(10 * time.Millisecond) // back off, as a real client would
 	case err != nil, said.Outcome == "unknown":
 		c.pending = append(c.pending, c.next)
 		c.load.count(&c.load.unknown)
 	case status/100 == 2:
 		c.at, c.etag, c.pending = c.next, header.Get("ETag"), nil
 		c.load.acknowledged(began)
-	case status == http.StatusPreconditionFailed && len(c.pending) > 0: // one of the pending writes was carried out
+	case status == http.StatusPreconditionFailed && len(c.pending) > 0: // one of the pending writes was applied
 	default:
 		c.load.complain("%s: write %d got the response %d %s; the object had number %d, or one of %v", c.path, c.next, status, answer, c.at, c.pending)
 	}
@@ -214,7 +214,7 @@ func (c *client) read(ctx context.Context) {
 	switch {
 	case found == c.at:
 	case slices.Contains(c.pending, found):
-		c.at, c.etag, c.pending = found, header.Get("ETag"), nil // the other pending writes can't be carried out any more
+		c.at, c.etag, c.pending = found, header.Get("ETag"), nil // the other pending writes can no longer be applied
 	default:
 		c.load.complain("%s: write %d was acknowledged, but a linearizable read returned %d; writes of unknown outcome: %v", c.path, c.at, found, c.pending)
 	}

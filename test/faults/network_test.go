@@ -5,15 +5,14 @@ import (
 	"time"
 )
 
-// TestPausesAndPartitions pauses the leader, or blocks links between three nodes in one
-// direction or both. Writes must go on, no read may be stale, and everything must
-// work afterwards.
+// TestPausesAndPartitions pauses the leader, or blocks links between the three nodes in one or both directions.
+// Writes must continue, no read may be stale, and everything must work afterward.
 func TestPausesAndPartitions(t *testing.T) {
 	s := Start(t, 3)
 	all := []int{0, 1, 2}
 	load := s.Clients(t, 3, all...)
-	everywhere := s.Clients(t, 3, all...) // also through the node with the fault
-	edges := []*Edge{s.Edge(t, 0), s.Edge(t, 1), s.Edge(t, 2)}
+	everywhere := s.Clients(t, 3, all...) // these clients also use the faulty node
+	xdsClients := []*XDSClient{s.XDSClient(t, 0), s.XDSClient(t, 1), s.XDSClient(t, 2)}
 	faults := []struct {
 		name     string
 		follower bool // the fault is at a follower, not at the leader
@@ -52,7 +51,7 @@ func TestPausesAndPartitions(t *testing.T) {
 	}
 	load.Stop(t)
 	everywhere.Stop(t)
-	for _, e := range edges {
+	for _, e := range xdsClients {
 		e.Stop(t, load)
 		e.Stop(t, everywhere)
 	}

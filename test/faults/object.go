@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-// numberLabel is the label with the number of an object.
+// numberLabel is the label that holds an object's number.
 const numberLabel = "number"
 
 func entryName(client int) string { return fmt.Sprintf("client-%d", client) }
@@ -15,8 +15,7 @@ func objectPath(client int) string {
 	return "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/istio-resources/" + entryName(client)
 }
 
-// object returns a ServiceEntry for cluster edge/shop-1 with the number of the
-// write.
+// object returns a ServiceEntry for cluster edge/shop-1, labeled with the write's number.
 func object(client, number int) string {
 	return fmt.Sprintf(`
 metadata: {name: %[1]s}

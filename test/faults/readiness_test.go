@@ -25,7 +25,7 @@ var (
 	cutOffNode = probes{Alive: true}
 )
 
-// waitForProbes waits until the probes of all nodes have some results.
+// waitForProbes waits until each node's probe results match want.
 func (s *Store) waitForProbes(t *testing.T, want ...probes) {
 	t.Helper()
 	wait.Until(t, "the probes to change", func() error {
@@ -50,11 +50,11 @@ func (s *Store) waitForProbes(t *testing.T, want ...probes) {
 	})
 }
 
-// firstResponse returns the objects that a new edge gets, which knows only one node.
+// firstResponse connects a new XDSClient to only the given node, and returns the objects in its first response.
 func (s *Store) firstResponse(t *testing.T, node int) (objects map[string]int) {
 	t.Helper()
-	e := (&Store{Nodes: s.Nodes[node : node+1]}).Edge(t, 0)
-	wait.Within(t, 2*time.Minute, "the edge to get a response", func() error {
+	e := (&Store{Nodes: s.Nodes[node : node+1]}).XDSClient(t, 0)
+	wait.Within(t, 2*time.Minute, "the xDS client to get a response", func() error {
 		e.mu.Lock()
 		defer e.mu.Unlock()
 		if e.responses == 0 {
@@ -66,8 +66,8 @@ func (s *Store) firstResponse(t *testing.T, node int) (objects map[string]int) {
 	return objects
 }
 
-// TestReadinessInPartitions cuts off one node, and then all of them. Such a node must be
-// alive and not ready, and still serve edges and an operator.
+// TestReadinessInPartitions isolates one node, and then all nodes. An isolated node must be alive but not
+// ready, and must still serve clusters and an operator's requests.
 func TestReadinessInPartitions(t *testing.T) {
 	s := Start(t, 3)
 	wait.Until(t, "all nodes to vote", func() error {
@@ -88,7 +88,7 @@ func TestReadinessInPartitions(t *testing.T) {
 	s.Nodes[2].Get(t, "/v2/cluster-providers/edge/clusters?consistency=linearizable", &want)
 
 	var objects map[string]int
-	wait.True(t, "the edge gets the object", func() bool {
+	wait.True(t, "the xDS client gets the object", func() bool {
 		objects = s.firstResponse(t, 2)
 		return len(objects) > 0
 	})

@@ -21,12 +21,12 @@ type Store struct {
 	Nodes []*meshwright.Node // including those that have left the store
 
 	links   *links
-	addrs   []string // at which the nodes reach each other
-	clients int      // started so far; each has a number of its own
+	addrs   []string // addresses at which the nodes reach each other
+	clients int      // number of clients started so far; used to number them
 }
 
-// Start starts a store of n nodes, with the example fleet. It calls prepare for each
-// node before it starts.
+// Start starts a store of n nodes and applies the example fleet. It calls the prepare functions for each node
+// before starting the node.
 func Start(t testing.TB, n int, prepare ...func(testing.TB, *meshwright.Node)) *Store {
 	t.Helper()
 	s := &Store{links: newLinks()}
@@ -50,7 +50,7 @@ func Start(t testing.TB, n int, prepare ...func(testing.TB, *meshwright.Node)) *
 	return s
 }
 
-// New returns one more node, which the caller starts.
+// New adds a node without starting it.
 func (s *Store) New(t testing.TB) *meshwright.Node {
 	t.Helper()
 	h := meshwright.New(t)
@@ -87,8 +87,8 @@ func (s *Store) Join(t testing.TB) int {
 	return node
 }
 
-// Leave removes a node from the store with a request to another node. It waits until
-// the process has ended.
+// Leave removes node from the store by sending a request to the node numbered by. It waits until the removed
+// node's process exits.
 func (s *Store) Leave(t testing.TB, node, by int) {
 	t.Helper()
 	wait.Until(t, "a node to leave", func() error {
@@ -114,7 +114,7 @@ func (s *Store) Leave(t testing.TB, node, by int) {
 
 var errNoMember = errors.New("it is no member")
 
-// member returns a node as another node sees it.
+// member returns the membership entry for node, as reported by the node numbered by.
 func (s *Store) member(node, by int) (intent.Member, error) {
 	members, err := s.Members(by)
 	if err != nil {

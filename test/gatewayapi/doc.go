@@ -1,4 +1,3 @@
-// Package gatewayapi tests how Istio translates the generated objects of the
-// Kubernetes Gateway API. It is a package of its own because it links most of
-// istiod.
+// Package gatewayapi tests how Istio translates the generated Kubernetes Gateway API objects. It is a separate
+// package because it links most of istiod.
 package gatewayapi

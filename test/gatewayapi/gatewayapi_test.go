@@ -14,9 +14,8 @@ import (
 	"github.com/meshwright/meshwright/test/proxy"
 )
 
-// cluster has the objects that exist before any are generated: an ingress gateway,
-// whose pods listen at other ports than its Service, and the service with the ports
-// of all cases.
+// cluster holds the objects that exist before any objects are generated: an ingress gateway whose pods listen
+// on different ports than its Service, and a Service with the ports of all test cases.
 const cluster = `
 apiVersion: v1
 kind: Service

@@ -11,8 +11,8 @@ import (
 	"github.com/meshwright/meshwright/test/proxy"
 )
 
-// TestRoutingRules checks that routing rules mean the same in the Gateway API and in
-// Istio's API. In the golden files, cluster a uses the one and cluster b the other.
+// TestRoutingRules checks that routing rules behave the same in the Gateway API and in Istio's API. In the
+// golden files, cluster a uses the Gateway API and cluster b uses Istio's API.
 func TestRoutingRules(t *testing.T) {
 	get := func(path string, headers ...string) proxy.Call {
 		return withHeaders(proxy.Call{Method: "GET", Path: path}, headers)
@@ -68,8 +68,8 @@ func withHeaders(call proxy.Call, pairs []string) proxy.Call {
 	return call
 }
 
-// findRoute returns the route of a call to the host of the golden files, without the
-// names and matches in it.
+// findRoute returns the route that matches a call to the golden files' host, with its name and match conditions
+// cleared.
 func findRoute(t *testing.T, gateway *proxy.Config, call proxy.Call) *routev3.Route {
 	t.Helper()
 	taken, err := gateway.MatchRoute("web.example.com", call)
@@ -79,11 +79,11 @@ func findRoute(t *testing.T, gateway *proxy.Config, call proxy.Call) *routev3.Ro
 	r := proto.Clone(taken).(*routev3.Route)
 	action := r.GetRoute()
 	if rewrite := action.GetRegexRewrite(); rewrite.GetPattern().GetRegex() == "/.*" && r.GetMatch().GetPath() != "" {
-		// An exact path matches as a whole, so these two mean the same.
+		// An exact match covers the whole path, so the two kinds of rewrite are equivalent.
 		action.PrefixRewrite, action.RegexRewrite = rewrite.GetSubstitution(), nil
 	}
 	if action != nil {
-		action.ClusterNotFoundResponseCode = 0 // the two differ for a missing service
+		action.ClusterNotFoundResponseCode = 0 // the two APIs use different codes for a missing service
 	}
 	r.Name, r.Match, r.Metadata, r.Decorator = "", nil, nil, nil
 	return r

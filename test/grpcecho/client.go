@@ -24,19 +24,17 @@ const timeout = 10 * time.Second
 // Client calls a service through an istiod's routing.
 type Client struct {
 	conn *grpc.ClientConn
-	ctx  context.Context // the test's
+	ctx  context.Context // the test's context
 }
 
-// Dial returns a client in the namespace default whose target is a host:port
-// of the mesh, which istiod resolves. It is closed when the test
-// ends. Each client has an xDS connection of its own.
+// Dial returns a client in the default namespace. target is a host:port in the mesh, which istiod resolves.
+// Each client has its own xDS connection, and is closed when the test ends.
 func Dial(t testing.TB, istiodXDSAddr, target string) *Client {
 	t.Helper()
 	return DialAs(t, istiodXDSAddr, target, proxy.Node{})
 }
 
-// DialAs is like Dial, with another namespace, other labels, or another cluster or
-// locality.
+// DialAs is like Dial, but takes the client's namespace, labels, cluster and locality from node.
 func DialAs(t testing.TB, istiodXDSAddr, target string, node proxy.Node) *Client {
 	t.Helper()
 	boot, err := bootstrap(istiodXDSAddr, node)
@@ -57,8 +55,8 @@ func DialAs(t testing.TB, istiodXDSAddr, target string, node proxy.Node) *Client
 	return &Client{conn, t.Context()}
 }
 
-// Call makes one call, with the header's names and values in pairs, and
-// returns the name of the server that answered.
+// Call makes one call and returns the name of the server that responded. header holds alternating names and
+// values.
 func (c *Client) Call(header ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(c.ctx, timeout)
 	defer cancel()
@@ -70,8 +68,8 @@ func (c *Client) Call(header ...string) (string, error) {
 	return out.GetValue(), nil
 }
 
-// Calls makes n calls, one after the other, and counts the servers that
-// answered. A failed call counts under "error: " and its code.
+// Calls makes n sequential calls and returns the number of responses per server. Failed calls are counted under
+// "error: " followed by the status code.
 func (c *Client) Calls(n int) map[string]int {
 	counts := map[string]int{}
 	for range n {
@@ -88,11 +86,10 @@ func (c *Client) Calls(n int) map[string]int {
 func bootstrap(server string, node proxy.Node) ([]byte, error) {
 	n := node.Proto()
 	meta := n.GetMetadata().AsMap()
-	meta["GENERATOR"] = "grpc" // istiod's, for clients without Envoy
+	meta["GENERATOR"] = "grpc" // istiod's generator for proxyless clients
 	l := n.GetLocality()
-	// gRPC refuses a cluster with ISTIO_MUTUAL unless a certificate provider of
-	// this name is configured. With the plaintext credentials of Dial it is
-	// never started, so its files need not exist.
+	// gRPC rejects a cluster with ISTIO_MUTUAL unless a certificate provider named "default" is configured.
+	// Dial uses plaintext credentials, so the provider is never started and its files need not exist.
 	none := map[string]any{
 		"certificate_file": "/nonexistent", "private_key_file": "/nonexistent", "ca_certificate_file": "/nonexistent",
 	}

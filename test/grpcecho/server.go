@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
-// Method is the one method that a Server has, for routes that match on it.
+// Method is the only method that a Server implements. Routes can match on it.
 const Method = "/meshwright.test.Echo/Call"
 
 // Server answers every call with its name.
@@ -42,19 +42,19 @@ func StartServerAt(t testing.TB, name, addr string) *Server {
 	return s
 }
 
-// Addr is the host:port.
+// Addr returns the server's host:port.
 func (s *Server) Addr() string { return s.addr.String() }
 
-// Host is the IP address.
+// Host returns the server's IP address.
 func (s *Server) Host() string { return s.addr.IP.String() }
 
-// Port is the port.
+// Port returns the server's port.
 func (s *Server) Port() uint32 { return uint32(s.addr.Port) }
 
-// Calls is how many calls it has answered.
+// Calls returns the number of calls that the server has answered.
 func (s *Server) Calls() int { return int(s.calls.Load()) }
 
-// Stop closes the listener and the connections. It can be called again.
+// Stop closes the listener and the connections. It is idempotent.
 func (s *Server) Stop() { s.grpc.Stop() }
 
 func (s *Server) call(context.Context, *wrapperspb.StringValue) (*wrapperspb.StringValue, error) {
@@ -67,7 +67,7 @@ type echo interface {
 	call(context.Context, *wrapperspb.StringValue) (*wrapperspb.StringValue, error)
 }
 
-// service describes the gRPC service by hand, so that no code must be generated.
+// service is a handwritten gRPC service description, which avoids code generation.
 var service = grpc.ServiceDesc{
 	ServiceName: "meshwright.test.Echo",
 	HandlerType: (*echo)(nil),

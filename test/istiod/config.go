@@ -15,14 +15,15 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// Config says which istiod to start. It also has the [ShippedValues]. ConfigSource or Kubeconfig is required.
+// Config describes the istiod to start. The [ShippedValues] are always applied as well. ConfigSource or
+// Kubeconfig is required.
 type Config struct {
 	// ConfigSource is the host:port of the xDS configuration source.
 	ConfigSource string
-	// Kubeconfig is the path of a kubeconfig for the API server from which istiod reads
-	// configuration, too. The default is a small API server of its own, with Objects.
+	// Kubeconfig is the path of a kubeconfig for an API server from which istiod also reads configuration. The
+	// default is a stub API server that serves Objects.
 	Kubeconfig string
-	// Objects are manifests of Istio objects in that API server.
+	// Objects holds the manifests of the Istio objects that the stub API server serves.
 	Objects []string
 	// TLS is nil for a plaintext source.
 	TLS *TLS
@@ -42,30 +43,29 @@ type Config struct {
 	// proxies. The default is 5 ms; istiod's own default is 100 ms.
 	DebounceAfter time.Duration
 
-	// MeshConfig is YAML whose top level is added to the mesh configuration.
+	// MeshConfig is YAML whose top-level fields are merged into the mesh configuration.
 	MeshConfig string
 	// Env is added to istiod's environment, as NAME=value.
 	Env []string
 
-	// HTTPAddr and XDSAddr are the addresses to listen at. The default is 127.0.0.1:0.
-	// Set them to start an istiod at the addresses of an earlier one.
+	// HTTPAddr and XDSAddr are the listen addresses. The default is 127.0.0.1:0. Set them to reuse the
+	// addresses of an earlier istiod.
 	HTTPAddr, XDSAddr string
 }
 
-// TLS says how istiod connects to a source over TLS. istiod can't present a client
-// certificate to a source.
+// TLS configures istiod's TLS connection to a source. istiod cannot present a client certificate to a source.
 type TLS struct {
-	// CACert is the PEM of the authority that signed the source's certificate.
+	// CACert is the PEM certificate of the CA that signed the source's certificate.
 	CACert string
 	// SNI is the server name, the :authority, and the name that the certificate must
 	// have. By default all three come from the address.
 	SNI string
-	// SubjectAltNames are more names, of which the certificate must have one.
+	// SubjectAltNames lists additional names. The certificate must contain one of them.
 	SubjectAltNames []string
 }
 
-// At replaces the host of a host:port by 127.0.0.n, so that the source at that
-// port sees an :authority of its own for each n.
+// At replaces the host in hostport with 127.0.0.n, so that the source on that port sees a different :authority
+// for each n.
 func At(n int, hostport string) string {
 	_, port, err := net.SplitHostPort(hostport)
 	if err != nil {
@@ -84,7 +84,7 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// Values are values of Istio's istiod chart.
+// Values holds Helm values for Istio's istiod chart.
 type Values struct {
 	MeshConfig map[string]any
 	Env        map[string]string
@@ -131,8 +131,8 @@ func (c Config) sources() []any {
 	return []any{source, kubernetes}
 }
 
-// flags are istiod's arguments. One listener serves readiness, debug and
-// metrics, another plain xDS; everything that needs certificates is off.
+// flags returns istiod's arguments. One listener serves readiness, debug and metrics, and another serves
+// plaintext xDS. Everything that requires certificates is disabled.
 func (c Config) flags(mesh, networks string) []string {
 	return []string{
 		"discovery",
@@ -152,7 +152,7 @@ func (c Config) flags(mesh, networks string) []string {
 	}
 }
 
-// env is istiod's whole environment: nothing is inherited.
+// env returns istiod's complete environment. Nothing is inherited from the test.
 func (c Config) env(shipped Values) []string {
 	env := []string{
 		"POD_NAME=istiod-0",

@@ -10,15 +10,15 @@ import (
 type Object struct {
 	Kind, APIVersion    string
 	Namespace, Name     string
-	ResourceVersion     string // the version that the source gave it
+	ResourceVersion     string // the version assigned by the source
 	Labels, Annotations map[string]string
 	Spec                map[string]any
 }
 
-// ID is "Kind namespace/name".
+// ID returns "Kind namespace/name".
 func (o Object) ID() string { return o.Kind + " " + o.Namespace + "/" + o.Name }
 
-// Configz returns every object that istiod holds, in its order: by kind.
+// Configz returns every object that istiod holds, in istiod's order, which is by kind.
 func (i *Istiod) Configz(t testing.TB) []Object {
 	t.Helper()
 	var found []struct {
@@ -54,8 +54,8 @@ func (i *Istiod) Object(t testing.TB, kind, namespace, name string) *Object {
 	return nil
 }
 
-// Debug reads /debug/page ("syncz", "push_status", "endpointShardz", …) into a
-// pointer.
+// Debug decodes the JSON at /debug/page into the pointer into. Example pages are "syncz", "push_status" and
+// "endpointShardz".
 func (i *Istiod) Debug(t testing.TB, page string, into any) {
 	t.Helper()
 	if err := process.GetJSON(i.MonitoringURL()+"/debug/"+page, into); err != nil {

@@ -15,7 +15,7 @@ import (
 
 // Istiod is a running istiod.
 type Istiod struct {
-	// Config is the configuration with its defaults.
+	// Config is the configuration with defaults applied.
 	Config Config
 
 	*process.Process
@@ -66,12 +66,12 @@ func (i *Istiod) WaitReady(t testing.TB) {
 	})
 }
 
-// XDSAddr is the host:port where proxies get their configuration, without TLS.
+// XDSAddr returns the host:port at which istiod serves plaintext xDS to proxies.
 func (i *Istiod) XDSAddr() string {
 	return i.loggedAfter("starting gRPC discovery service at ")
 }
 
-// MonitoringURL is the base of /ready, /metrics and /debug/….
+// MonitoringURL returns the base URL for /ready, /metrics and /debug/….
 func (i *Istiod) MonitoringURL() string { return "http://" + i.httpAddr() }
 
 func (i *Istiod) httpAddr() string { return i.loggedAfter("starting HTTP service at ") }

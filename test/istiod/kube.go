@@ -15,10 +15,10 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// startKube starts a read-only Kubernetes API server with some Istio objects, and returns a
-// kubeconfig for it. All other lists are empty, watches have no events, and writes are
-// refused. All leader locks are held by somebody else: as a leader, istiod would repeat
-// its refused writes forever.
+// startKube starts a read-only stub Kubernetes API server that serves the Istio objects in manifests, and
+// returns a kubeconfig for it. All other lists are empty, watches send no events, and writes are rejected. All
+// leader locks appear to be held by another process, because as the leader istiod would retry its rejected
+// writes forever.
 func startKube(t testing.TB, manifests []string) (kubeconfig string) {
 	t.Helper()
 	stop := make(chan struct{})
@@ -39,13 +39,13 @@ users: [{name: stub, user: {}}]
 // kube is the API server of startKube. Its watches end when stop is closed.
 type kube struct {
 	stop  <-chan struct{}
-	lists map[string][]any // the objects that are not from istiod's own lists, by group/resource
+	lists map[string][]any // the test's objects and their CRDs, by group/resource
 }
 
 const definitions = "apiextensions.k8s.io/customresourcedefinitions"
 
-// readObjects returns the lists with the objects in some manifests, and with the definitions
-// of their kinds: istiod reads only kinds that are defined.
+// readObjects groups the objects in manifests into lists. It also adds a CRD for each kind, because istiod
+// reads only kinds that have a CRD.
 func readObjects(t testing.TB, manifests []string) map[string][]any {
 	t.Helper()
 	lists := map[string][]any{}
@@ -78,7 +78,7 @@ func (k kube) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.URL.Path == "/version":
 		reply(w, http.StatusOK, `{"major":"1","minor":"36","gitVersion":"v1.36.0"}`)
 	case query.Get("sendInitialEvents") == "true":
-		status(w, http.StatusUnprocessableEntity, "Invalid") // the client lists instead
+		status(w, http.StatusUnprocessableEntity, "Invalid") // the client falls back to a list request
 	case query.Get("watch") == "true" || query.Get("watch") == "1":
 		k.watch(w, r)
 	default:
@@ -97,7 +97,8 @@ func (k kube) watch(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// get answers discovery and list requests. A single object is not found.
+// get handles discovery and list requests. Requests for single objects return NotFound, except for leader
+// locks.
 func (k kube) get(w http.ResponseWriter, r *http.Request) {
 	switch parts := strings.Split(strings.Trim(r.URL.Path, "/"), "/"); {
 	case r.URL.Path == "/api":
@@ -115,7 +116,7 @@ func (k kube) get(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// collection takes the path below the API version: resource[/name] or
+// collection handles a request for a resource. path is the part after the API version: resource[/name] or
 // namespaces/namespace/resource[/name].
 func (k kube) collection(w http.ResponseWriter, r *http.Request, group string, path []string) {
 	if path[0] == "namespaces" && len(path) > 2 {
@@ -125,8 +126,8 @@ func (k kube) collection(w http.ResponseWriter, r *http.Request, group string, p
 		object(w, path[0], path[1])
 		return
 	}
-	// A typed client reads a list without a kind as the one it asked for; the
-	// metadata client wants it named.
+	// A typed client assumes that a list without a kind has the requested kind. The metadata client requires an
+	// explicit kind.
 	kind := ""
 	if strings.Contains(r.Header.Get("Accept"), "as=PartialObjectMetadataList") {
 		kind = `"kind":"PartialObjectMetadataList","apiVersion":"meta.k8s.io/v1",`
@@ -146,9 +147,8 @@ func (k kube) collection(w http.ResponseWriter, r *http.Request, group string, p
 // istio-sidecar-injector, must not exist.
 var locks = regexp.MustCompile("^istio-.*(leader|election|autoallocate)$")
 
-// object answers a request for a leader lock, which istiod keeps in Leases and
-// ConfigMaps. No other object exists. The lock is always renewed just now: istiod would
-// take over an old one.
+// object handles a request for a leader lock, which istiod stores in Leases and ConfigMaps. No other object
+// exists. The lock's renew time is always the current time, because istiod would take over an expired lock.
 func object(w http.ResponseWriter, resource, name string) {
 	now := time.Now().UTC()
 	switch {

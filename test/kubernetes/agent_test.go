@@ -27,8 +27,8 @@ func startHub(t testing.TB) (node *meshwright.Node, agentFlags []string) {
 	return node, []string{"--hub", strings.Replace(node.TLSAddr(), "127.0.0.1", "localhost", 1)}
 }
 
-// installAgentChart installs the agent's chart, and returns a kubeconfig with the permissions of
-// its pod. There is no node that could run the pod.
+// installAgentChart installs the agent's chart, and returns a kubeconfig with the agent pod's permissions. The
+// pod itself does not run, because the cluster has no node.
 func (c *Cluster) installAgentChart(t testing.TB, permissions string, secretNamespaces ...string) (kubeconfig string) {
 	t.Helper()
 	values := "hubs={hub.example:15012},permissions=" + permissions
@@ -64,15 +64,16 @@ func storeProtectedShop(t *testing.T, node *meshwright.Node) {
 	}
 }
 
-// shopObjects prints the objects in the shop's namespace, with everything that decides their effect.
+// shopObjects returns a listing of the objects in the shop's namespace, with every field that determines their
+// effect.
 func (c *Cluster) shopObjects(t *testing.T) string {
 	t.Helper()
 	return c.Kubectl(t, "", "get", "peerauthentications,authorizationpolicies,networkpolicies,secrets,serviceentries", "--namespace=shop",
 		`--output=jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.annotations.istio\.io/dry-run} {.spec} {.data}{"\n"}{end}`)
 }
 
-// checkRepairs changes objects of the shop in several ways, and waits until they are restored. It returns
-// the reason of the last repair for each kind.
+// checkRepairs modifies the shop's objects in several ways, and waits until they are restored. It returns the
+// reason for the last repair of each kind.
 func (c *Cluster) checkRepairs(t *testing.T) (repairs map[string]string) {
 	t.Helper()
 	want := c.shopObjects(t)
@@ -105,12 +106,12 @@ func (c *Cluster) checkRepairs(t *testing.T) (repairs map[string]string) {
 		t.Errorf("the annotation of another tool is %q after the repair", team)
 	}
 	return map[string]string{
-		"AuthorizationPolicy": "it was changed by kubectl-annotate", "PeerAuthentication": "it was changed by kubectl-patch",
-		"NetworkPolicy": "it was changed by an unknown tool", "Secret": "it was deleted",
+		"AuthorizationPolicy": "the object was changed by kubectl-annotate", "PeerAuthentication": "the object was changed by kubectl-patch",
+		"NetworkPolicy": "the object was changed by an unknown tool", "Secret": "the object was deleted",
 	}
 }
 
-// waitForRepairs waits until the status of the shop lists exactly some repairs, by kind.
+// waitForRepairs waits until the shop's status lists exactly the repairs in want, which is keyed by kind.
 func waitForRepairs(t *testing.T, node *meshwright.Node, want map[string]string) {
 	t.Helper()
 	wait.Within(t, 2*time.Minute, "the status to list the repairs", func() error {
@@ -127,7 +128,7 @@ func waitForRepairs(t *testing.T, node *meshwright.Node, want map[string]string)
 	})
 }
 
-// TestAgent moves a cluster from an installer to an agent with the permissions of its chart, and back.
+// TestAgent migrates a cluster from an installer to an agent that has its chart's permissions, and back.
 func TestAgent(t *testing.T) {
 	node, flags := startHub(t)
 	c := Start(t)
@@ -138,7 +139,7 @@ func TestAgent(t *testing.T) {
 	agent.Launch(t)
 	wait.ForText(t, wait.Limit, "the agent only relays", status)
 
-	// An installer works beside an agent that only relays.
+	// An installer can run alongside an agent that only relays.
 	probes := process.FreeAddr(t)
 	installer := c.startInstaller(t, node, "--http-addr", probes)
 	waitForInstaller(t, node, "InSync")
@@ -148,11 +149,12 @@ func TestAgent(t *testing.T) {
 	}
 	installed := c.shopObjects(t)
 
-	// With permissions the agent takes over, also the deletions, and the installer stands back.
+	// Once the agent has permissions, it takes over applying and deleting objects, and the installer stops
+	// applying them.
 	agent.Stop(t)
 	agent.AddFlags("--kubeconfig", c.installAgentChart(t, "all", "shop"), "--secret-namespaces=istio-system,shop")
 	agent.Launch(t)
-	wait.ForText(t, wait.Limit, "the agent of edge/shop applies the objects of this cluster", installer.Logs)
+	wait.ForText(t, wait.Limit, "the agent for shop manages this cluster's objects", installer.Logs)
 	waitForRepairs(t, node, map[string]string{})
 	added, body := serviceEntry(t, "bank", "bank.example")
 	node.Put(t, added, body)
@@ -163,7 +165,7 @@ func TestAgent(t *testing.T) {
 		t.Errorf("the agent's objects differ from the installer's:\n%s", diff)
 	}
 
-	// The agent repairs without a hub, also after a restart, and reports later.
+	// The agent repairs objects while the hub is down, even after a restart, and reports the repairs later.
 	node.Kill()
 	agent.Kill()
 	rounds := func() int { return strings.Count(agent.Logs(), "bundle applied") }
@@ -177,20 +179,21 @@ func TestAgent(t *testing.T) {
 	if n := agent.Metric(t, "meshwright_agent_repairs_total"); n != 8 {
 		t.Errorf("the agent counts %v repairs, want 8", n)
 	}
-	wait.ForText(t, wait.Limit, "it was changed by kubectl-patch", status)
+	wait.ForText(t, wait.Limit, "the object was changed by kubectl-patch", status)
 
-	// An object that was there before is not repaired, and is not in sync either.
+	// A preexisting object is not repaired, and is not reported as in sync either.
 	c.Kubectl(t, `{apiVersion: networking.istio.io/v1, kind: ServiceEntry, metadata: {name: bank, namespace: shop},
 		spec: {hosts: [bank.example], ports: [{number: 443, name: tls, protocol: TLS}], resolution: DNS, location: MESH_EXTERNAL}}`, "create", "-f", "-")
 	node.Put(t, added, body)
 	waitForInstaller(t, node, "InSync")
 	c.Kubectl(t, "", "patch", "serviceentry", "bank", "--namespace=shop", "--type=merge", `--patch={"spec":{"exportTo":["other"]}}`)
-	wait.ForText(t, wait.Limit, "has fields that change its effect, from kubectl-create and kubectl-patch", status)
+	wait.ForText(t, wait.Limit, "has fields from kubectl-create and kubectl-patch that change its effect", status)
 	node.Delete(t, added)
 	waitForInstaller(t, node, "InSync")
 	c.Kubectl(t, "", "delete", "serviceentry", "bank", "--namespace=shop")
 
-	// The hub is lost. The agent joins the new one and holds its update, for the API server too.
+	// The hub loses its data. The agent joins the new hub and pauses the update, including for objects in the
+	// API server.
 	node.Kill()
 	testfile.Remove(t, node.Dir)
 	node.Launch(t)
@@ -199,16 +202,16 @@ func TestAgent(t *testing.T) {
 	testfile.Write(t, tokenFile, node.JoinToken(t, "edge/shop"))
 	agent.Kill()
 	agent.Launch(t)
-	wait.ForText(t, 2*time.Minute, "an update is held back", status)
-	c.Kubectl(t, "", "delete", "networkpolicy", "web", "--namespace=shop") // its repair shows that a round has followed
-	wait.True(t, "the agent has restored the held objects", func() bool { return c.shopObjects(t) == installed })
+	wait.ForText(t, 2*time.Minute, "an update needs approval", status)
+	c.Kubectl(t, "", "delete", "networkpolicy", "web", "--namespace=shop") // its repair shows that the agent has reconciled again
+	wait.True(t, "the agent has restored the objects while updates are paused", func() bool { return c.shopObjects(t) == installed })
 	node.Run(t, "", "cluster", "accept", "edge/shop")
 	waitForInstaller(t, node, "InSync")
 	if left := c.shopObjects(t); left != "" {
 		t.Errorf("after the update was accepted, these objects are left:\n%s", left)
 	}
 
-	// The status says why nothing is applied.
+	// The status explains why nothing is applied.
 	installer.Kill()
 	c.StopAPIServer()
 	storeProtectedShop(t, node)
@@ -216,7 +219,7 @@ func TestAgent(t *testing.T) {
 	c.StartAPIServer(t)
 	waitForInstaller(t, node, "InSync")
 
-	// An installer takes the objects back only when it is told to.
+	// An installer takes the objects back only with --take-over.
 	agent.Stop(t)
 	node.Delete(t, shopResources+"networkpolicy-web")
 	if out, code := c.install(t, node, "--once", "--accept-new-source"); code != 1 || !strings.Contains(out, "--take-over") {

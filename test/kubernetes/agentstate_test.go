@@ -17,7 +17,8 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestAgentState replaces agents that share nothing but their Secrets, and have the chart's lowest permissions.
+// TestAgentState replaces an agent with new agents that share only the state Secrets, and that have the chart's
+// minimal permissions.
 func TestAgentState(t *testing.T) {
 	node, flags := startHub(t)
 	c := Start(t)
@@ -50,7 +51,7 @@ func TestAgentState(t *testing.T) {
 		t.Errorf("a small state is in %v", got)
 	}
 
-	// More than 1 MiB is split, and the parts of earlier configurations are deleted.
+	// State larger than 1 MiB is split across Secrets, and the parts of earlier configurations are deleted.
 	for i := range 15 {
 		var noise strings.Builder
 		for noise.Len() < 100_000 {
@@ -66,7 +67,7 @@ func TestAgentState(t *testing.T) {
 		t.Errorf("a large state is in %v, want a head and two parts", got)
 	}
 
-	// Without an API server, an update is served but not confirmed.
+	// While the API server is down, an update is served but not acknowledged.
 	c.StopAPIServer()
 	addEntry("first")
 	awaitResources()
@@ -90,7 +91,7 @@ func TestAgentState(t *testing.T) {
 	c.StartAPIServer(t)
 	awaitResources()
 
-	// An agent on a node that was cut off does not overwrite its successor's state.
+	// An agent on a partitioned Kubernetes node does not overwrite its successor's state.
 	old := agent
 	old.Pause(t)
 	node.Launch(t)
@@ -104,7 +105,7 @@ func TestAgentState(t *testing.T) {
 		t.Errorf("the old agent ended with %d:\n%s", old.ExitCode(), old.Logs())
 	}
 
-	// The next update restores deleted Secrets, and a lost part does not cost the identity.
+	// The next update restores deleted Secrets, and the agent keeps its identity if one part is lost.
 	c.Kubectl(t, "", append([]string{"delete", "--namespace=istio-system"}, secrets()...)...)
 	addEntry("third")
 	awaitResources()
@@ -117,7 +118,7 @@ func TestAgentState(t *testing.T) {
 	}
 }
 
-// waitForFailures waits until the installer's status lists exactly some failures.
+// waitForFailures waits until the installer's status lists exactly the failures in want.
 func waitForFailures(t *testing.T, node *meshwright.Node, want ...intent.FailedObject) {
 	t.Helper()
 	wait.Within(t, 2*time.Minute, "the status to list the failures", func() error {
@@ -133,7 +134,8 @@ func waitForFailures(t *testing.T, node *meshwright.Node, want ...intent.FailedO
 	})
 }
 
-// TestAgentLimits checks what an agent leaves alone: other namespaces' Secrets, its own link, and a paused cluster.
+// TestAgentLimits checks what an agent must not touch: Secrets in other namespaces, its own connection to the
+// hub, and a cluster whose repairs are paused.
 func TestAgentLimits(t *testing.T) {
 	node, flags := startHub(t)
 	c := Start(t)
@@ -148,7 +150,7 @@ func TestAgentLimits(t *testing.T) {
 	secret := objects[slices.IndexFunc(objects, func(o object) bool { return o["kind"] == "Secret" })]
 	waitForFailures(t, node, intent.FailedObject{
 		Kind: "Secret", Namespace: "shop", Name: secret.metadata("name"),
-		Message: "the agent may not access Secrets in this namespace: add shop to secretNamespaces in the agent's chart, or to --secret-namespaces",
+		Message: "the agent is not allowed to access Secrets in this namespace: add shop to secretNamespaces in the agent's chart, or to --secret-namespaces",
 	})
 	agent.Stop(t)
 	agent.AddFlags("--kubeconfig", c.installAgentChart(t, "all", "shop"), "--secret-namespaces=shop")
@@ -160,7 +162,7 @@ func TestAgentLimits(t *testing.T) {
 	node.Put(t, shopResources+name, body)
 	waitForFailures(t, node, intent.FailedObject{
 		Kind: "NetworkPolicy", Namespace: "istio-system", Name: "deny",
-		Message: "could disconnect the agent from its hub, DNS, the API server or istiod: remove it from the intents, and apply it with kubectl if the cluster needs it",
+		Message: "the object could disconnect the agent from the hub, DNS, the API server or istiod: remove it from the intents, and apply it with kubectl if the cluster needs it",
 	})
 	if c.count(t, "networkpolicies", "istio-system", "meshwright.io/applied-by") != 0 {
 		t.Error("the agent has applied a NetworkPolicy in its own namespace")
@@ -168,7 +170,7 @@ func TestAgentLimits(t *testing.T) {
 	node.Delete(t, shopResources+name)
 	waitForInstaller(t, node, "InSync")
 
-	// A pause holds across a restart, until the hub changes the objects.
+	// A pause persists across a restart, until the hub changes the objects.
 	c.Kubectl(t, "", "annotate", "configmap", "meshwright-installer", "--namespace=istio-system", "meshwright.io/pause-repairs=ticket 7")
 	agent.Stop(t)
 	c.Kubectl(t, "", "delete", "networkpolicy", "web", "--namespace=shop")
@@ -182,7 +184,7 @@ func TestAgentLimits(t *testing.T) {
 	}
 	node.Delete(t, shopIntents+"/outbound-intents/pay")
 	waitForInstaller(t, node, "InSync")
-	waitForRepairs(t, node, map[string]string{"ConfigMap": `a new configuration ended the pause of repairs ("ticket 7")`})
+	waitForRepairs(t, node, map[string]string{"ConfigMap": `repairs were paused ("ticket 7"), and resumed because of a new configuration`})
 	if c.count(t, "networkpolicies", "shop", "") != 1 || c.count(t, "secrets", "shop", "") != 0 {
 		t.Errorf("after the pause, the objects are:\n%s", c.shopObjects(t))
 	}

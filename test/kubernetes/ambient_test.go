@@ -9,11 +9,11 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestAmbientBundles has an API server judge the golden cases of ambient mode, and checks that the apps' own
-// Services survive them.
+// TestAmbientBundles validates the ambient-mode golden cases against an API server, and checks that the apps'
+// own Services survive them.
 func TestAmbientBundles(t *testing.T) {
 	t.Parallel()
-	node, s := meshwright.Start(t), &site{Cluster: Start(t)}
+	node, s := meshwright.Start(t), &podlessCluster{Cluster: Start(t)}
 	own := []string{"local", "remote", "spread", "public", "plain", "headless", "cart", "api", "canary", "open"}
 	for _, name := range []string{"istio-system", "edge", "shop"} {
 		s.Kubectl(t, "", "create", "namespace", name)
@@ -42,7 +42,7 @@ func TestAmbientBundles(t *testing.T) {
 				t.Fatalf("%s: %v\n%s", golden.name, err, out)
 			}
 		}
-		if services := readYAML(t, node, istiodCluster+"/bundle?kinds=Service"); strings.Contains(services, "istio.io/use-waypoint") { // it labels an app's Service
+		if services := readYAML(t, node, istiodCluster+"/bundle?kinds=Service"); strings.Contains(services, "istio.io/use-waypoint") { // the bundle labels an app's Service
 			prune := s.Command(t, "kubectl", "apply", "--server-side", "--prune", "--applyset=mesh", "-n", "shop", "-f", "-")
 			prune.Stdin = strings.NewReader(services)
 			if out, err := prune.CombinedOutput(); err == nil || !strings.Contains(string(out), "part-of") {

@@ -19,9 +19,9 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestKubectl applies a bundle of each golden case with kubectl, one after the other. Each
-// adds, changes and deletes objects that the previous one left. An istiod that reads the API
-// server must then have the same configuration as one that gets it over xDS.
+// TestKubectl applies the bundle of each golden case in turn with kubectl. Each bundle adds, changes and
+// deletes objects relative to the previous bundle. An istiod that reads from the API server must then have the
+// same configuration as an istiod that receives it over xDS.
 func TestKubectl(t *testing.T) {
 	t.Parallel()
 	node, c := meshwright.Start(t), Start(t)
@@ -35,8 +35,8 @@ func TestKubectl(t *testing.T) {
 		golden.store(t, node)
 		cluster := golden.clusters[0]
 		applied, objects := "", readBundle(t, node, cluster)
-		isEmpty := func() bool { return strings.HasPrefix(applied, "#") } // kubectl refuses an empty bundle
-		// If a case removes routes, its bundle changes again when the istiod has confirmed that.
+		isEmpty := func() bool { return strings.HasPrefix(applied, "#") } // kubectl rejects an empty bundle
+		// If a case removes routes, its bundle changes again after istiod has acknowledged the removal.
 		wait.Every(t, 100*time.Millisecond, 2*time.Minute, "both istiods to have the same configuration: "+golden.name, func() error {
 			if text := readYAML(t, node, cluster+"/bundle?kinds=-Namespace"); text != applied {
 				applied, objects = text, readBundle(t, node, cluster)
@@ -63,8 +63,8 @@ func TestKubectl(t *testing.T) {
 	}
 }
 
-// TestHelm installs a bundle of each golden case with Helm, one after the other. Every other
-// chart comes from the OCI registry.
+// TestHelm installs the bundle of each golden case in turn with Helm. Every second chart comes from the OCI
+// registry.
 func TestHelm(t *testing.T) {
 	t.Parallel()
 	node, c := meshwright.Start(t), Start(t)
@@ -108,10 +108,9 @@ func runDocumented(t *testing.T, node *meshwright.Node, c *Cluster) {
 	}
 }
 
-// configurationOf returns the objects of an istiod, without kubectl's additions, and
-// without the label by which an istiod knows that an object is for its revision: over xDS,
-// it gets no others. It also leaves out the TrafficExtension that istiod makes of each
-// WasmPlugin in the API server: over xDS it makes none, and the server warns of that.
+// configurationOf returns an istiod's objects, normalized for comparison. It removes resource versions and
+// kubectl's additions. It also omits the TrafficExtension that istiod derives from each WasmPlugin in the API
+// server. Over xDS istiod derives none, and the hub warns about that.
 func configurationOf(t *testing.T, i *istiod.Istiod) map[string]istiod.Object {
 	t.Helper()
 	objects := map[string]istiod.Object{}
@@ -119,7 +118,7 @@ func configurationOf(t *testing.T, i *istiod.Istiod) map[string]istiod.Object {
 		if strings.HasSuffix(o.Name, "~istio-translated-wasmplugin") {
 			continue
 		}
-		o.ResourceVersion = "" // the API server has its own
+		o.ResourceVersion = "" // the API server assigns its own versions
 		delete(o.Labels, "applyset.kubernetes.io/part-of")
 		objects[o.ID()] = o
 	}

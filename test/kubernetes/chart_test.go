@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// chartCRDs are the definitions of kinds that only our Helm charts have.
+// chartCRDs are the CRDs for kinds that only our Helm charts use.
 var chartCRDs = []CRDs{
 	{"github.com/cert-manager/cert-manager@v1.21.3", "deploy/crds/cert-manager.io_certificates.yaml"},
 	{"github.com/cert-manager/cert-manager@v1.21.3", "deploy/crds/cert-manager.io_issuers.yaml"},
@@ -20,8 +20,8 @@ var chartCRDs = []CRDs{
 	{"github.com/prometheus-operator/prometheus-operator@v0.93.0", "example/prometheus-operator-crd/*_prometheusrules.yaml"},
 }
 
-// chartInstallations are the charts in deploy/helm with the values to install them with, and
-// the objects that they must make. The first values are installed, the next ones upgrade them.
+// chartInstallations lists, for each chart in deploy/helm, the values to install and the objects that the chart
+// must then create. The first entry is installed, and each later entry is an upgrade.
 var chartInstallations = map[string][]struct{ values, want string }{
 	"meshwright": {
 		{"{}", `Certificate/meshwright-admin Certificate/meshwright-ca Certificate/meshwright-members Certificate/meshwright-members-ca
@@ -74,9 +74,9 @@ settings: { log-level: debug }`, `ClusterRole/meshwright-agent-meshwright-agent 
 	},
 }
 
-// TestCharts checks each Helm chart in deploy/helm with helm lint, installs it,
-// and upgrades it to other values. Then it applies the Kustomize base, which has the objects of the
-// server's chart. The API server checks each object as for real pods; TestPods runs them.
+// TestCharts lints each Helm chart in deploy/helm, installs it, and upgrades it with other values. It then
+// applies the Kustomize base, which contains the same objects as the hub's chart. The API server validates each
+// object, but no pods run; TestPods covers running them.
 func TestCharts(t *testing.T) {
 	t.Parallel()
 	c := Start(t)

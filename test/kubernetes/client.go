@@ -21,8 +21,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// connect writes the kubeconfig, and makes a client of the API server, which makes its
-// certificate when it starts for the first time.
+// connect writes the kubeconfig and creates a client for the API server. It fails until the API server has
+// generated its certificate, which happens on the first start.
 func (c *Cluster) connect(t testing.TB) error {
 	t.Helper()
 	authority := c.file("certificates/apiserver.crt")
@@ -46,7 +46,7 @@ users: [{name: administrator, user: {token: %s}}]
 	return nil
 }
 
-// Get reads a path of the API server into a value.
+// Get fetches path from the API server and decodes the response into into.
 func (c *Cluster) Get(t testing.TB, path string, into any) {
 	t.Helper()
 	status, answer := c.do(t, http.MethodGet, path, "")
@@ -58,7 +58,7 @@ func (c *Cluster) Get(t testing.TB, path string, into any) {
 	}
 }
 
-// do is like send. It fails the test if there is no answer.
+// do is like send, but fails the test if there is no response.
 func (c *Cluster) do(t testing.TB, method, path, body string) (status int, answer []byte) {
 	t.Helper()
 	status, answer, err := c.send(t, method, path, body)
@@ -130,7 +130,7 @@ func run(t testing.TB, cmd *exec.Cmd, stdin string) string {
 	return string(out)
 }
 
-// writeServiceAccountKey makes the key that signs the tokens of service accounts.
+// writeServiceAccountKey generates the key that signs service account tokens, and writes it to path.
 func writeServiceAccountKey(t testing.TB, path string) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

@@ -23,13 +23,13 @@ type Cluster struct {
 	Kubeconfig string
 
 	dir             string
-	addr            string // of the API server
+	addr            string // the API server's address
 	etcd, apiServer *process.Process
 	client          *http.Client
 }
 
-// Start starts a cluster, and waits until it knows the kinds of all objects that
-// bundles have. The cluster stops when the test ends.
+// Start starts a cluster, and waits until the API server serves every kind that a bundle can contain. The
+// cluster stops when the test ends.
 func Start(t testing.TB) *Cluster {
 	t.Helper()
 	dir := t.TempDir()
@@ -50,7 +50,7 @@ func Start(t testing.TB) *Cluster {
 	return c
 }
 
-// etcd listens at sockets in its folder, which need no free ports.
+// etcd listens on Unix sockets in its working directory, so it needs no free ports.
 const (
 	etcdURL     = "unix://localhost:2379"
 	etcdPeerURL = "unix://localhost:2380"
@@ -58,7 +58,7 @@ const (
 
 func (c *Cluster) file(name string) string { return filepath.Join(c.dir, name) }
 
-// URL is the base URL of the API server.
+// URL returns the base URL of the API server.
 func (c *Cluster) URL() string { return "https://" + c.addr }
 
 // StartAPIServer starts the API server after StopAPIServer, at its previous address, and
@@ -92,7 +92,7 @@ func (c *Cluster) StartAPIServer(t testing.TB) {
 	})
 }
 
-// StopAPIServer stops the API server. It can be called again.
+// StopAPIServer stops the API server. It is idempotent.
 func (c *Cluster) StopAPIServer() { c.apiServer.Kill() }
 
 // binary returns the path of one of the binaries that the package runs.

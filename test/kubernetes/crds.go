@@ -17,11 +17,11 @@ import (
 
 // CRDs names files with custom resource definitions in a Go module.
 type CRDs struct {
-	Module string // with its version, unless test/go.mod has it
-	Files  string // a pattern
+	Module string // includes the version, unless test/go.mod requires the module
+	Files  string // a glob pattern
 }
 
-// bundleCRDs are the definitions of all kinds that bundles have.
+// bundleCRDs are the CRDs for every kind that a bundle can contain.
 var bundleCRDs = []CRDs{
 	{"istio.io/api", "kubernetes/customresourcedefinitions.gen.yaml"},
 	{"sigs.k8s.io/gateway-api", "config/crd/experimental/gateway.networking.k8s.io_*.yaml"},
@@ -33,7 +33,7 @@ var bundleCRDs = []CRDs{
 func (c *Cluster) InstallCRDs(t testing.TB, sources ...CRDs) {
 	t.Helper()
 	const path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
-	var served []string // the collections of the new kinds
+	var served []string // the collection paths of the new kinds
 	for _, source := range sources {
 		for _, text := range source.read(t) {
 			var definition struct {
@@ -73,7 +73,7 @@ func (c *Cluster) InstallCRDs(t testing.TB, sources ...CRDs) {
 	}
 }
 
-// read returns the documents of the files.
+// read returns the YAML documents in the matching files.
 func (s CRDs) read(t testing.TB) (documents []string) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(moduleDir(t, s.Module), s.Files))

@@ -1,15 +1,13 @@
-// Package kubernetes starts a real Kubernetes API server with the custom resource
-// definitions of all objects that bundles have, and runs kubectl and helm against it.
-// Tests that need it are in this folder.
+// Package kubernetes starts a real Kubernetes API server with the CRDs for every kind that a bundle can
+// contain, and runs kubectl and helm against it. The tests that need the API server are in this directory.
 //
 //	cluster := Start(t)
 //	cluster.Kubectl(t, manifests, "apply", "--server-side", "-f", "-")
 //	cluster.StopAPIServer() // an outage
 //	cluster.StartAPIServer(t)
 //
-// There are no nodes and no controllers: a Deployment gets no pods, a deleted Namespace
-// stays, and a service account gets its tokens from "kubectl create token". Everything
-// listens on loopback.
+// There are no nodes and no controllers: a Deployment creates no pods, a deleted Namespace is never finalized,
+// and service account tokens come from "kubectl create token". Everything listens on loopback.
 //
-// The programs come from the PATH. Package pods has a cluster with a node.
+// The programs are looked up in PATH. Package pods provides a cluster with a node.
 package kubernetes

@@ -26,11 +26,11 @@ import (
 	"github.com/meshwright/meshwright/test/istiod"
 )
 
-// TestFacts reads the facts of a cluster from a real API server and a real istiod. It checks that they
-// stay the same while pods come and go, and that a failure leaves them unknown.
+// TestFacts reads a cluster's facts from a real API server and a real istiod. It checks that the facts are
+// stable while pods come and go, and that they become unknown after a failure.
 func TestFacts(t *testing.T) {
 	t.Parallel()
-	s := &site{Cluster: Start(t)}
+	s := &podlessCluster{Cluster: Start(t)}
 	root := testfile.Read(t, accesstest.NewCA(t).CAFile)
 	block, _ := pem.Decode([]byte(root))
 	sum := sha256.Sum256(block.Bytes)
@@ -63,7 +63,7 @@ func TestFacts(t *testing.T) {
 	addPod(istio+"/pods/istiod", "labels: {app: istiod, istio.io/rev: canary}", `containers: [{name: discovery, image: pilot, args: [discovery, --domain, shop.internal],
 		env: [{name: PILOT_SKIP_VALIDATE_TRUST_DOMAIN, value: 'true'}, {name: ISTIO_DUAL_STACK, value: 'true'}]}]`)
 	addPod(istio+"/pods/gateway", "labels: {istio: east, tier: edge, sidecar.istio.io/inject: 'true', networking.istio.io/tunnel: http}", "hostNetwork: true, containers: [{name: istio-proxy, image: proxy}]")
-	for i := range 250 { // the others are on the second page
+	for i := range 250 { // push the other pods onto the second page of the list
 		s.apply(t, fmt.Sprint(shop, "/pods/a-", i), "{apiVersion: v1, kind: Pod, spec: {%s}}", plain)
 	}
 	addPod(shop+"/pods/catalog-1", "labels: {app: catalog, tier: web}", catalog)
@@ -182,7 +182,7 @@ func TestFacts(t *testing.T) {
 
 	stranger := rest.CopyConfig(config)
 	stranger.Impersonate.UserName = "stranger"
-	want.Kubernetes, want.Errors = nil, []string{"the agent can't read from the API server: pods: it is forbidden: give the agent the ClusterRole of its chart"}
+	want.Kubernetes, want.Errors = nil, []string{"the agent can't read from the API server: pods: access is forbidden: grant the agent the ClusterRole from its chart"}
 	if reader, err = facts.NewReader(stranger, &testfile.Memory{}); err != nil {
 		t.Fatal(err)
 	}

@@ -15,15 +15,15 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// fluxCRDs are the definitions of Flux's own kinds.
+// fluxCRDs are the CRDs for Flux's own kinds.
 var fluxCRDs = []CRDs{
 	{"github.com/fluxcd/kustomize-controller@v1.7.3", "config/crd/bases/*.yaml"},
 	{"github.com/fluxcd/source-controller@v1.7.2", "config/crd/bases/*.yaml"},
 }
 
-// TestFlux has Flux's kustomize-controller install the bundle of a cluster with the objects
-// in docs/integrations/gitops.md, and then delete removed objects. The controller downloads the bundle from
-// the OCI registry. The test finds out where it is, which Flux's source-controller would do.
+// TestFlux checks that Flux's kustomize-controller, configured as in docs/integrations/gitops.md, installs a
+// cluster's bundle and prunes removed objects. The controller downloads the bundle from the OCI registry. The
+// test stands in for Flux's source-controller by resolving the bundle's location.
 func TestFlux(t *testing.T) {
 	node, c := meshwright.Start(t), Start(t)
 	c.InstallCRDs(t, fluxCRDs...)
@@ -43,7 +43,7 @@ func TestFlux(t *testing.T) {
 	checkFlux(t, node, installed)
 }
 
-// documentedFlux returns the objects that docs/integrations/gitops.md gives Flux.
+// documentedFlux returns the Flux objects shown in docs/integrations/gitops.md.
 func documentedFlux(t *testing.T) string {
 	t.Helper()
 	_, text, _ := strings.Cut(testfile.Read(t, deployFile(t, "../docs/integrations/gitops.md")), "```yaml\napiVersion: source.toolkit.fluxcd.io/v1\n")
@@ -54,8 +54,8 @@ func documentedFlux(t *testing.T) string {
 	return text
 }
 
-// checkFlux tells Flux where the current bundle of the shop is, and waits until the cluster
-// has its objects, and no others of Flux except for Namespaces.
+// checkFlux points Flux at the shop's current bundle. It waits until the cluster contains the bundle's objects
+// and no other Flux-managed objects, except for Namespaces.
 func checkFlux(t *testing.T, node *meshwright.Node, installed *checker) {
 	t.Helper()
 	const repository = "/v2/bundles/edge/shop"

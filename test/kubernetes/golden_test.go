@@ -16,18 +16,19 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// goldenCase is a fleet of snapshot/generate/testdata. Together the cases have all kinds of
-// intents, and make all kinds of objects.
+// goldenCase is a fleet from snapshot/generate/testdata. Together, the cases use every kind of intent and
+// generate every kind of object.
 type goldenCase struct {
 	name     string
-	writes   []write  // in their order
-	clusters []string // their paths
+	writes   []write  // in order
+	clusters []string // paths of the case's clusters
 }
 
 // write is a request that stores an object, or deletes it if there is no body.
 type write struct{ path, body string }
 
-// goldenCases reads the cases that an empty cluster takes. Those of ambient mode label the apps' Services.
+// goldenCases returns the cases that can be applied to an empty cluster. It omits the ambient-mode cases, which
+// label the apps' existing Services.
 func goldenCases(t *testing.T) []goldenCase {
 	return slices.DeleteFunc(allGoldenCases(t), goldenCase.isAmbient)
 }
@@ -83,19 +84,19 @@ func (c *goldenCase) addWrite(document string) error {
 	return err
 }
 
-// istiodCluster is the cluster to which an istiod at XDSAddr(2) belongs. Nearly all cases
-// have it, and most have it first.
+// istiodCluster is the cluster of an istiod that connects to XDSAddr(2). Nearly all cases include this cluster,
+// usually as their first.
 const istiodCluster = "/v2/cluster-providers/edge/clusters/a"
 
-// refusedIntent is in the cases to test the problem that package generate reports for it. It is a Deployment,
-// which Meshwright does not deliver.
+// refusedIntent is an IstioResource that contains a Deployment, which Meshwright does not deliver. The golden
+// cases include it to test the problem that package generate reports.
 const refusedIntent = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/app"
 
-// store writes the case to a node, which must take everything but the refusedIntent.
+// store writes the case to a node, which must accept every write except refusedIntent.
 func (c *goldenCase) store(t *testing.T, node *meshwright.Node) {
 	t.Helper()
 	for _, w := range c.writes {
-		method, query := http.MethodPut, "?confirm=true" // a case replaces the clusters of the one before, and may open its own pods
+		method, query := http.MethodPut, "?confirm=true" // a case replaces the previous case's clusters, and may leave its own pods unprotected
 		if w.body == "" {
 			method, query = http.MethodDelete, ""
 		}
@@ -106,8 +107,8 @@ func (c *goldenCase) store(t *testing.T, node *meshwright.Node) {
 	}
 }
 
-// remove deletes the case from a node, the last intent first. It leaves the cluster of the
-// istiod, which would disconnect.
+// remove deletes the case from a node in reverse order. It keeps istiodCluster, because deleting that cluster
+// would disconnect the istiod.
 func (c *goldenCase) remove(t *testing.T, node *meshwright.Node) {
 	t.Helper()
 	for _, w := range slices.Backward(c.writes) {

@@ -25,7 +25,7 @@ import (
 	"github.com/meshwright/meshwright/test/proxy"
 )
 
-// bookinfo returns the objects of Bookinfo. The pods of reviews listen on a port.
+// bookinfo returns the Bookinfo objects, with the reviews pods listening on port.
 func bookinfo(t *testing.T, port uint32) string {
 	t.Helper()
 	return strings.ReplaceAll(testfile.Read(t, "testdata/bookinfo.yaml"), "PORT", fmt.Sprint(port))
@@ -33,7 +33,7 @@ func bookinfo(t *testing.T, port uint32) string {
 
 const meshServices = 50
 
-// meshObjects returns four objects for each of many services.
+// meshObjects returns four objects for each of meshServices services.
 func meshObjects(port uint32) string {
 	var out []string
 	for n := range meshServices {
@@ -67,7 +67,7 @@ type callers struct {
 	stop chan struct{}
 	wg   sync.WaitGroup
 
-	mu       sync.Mutex // guards the rest
+	mu       sync.Mutex // guards the fields below
 	calls    int
 	failures []string
 }
@@ -98,7 +98,7 @@ func startCallers(t *testing.T, i *istiod.Istiod, targets ...string) *callers {
 	return c
 }
 
-// check checks that there were calls since the last time, and that none has failed.
+// check checks that calls were made since the previous check, and that none failed.
 func (c *callers) check(t *testing.T, when string) {
 	t.Helper()
 	c.mu.Lock()
@@ -110,7 +110,7 @@ func (c *callers) check(t *testing.T, when string) {
 	c.calls, c.failures = 0, nil
 }
 
-// answers has an istiod's configuration for a sidecar, a gateway and two gRPC clients.
+// answers returns the configuration that an istiod serves to a sidecar, a gateway and two gRPC clients.
 func answers(t *testing.T, i *istiod.Istiod) map[string]*proxy.Config {
 	t.Helper()
 	page := proxy.Node{Name: "productpage-1", Namespace: "bookinfo", IP: "10.0.0.9", Labels: map[string]string{"app": "productpage"}}
@@ -126,9 +126,9 @@ func answers(t *testing.T, i *istiod.Istiod) map[string]*proxy.Config {
 	return out
 }
 
-// TestImport takes over a running mesh: Bookinfo and 200 objects more. Calls go on all the while,
-// and istiod must tell its proxies the same at the end of each step. The hand-over is interrupted and resumed, and
-// taken back.
+// TestImport takes over a running mesh that consists of Bookinfo and 200 more objects. Calls continue
+// throughout, and istiod must serve the same proxy configuration after each step. The hand-over is interrupted,
+// resumed, and finally taken back.
 func TestImport(t *testing.T) {
 	node, c := meshwright.Start(t), Start(t)
 	one := grpcecho.StartServerAt(t, "v1", "127.0.3.1:0")
@@ -136,10 +136,10 @@ func TestImport(t *testing.T) {
 	for _, namespace := range []string{"istio-system", "bookinfo", "mesh"} {
 		c.Kubectl(t, "", "create", "namespace", namespace)
 	}
-	// Of two VirtualServices for a host, istiod uses the older one, whatever their names.
+	// If two VirtualServices have the same host, istiod uses the older one, regardless of their names.
 	const route = `{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: %s, namespace: mesh}, spec: {hosts: [app-2], http: [{timeout: %s, route: [{destination: {host: app-2}}]}]}}`
 	c.Kubectl(t, fmt.Sprintf(route, "z-first", "7s"), "apply", "-f", "-")
-	time.Sleep(time.Second) // a creation time has whole seconds
+	time.Sleep(time.Second) // creation timestamps have a resolution of one second
 	c.Kubectl(t, bookinfo(t, one.Port())+"---"+meshObjects(one.Port()), "apply", "-f", "-")
 	node.Put(t, istiodCluster, "{metadata: {name: a}, spec: {authorities: [127.0.0.2]}}")
 	cluster := strings.Replace(strings.TrimPrefix(istiodCluster, "/v2/cluster-providers/"), "/clusters/", "/", 1)
@@ -166,7 +166,7 @@ func TestImport(t *testing.T) {
 	if n := strings.Count(plan, " take "); n != all-left || strings.Count(plan, " leave ") != left {
 		t.Errorf("the plan takes %d objects, want %d:\n%s", n, all-left, plan)
 	}
-	if !strings.Contains(plan, "it has no effect now: no pod has the labels that it selects") {
+	if !strings.Contains(plan, "it currently has no effect: no pod matches its selector") {
 		t.Errorf("the cluster has no pods, and the plan does not name the consequence:\n%s", plan)
 	}
 	node.Run(t, "", "import", cluster, "--kubeconfig", c.Kubeconfig)
@@ -182,7 +182,7 @@ func TestImport(t *testing.T) {
 	node.Run(t, "", "import", "take-back", cluster, "--kubeconfig", c.Kubeconfig, "--backup", backup)
 	waitForImport(t, c, i, 0)
 	check("after the take-back", all)
-	// istiod would notice a tie only at the next change of a VirtualService.
+	// Check the timestamps directly, because istiod would notice a tie only when a VirtualService next changes.
 	ages := strings.Fields(c.Kubectl(t, "", "get", "virtualservices", "--namespace=mesh", "z-first", "app-2", "--output=jsonpath={..creationTimestamp}"))
 	if len(ages) != 2 || ages[0] >= ages[1] {
 		t.Errorf("after the take-back, z-first must be older than app-2: they were created at %v", ages)
@@ -191,7 +191,7 @@ func TestImport(t *testing.T) {
 	callers.wg.Wait()
 }
 
-// waitForImport waits until an istiod uses a number of Meshwright's objects.
+// waitForImport waits until an istiod uses exactly want objects from Meshwright.
 func waitForImport(t *testing.T, c *Cluster, i *istiod.Istiod, want int) {
 	t.Helper()
 	wait.Until(t, "istiod to use the imported objects", func() error {
@@ -205,11 +205,11 @@ func waitForImport(t *testing.T, c *Cluster, i *istiod.Istiod, want int) {
 	waitForProxies(t, c, i)
 }
 
-// markers counts the objects of waitForProxies, so that each has a name of its own.
+// markers counts the marker objects that waitForProxies creates, to give each marker a unique host name.
 var markers atomic.Int64
 
-// waitForProxies waits until an istiod tells its proxies everything that it has now. For that it
-// gets one more object: a proxy that hears of it has also heard of those before it.
+// waitForProxies waits until an istiod has pushed its current configuration to its proxies. It applies a marker
+// object: a proxy that has received the marker has also received all earlier objects.
 func waitForProxies(t *testing.T, c *Cluster, i *istiod.Istiod) {
 	t.Helper()
 	host := fmt.Sprintf("marker-%d.example", markers.Add(1))
@@ -225,7 +225,7 @@ func waitForProxies(t *testing.T, c *Cluster, i *istiod.Istiod) {
 	c.Kubectl(t, marker, "delete", "-f", "-")
 }
 
-// interrupt runs a command of the binary, and interrupts it after it has printed a text.
+// interrupt runs a meshwright command, and interrupts it after it has printed text.
 func interrupt(t *testing.T, node *meshwright.Node, text string, args ...string) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), meshwright.Binary(t), append(args, "--server", node.URL())...)

@@ -21,7 +21,7 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// shop is the cluster into which the tests install. It gets everything in its bundle.
+// shop is the cluster that the tests install into. It receives all of its objects through its bundle.
 const (
 	shop          = "/v2/cluster-providers/edge/clusters/shop"
 	shopRecord    = `{metadata: {name: shop}, spec: {delivery: bundle, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.1]}]}}`
@@ -30,7 +30,7 @@ const (
 	shopResources = shopIntents + "/istio-resources/"
 )
 
-// storeShop registers the cluster, with an app that makes a Namespace and some objects.
+// storeShop registers the shop cluster, with an app that generates a Namespace and a few other objects.
 func storeShop(t *testing.T, node *meshwright.Node) {
 	t.Helper()
 	node.Put(t, shop, shopRecord)
@@ -39,7 +39,7 @@ func storeShop(t *testing.T, node *meshwright.Node) {
 	node.Put(t, shopIntents+"/inbound-intents/web", `{metadata: {name: web}, spec: {app: web, appLabel: app=web, serviceName: web, port: 80, protocol: HTTP, authorization: open}}`)
 }
 
-// serviceEntry returns an intent for a ServiceEntry of the shop.
+// serviceEntry returns an IstioResource that places a ServiceEntry on the shop cluster.
 func serviceEntry(t *testing.T, name, host string) (path, body string) {
 	t.Helper()
 	path, body = meshwright.Raw(t, "edge/shop", fmt.Sprintf(`{apiVersion: networking.istio.io/v1, kind: ServiceEntry, metadata: {name: %s, namespace: shop},
@@ -70,8 +70,7 @@ func (c *Cluster) startInstaller(t *testing.T, node *meshwright.Node, flags ...s
 	return process.Start(t, c.command(meshwright.Binary(t), c.installArgs(node, flags...)...))
 }
 
-// waitForInstaller waits until the status of the shop shows that its current bundle is in
-// a state.
+// waitForInstaller waits until the shop's status reports the given installer state for the current bundle.
 func waitForInstaller(t *testing.T, node *meshwright.Node, state string) {
 	t.Helper()
 	wait.Within(t, 5*time.Minute, "the installer to report "+state, func() error {
@@ -93,7 +92,7 @@ func (c *Cluster) count(t *testing.T, kind, namespace, selector string) int {
 	return strings.Count(c.Kubectl(t, "", "get", kind, "--namespace", namespace, "--selector", selector, "--output=name"), "\n")
 }
 
-// TestInstaller follows one installer through the life of a cluster.
+// TestInstaller tests an installer through a cluster's whole lifecycle.
 func TestInstaller(t *testing.T) {
 	node, c := meshwright.Start(t), Start(t)
 	c.Kubectl(t, "", "create", "namespace", "istio-system")
@@ -102,7 +101,7 @@ func TestInstaller(t *testing.T) {
 	// The API server is down at first.
 	c.StopAPIServer()
 	p := c.startInstaller(t, node)
-	wait.ForText(t, wait.Limit, "the installer will try again", p.Logs)
+	wait.ForText(t, wait.Limit, "will retry", p.Logs)
 	c.StartAPIServer(t)
 	waitForInstaller(t, node, "InSync")
 	if n := c.count(t, "peerauthentications", "shop", ""); n != 1 {
@@ -113,18 +112,18 @@ func TestInstaller(t *testing.T) {
 		t.Errorf("the status of the intents is %+v, want InSync", status)
 	}
 
-	// The installer is killed, and the next one goes on.
+	// The installer is killed, and a new installer takes over.
 	p.Kill()
 	added, body := serviceEntry(t, "bank", "bank.example")
 	node.Put(t, added, body)
-	c.Kubectl(t, "", "delete", "peerauthentications", "--all", "--namespace=shop") // is repaired
+	c.Kubectl(t, "", "delete", "peerauthentications", "--all", "--namespace=shop") // will be repaired
 	c.startInstaller(t, node)
 	waitForInstaller(t, node, "InSync")
 	if n := c.count(t, "serviceentries,peerauthentications", "shop", ""); n != 2 {
 		t.Errorf("after a restart there are %d objects, want 2", n)
 	}
 
-	// Changes arrive, and the objects of others stay as they are.
+	// Changes are applied, and objects that the installer does not own are left unchanged.
 	const foreign = `{apiVersion: networking.istio.io/v1, kind: ServiceEntry, metadata: {name: %s, namespace: shop}, spec: {hosts: [mine.example], ports: [{number: 1, name: tcp, protocol: TCP}]}}`
 	c.Kubectl(t, fmt.Sprintf(foreign, "taken"), "apply", "-f", "-")
 	c.Kubectl(t, fmt.Sprintf(foreign, "other"), "apply", "-f", "-")
@@ -133,7 +132,7 @@ func TestInstaller(t *testing.T) {
 	taken, body := serviceEntry(t, "taken", "taken.example")
 	node.Put(t, taken, body)
 	waitForInstaller(t, node, "Rejected")
-	if text := node.Run(t, "", "status", "edge/shop"); !strings.Contains(text, "kubectl-client-side-apply has other values in .spec") {
+	if text := node.Run(t, "", "status", "edge/shop"); !strings.Contains(text, "conflict with kubectl-client-side-apply on .spec") {
 		t.Errorf("the status does not explain the conflict:\n%s", text)
 	}
 	hosts := func() string {
@@ -173,7 +172,7 @@ func TestInstallOnce(t *testing.T) {
 	_, signingKey, verifyKey := accesstest.NewSigningKey(t)
 	node, c := meshwright.Start(t, "--signing-key-file", signingKey), Start(t)
 	storeShop(t, node)
-	node.Put(t, shop, `{metadata: {name: shop}}`) // without a gateway, nothing goes into istio-system
+	node.Put(t, shop, `{metadata: {name: shop}}`) // without a gateway, no objects go into istio-system
 	check := func(wantCode int, want string, flags ...string) {
 		t.Helper()
 		out, code := c.install(t, node, flags...)
@@ -181,12 +180,12 @@ func TestInstallOnce(t *testing.T) {
 			t.Errorf("install %v: exit code %d, want %d and %q:\n%s", flags, code, wantCode, want, out)
 		}
 	}
-	// Istiod gets the other objects over xDS.
+	// istiod receives the other objects over xDS.
 	check(0, "+ Namespace shop\n", "--dry-run")
 	check(0, "created   Namespace shop\n", "--once")
-	check(0, "1 objects are unchanged.\n", "--once", "--verify-key", verifyKey)
+	check(0, "Unchanged objects: 1\n", "--once", "--verify-key", verifyKey)
 	_, _, otherKey := accesstest.NewSigningKey(t)
-	check(1, "the bundle is not signed with the key in "+otherKey, "--once", "--verify-key", otherKey)
+	check(1, "the bundle's signature does not match the key in "+otherKey, "--once", "--verify-key", otherKey)
 	check(0, "+ PeerAuthentication shop/", "--dry-run", "--channel=all")
 	if n := c.count(t, "peerauthentications", "shop", ""); n != 0 {
 		t.Errorf("the dry run has created %d objects", n)
@@ -205,14 +204,15 @@ func TestInstallOnce(t *testing.T) {
 		t.Errorf("%d objects are part of %s, want 2", n, id)
 	}
 
-	// The bundle of another cluster does not replace this one.
+	// Another cluster's bundle does not replace the installed bundle.
 	node.Put(t, "/v2/cluster-providers/edge/clusters/other", `{metadata: {name: other}}`)
 	out, err := exec.CommandContext(t.Context(), meshwright.Binary(t), "install", "edge/other", "--once", "--server", node.URL(), "--kubeconfig", c.Kubeconfig, "--namespace=default").CombinedOutput()
-	if err == nil || !strings.Contains(string(out), "the bundle of edge/shop is installed here") {
+	if err == nil || !strings.Contains(string(out), "the installed bundle is for shop,") {
 		t.Errorf("install another cluster: %v\n%s", err, out)
 	}
 
-	// A store that was lost deletes nothing, even if it has more revisions than the old one.
+	// After the store is lost and rebuilt, nothing is deleted, even if the new store has more revisions than
+	// the old store.
 	backup := c.file("backup")
 	node.Run(t, "", "backup", "--output", backup)
 	loseStore := func() {
@@ -232,36 +232,36 @@ func TestInstallOnce(t *testing.T) {
 	for n := range 10 {
 		node.Put(t, shop, fmt.Sprintf(`{metadata: {name: shop}, spec: {network: n%d}}`, n))
 	}
-	check(1, "the bundle is held back, because it is from another store", "--once", "--channel=all")
+	check(1, "updates are paused because the update is from a different store", "--once", "--channel=all")
 	if n := c.count(t, "serviceentries,peerauthentications", "shop", ""); n != 2 {
 		t.Errorf("%d objects are left after the loss of the store, want 2", n)
 	}
 	check(0, "- ServiceEntry shop/bank", "--dry-run", "--channel=all", "--accept-new-source")
 
-	// With the backup, the installer goes on as before.
+	// After the backup is restored, the installer continues as before.
 	restore()
-	check(0, "objects are unchanged.\n", "--once", "--channel=all")
+	check(0, "Unchanged objects: ", "--once", "--channel=all")
 	node.Delete(t, path)
 	check(0, "deleted   ServiceEntry shop/bank", "--once", "--channel=all")
 
-	// The backup is older than that deletion, and a new store does not undo it unasked.
+	// The backup predates that deletion. The installer does not undo the deletion without --accept-new-source.
 	loseStore()
 	restore()
 	check(1, "the store has lost writes that the cluster has", "--once", "--channel=all")
 	running := c.startInstaller(t, node, "--channel=all")
-	wait.ForText(t, wait.Limit, "the bundle is held back", func() string { return node.Run(t, "", "status", "edge/shop") })
+	wait.ForText(t, wait.Limit, "updates are paused because", func() string { return node.Run(t, "", "status", "edge/shop") })
 	running.Kill()
 	check(0, "created   ServiceEntry shop/bank", "--once", "--channel=all", "--accept-new-source")
-	check(0, "objects are unchanged.\n", "--once", "--channel=all")
+	check(0, "Unchanged objects: ", "--once", "--channel=all")
 
 	c.StopAPIServer()
-	check(3, "no answer from the Kubernetes API server", "--once")
+	check(3, "no response from the Kubernetes API server", "--once")
 	node.Kill()
-	check(3, "no answer from "+node.URL(), "--once")
+	check(3, "no response from "+node.URL(), "--once")
 }
 
-// TestInstallLargeBundle stops the API server and Meshwright in the middle of a bundle of
-// 1,000 objects.
+// TestInstallLargeBundle stops the API server, and later the hub, while a bundle of 1,000 objects is being
+// applied.
 func TestInstallLargeBundle(t *testing.T) {
 	const size = 1000
 	node, c := meshwright.Start(t), Start(t)
@@ -282,7 +282,7 @@ func TestInstallLargeBundle(t *testing.T) {
 	hosts := func() string {
 		return c.Kubectl(t, "", "get", "serviceentries", "--namespace=shop", "--output=jsonpath={.items[*].spec.hosts[0]}")
 	}
-	wait.ForText(t, 5*time.Minute, "old.example", hosts) // the first objects
+	wait.ForText(t, 5*time.Minute, "old.example", hosts) // wait for the first objects
 	c.StopAPIServer()
 	c.StartAPIServer(t)
 	waitForInstaller(t, node, "InSync")
@@ -291,7 +291,7 @@ func TestInstallLargeBundle(t *testing.T) {
 	}
 
 	store("new.example")
-	wait.ForText(t, 5*time.Minute, "new.example", hosts) // the first objects
+	wait.ForText(t, 5*time.Minute, "new.example", hosts) // wait for the first objects
 	node.Kill()
 	node.Launch(t)
 	node.WaitReady(t)
@@ -307,8 +307,7 @@ func TestInstallLargeBundle(t *testing.T) {
 	}
 }
 
-// TestAgentPermissions installs a bundle of each golden case with the permissions that the agent gets
-// from its chart.
+// TestAgentPermissions installs each golden case's bundle with the permissions that the agent's chart grants.
 func TestAgentPermissions(t *testing.T) {
 	node, c := meshwright.Start(t), Start(t)
 	kubeconfig := c.installAgentChart(t, "all")
@@ -333,9 +332,9 @@ func TestAgentPermissions(t *testing.T) {
 		name := strings.Replace(strings.TrimPrefix(cluster, "/v2/cluster-providers/"), "/clusters/", "/", 1)
 		install("install", name, "--server", node.URL(), "--channel=all", "--accept-new-source")
 		installed.check(t, golden.name, objects)
-		// The defaults and addresses that the API server adds to these kinds need no repair.
+		// The defaults and addresses that the API server adds to these kinds must not trigger a repair.
 		if slices.ContainsFunc(objects, func(o object) bool { return o["kind"] == "Service" || o["kind"] == "HTTPRoute" }) {
-			if out := install("install", name, "--server", node.URL(), "--channel=all"); out != fmt.Sprintf("%d objects are unchanged.\n", len(objects)) {
+			if out := install("install", name, "--server", node.URL(), "--channel=all"); out != fmt.Sprintf("Unchanged objects: %d\n", len(objects)) {
 				t.Errorf("%s: the second installation prints:\n%s", golden.name, out)
 			}
 		}

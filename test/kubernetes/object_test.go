@@ -16,7 +16,7 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// object is a Kubernetes object as JSON has it.
+// object is a Kubernetes object decoded from JSON.
 type object map[string]any
 
 // readBundle returns the objects of a cluster's bundle.
@@ -27,7 +27,7 @@ func readBundle(t *testing.T, node *meshwright.Node, cluster string, query ...st
 	return list.Items
 }
 
-// readYAML returns a bundle as kubectl reads it.
+// readYAML returns a bundle as YAML for kubectl.
 func readYAML(t *testing.T, node *meshwright.Node, path string) string {
 	t.Helper()
 	r := process.MustSend(t, http.DefaultClient, http.MethodGet, node.URL()+path, "", "Accept: application/yaml")
@@ -37,7 +37,7 @@ func readYAML(t *testing.T, node *meshwright.Node, path string) string {
 	return r.Body
 }
 
-// metadata returns a text of the object's metadata.
+// metadata returns a string field of the object's metadata.
 func (o object) metadata(field string) string {
 	metadata, _ := o["metadata"].(map[string]any)
 	text, _ := metadata[field].(string)
@@ -48,7 +48,7 @@ func (o object) id() string {
 	return fmt.Sprintf("%s %s/%s", o["kind"], o.metadata("namespace"), o.metadata("name"))
 }
 
-// collection returns the path of all objects that have the same type.
+// collection returns the API path that lists all objects of o's type.
 func (o object) collection() string {
 	version, plural := o["apiVersion"].(string), strings.ToLower(o["kind"].(string))
 	if before, endsInY := strings.CutSuffix(plural, "y"); endsInY && !strings.HasSuffix(before, "a") {
@@ -60,8 +60,8 @@ func (o object) collection() string {
 	return "/apis/" + version + "/" + plural + "s"
 }
 
-// createNamespaces creates the namespaces of objects that are not in their bundle, such as
-// those of gateways. It reports whether the bundle has namespaces that do not exist yet.
+// createNamespaces creates the namespaces that objects need but that the bundle does not contain, such as
+// gateway namespaces. It reports whether the bundle contains Namespaces that do not exist yet.
 func (c *Cluster) createNamespaces(t *testing.T, objects []object) (missing bool) {
 	t.Helper()
 	needed, brought := map[string]bool{}, map[string]bool{}
@@ -85,8 +85,8 @@ func (c *Cluster) createNamespaces(t *testing.T, objects []object) (missing bool
 	return missing
 }
 
-// deleteServices deletes Services that are headless in the cluster and not in the bundle, or
-// the other way round: Kubernetes does not change that.
+// deleteServices deletes each Service that is headless in the cluster but not in the bundle, or vice versa,
+// because Kubernetes cannot change that in place.
 func (c *Cluster) deleteServices(t *testing.T, objects []object) {
 	t.Helper()
 	isHeadless := func(o object) bool {
@@ -115,17 +115,17 @@ func (c *Cluster) deleteServices(t *testing.T, objects []object) {
 // checker compares the objects in a cluster with bundles.
 type checker struct {
 	cluster     *Cluster
-	selector    string            // of the labels of all objects that were installed
-	collections map[string]string // the kinds of all bundles so far, by collection
+	selector    string            // label selector that matches all installed objects
+	collections map[string]string // maps each collection seen in any bundle so far to its kind
 }
 
-// check fails the test if the cluster does not have all objects of a bundle with all their
-// fields, or has others. The API server may add fields, such as defaults.
+// check fails the test unless the cluster contains exactly the bundle's objects, with all of their fields. The
+// API server may add fields, such as defaults.
 func (c *checker) check(t *testing.T, name string, bundle []object) {
 	t.Helper()
 	want := map[string]object{}
 	for _, o := range bundle {
-		if o["kind"] != "Namespace" { // these stay
+		if o["kind"] != "Namespace" { // Namespaces are never deleted
 			want[o.id()] = o
 			if c.collections == nil {
 				c.collections = map[string]string{}
@@ -138,7 +138,7 @@ func (c *checker) check(t *testing.T, name string, bundle []object) {
 		var list struct{ Items []object }
 		c.cluster.Get(t, collection+"?labelSelector="+url.QueryEscape(c.selector), &list)
 		for _, o := range list.Items {
-			o["kind"], o["apiVersion"] = kind, nil // items of a list may lack them
+			o["kind"], o["apiVersion"] = kind, nil // list items may omit these fields
 			got[o.id()] = o
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestImportedPolicy imports the policy of a Helm release beside an agent that keeps copies of the policies.
-// The agent must own the policy after the hand-over, and must not delete it after the take-back.
+// TestImportedPolicy imports a policy from a Helm release while an agent keeps copies of the policies in the
+// API server. The agent must own the policy after the hand-over, and must not delete it after the take-back.
 func TestImportedPolicy(t *testing.T) {
 	node, flags := startHub(t)
 	c := Start(t)

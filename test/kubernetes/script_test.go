@@ -74,7 +74,8 @@ func (c *Cluster) completeRollouts(t *testing.T) {
 	}
 }
 
-// runScript runs the script for the current record, and checks its exit code and that it prints a message.
+// runScript runs the join script for the current cluster record. It checks that the script exits with wantCode
+// and prints wantMessage.
 func (c *joiningCluster) runScript(t *testing.T, wantCode int, wantMessage string) {
 	t.Helper()
 	cluster := &intent.Object{Path: intent.ClusterPath("edge", "depot"), Metadata: intent.Metadata{Name: "depot"}, Spec: c.record}
@@ -128,8 +129,9 @@ func TestScriptKeepsValues(t *testing.T) {
 	c.checkOutput(t, listReleases, "agent:4 cross:3 istio-base:3 istiod:3")
 }
 
-// TestScriptKeepsOtherInstallations checks that the script changes nothing that somebody else has installed.
-// Like istioctl, `helm template` with kubectl applies Istio's charts without a release.
+// TestScriptKeepsOtherInstallations checks that the script does not modify an installation that it did not
+// create. The test applies Istio's charts with `helm template` and kubectl, which, like istioctl, creates no
+// Helm release.
 func TestScriptKeepsOtherInstallations(t *testing.T) {
 	t.Parallel()
 	const (

@@ -42,7 +42,7 @@ func TestMissingSecrets(t *testing.T) {
 		t.Errorf("the Secrets were\n%s\nand are\n%s", before, after)
 	}
 
-	// A Secret that no intent needs any more is deleted.
+	// A Secret that no intent uses anymore is deleted.
 	node.Delete(t, shopIntents+"/outbound-intents/pay")
 	waitForInstaller(t, node, "InSync")
 	if n := c.count(t, "secrets", "shop", ""); n != 0 {

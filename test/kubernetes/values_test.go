@@ -16,7 +16,7 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// unusualCluster has a value other than the default in each field that reaches a chart.
+// unusualCluster sets a non-default value in every field that affects a chart.
 const unusualCluster = `
 anchor: /v2/cluster-providers/edge/clusters/depot
 spec:
@@ -30,14 +30,14 @@ spec:
     - { name: entry, role: ingress, selector: { istio: public }, ports: { http: 30070, https: 30071 } }
     - { name: exit, role: egress, selector: { app: out }, ports: { https: 8443 } }`
 
-// TestPrepareCluster installs Istio's charts with the output of `meshwright cluster values`: for
-// the example by the commands of the documentation, and then for a cluster without defaults.
+// TestPrepareCluster installs Istio's charts with the output of `meshwright cluster values`: first for the
+// example fleet, using the documented commands, and then for a cluster with non-default settings.
 func TestPrepareCluster(t *testing.T) {
 	t.Parallel()
 	node, c := meshwright.Start(t), Start(t)
 	node.Run(t, "", "apply", "-f", deployFile(t, "example/fleet.yaml"))
 	node.Run(t, unusualCluster, "apply", "-f", "-")
-	// Istio's base chart brings its own definitions.
+	// Istio's base chart installs its own CRDs.
 	c.Kubectl(t, "", "delete", "customresourcedefinitions", "--selector", "release=istio")
 	c.Kubectl(t, "{apiVersion: v1, kind: Node, metadata: {name: node}}", "create", "-f", "-")
 	shell := node.NewSession(t, doctest.Config{Env: append(c.environment(), "ISTIO="+moduleDir(t, "istio.io/istio"))})

@@ -19,7 +19,7 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// limitedClient needs a waypoint.
+// limitedClient is a client with a path rule, which requires a waypoint.
 const limitedClient = "{name: desk, allow: [GET /items]}"
 
 // startAmbientShop returns a hub and a cluster with the ambient app web.
@@ -65,7 +65,7 @@ func TestInstallerIgnoresCopiedLabels(t *testing.T) {
 		}
 		c.Kubectl(t, fmt.Sprintf("{apiVersion: v1, kind: Service, metadata: %s, spec: {ports: [{port: 15008}]}}", metadata), "create", "--namespace=shop", "-f", "-")
 	}
-	// An object from a backup has no field managers, and is still the installer's.
+	// An object restored from a backup has no field managers, but still belongs to the installer.
 	c.Kubectl(t, "", "patch", "gtw", g.Name, "--namespace=shop", "--type=merge", `--patch={"metadata":{"managedFields":[{}]}}`)
 
 	setWebClients(t, node, "desk")
@@ -168,7 +168,7 @@ func TestWaypointAttachment(t *testing.T) {
 	}
 }
 
-// frozenServices makes the API server refuse every change of a Service.
+// frozenServices makes the API server reject every update to a Service.
 const frozenServices = `
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration

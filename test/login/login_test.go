@@ -14,9 +14,10 @@ import (
 	"github.com/meshwright/meshwright/test/provider"
 )
 
-const noRole = "warning: you have no role yet: send the output of `meshwright whoami` to an admin\n"
+const noRole = "warning: you have no roles yet; send the output of `meshwright whoami` to an admin\n"
 
-// TestBrowser signs in by redirect, gives a group a role, and signs in as a member of it.
+// TestBrowser signs in with the redirect flow, grants a role to a group, and signs in as a member of that
+// group.
 func TestBrowser(t *testing.T) {
 	r := newRig(t)
 	c := r.start("login", r.node.URL())
@@ -30,8 +31,8 @@ func TestBrowser(t *testing.T) {
 	r.visit(http.StatusBadRequest, withParameter(answer, "state", "wrong"))
 	r.visit(http.StatusOK, answer)
 	host := strings.TrimPrefix(r.node.URL(), "http://")
-	expect(t, "login", result{0, r.signedIn(provider.Admin, host), "Signing in at " + r.provider.URL + " with the client meshwright.\n" +
-		"If no browser opens, open this page on this machine, or start again with --device:\n  " + page.String() + "\n"}, c.wait())
+	expect(t, "login", result{0, r.signedIn(provider.Admin, host), "Signing in to " + r.provider.URL + " with OIDC client meshwright.\n" +
+		"If no browser opens, open this page on this machine, or run the command again with --device:\n  " + page.String() + "\n"}, c.wait())
 	expect(t, "whoami", r.whoami(provider.Admin, host, "admin"), r.run("whoami"))
 
 	binding := testfile.Write(t, filepath.Join(r.home, "binding.yaml"),
@@ -49,7 +50,7 @@ func TestBrowser(t *testing.T) {
 	}
 }
 
-// TestForgedAnswers checks that a sign-in fails, and stores nothing, unless all its parts belong together.
+// TestForgedAnswers checks that a sign-in fails and stores nothing if any part of the exchange is forged.
 func TestForgedAnswers(t *testing.T) {
 	r := newRig(t)
 	for _, test := range []struct {
@@ -57,11 +58,11 @@ func TestForgedAnswers(t *testing.T) {
 		request, answer [2]string // a parameter and its forged value
 		want            string
 	}{
-		{name: "nonce", request: [2]string{"nonce", "other"}, want: "the provider has sent an ID token of another sign-in: its nonce is wrong"},
-		{name: "PKCE", request: [2]string{"code_challenge", strings.Repeat("a", 43)}, want: `the provider answered "invalid_grant: invalid code_verifier"`},
-		{name: "issuer", answer: [2]string{"iss", "https://other.example"}, want: "the answer comes from another provider than the one that the server names"},
-		{name: "refusal", answer: [2]string{"error", "access_denied\x1b[2J"}, want: `the provider answered "access_denied\x1b[2J"`},
-		{name: "address", user: provider.Unverified, want: "the provider has signed you in, but the server refuses its token: " +
+		{name: "nonce", request: [2]string{"nonce", "other"}, want: "the OIDC provider returned an ID token with the wrong nonce"},
+		{name: "PKCE", request: [2]string{"code_challenge", strings.Repeat("a", 43)}, want: `the OIDC provider returned "invalid_grant: invalid code_verifier"`},
+		{name: "issuer", answer: [2]string{"iss", "https://other.example"}, want: "the response came from a different OIDC provider than the one that the hub is configured with"},
+		{name: "refusal", answer: [2]string{"error", "access_denied\x1b[2J"}, want: `the OIDC provider returned "access_denied\x1b[2J"`},
+		{name: "address", user: provider.Unverified, want: "you signed in to the OIDC provider, but the hub rejected its token: " +
 			"the token's claim email_verified is not true: verify your address at the provider"},
 	} {
 		c := r.start("login", r.node.URL())
@@ -89,15 +90,16 @@ func TestDevice(t *testing.T) {
 	page := allowed.page()
 	r.confirm(page, provider.User, "allowed")
 	r.confirm(denied.page(), provider.User, "denied")
-	expect(t, "allowed", result{0, r.signedIn(provider.User, "prod"), "Signing in at " + r.provider.URL + " with the client meshwright.\n" +
+	expect(t, "allowed", result{0, r.signedIn(provider.User, "prod"), "Signing in to " + r.provider.URL + " with OIDC client meshwright.\n" +
 		"Open this page on any device, and confirm the code " + page.Query().Get("user_code") + ":\n  " + page.String() + "\n" + noRole}, allowed.wait())
-	expect(t, "denied", result{1, "", "meshwright: the provider answered \"access_denied: The authorization request was denied.\"\n"}, denied.outcome())
+	expect(t, "denied", result{1, "", "meshwright: the OIDC provider returned \"access_denied: The authorization request was denied.\"\n"}, denied.outcome())
 	r.expire()
 	expect(t, "whoami", r.whoami(provider.User, "prod", "-"), r.run("whoami"))
 	expect(t, "refreshes", 1, r.provider.Refreshes.Load())
 }
 
-// TestRefresh runs many commands at once with a token near its end. The provider accepts each refresh token once.
+// TestRefresh runs many commands concurrently with a token that is about to expire. The provider accepts each
+// refresh token only once.
 func TestRefresh(t *testing.T) {
 	r := newRig(t)
 	r.provider.Lifetime.Store(59)
@@ -118,12 +120,12 @@ func TestRefresh(t *testing.T) {
 
 	r.provider.IsDown.Store(true)
 	expect(t, "without the provider", result{3, "", "meshwright: your sign-in to " + r.node.URL() +
-		" can't be renewed now: the provider is unavailable: it answered with the status 503\n"}, r.run("whoami"))
+		" can't be renewed now: the OIDC provider is unavailable: it returned status 503\n"}, r.run("whoami"))
 	r.provider.IsDown.Store(false)
 	expect(t, "with the provider again", root, r.run("whoami"))
 }
 
-// TestLogout checks that a copy of the file is worthless once its ID token has expired.
+// TestLogout checks that after a logout, a copy of the contexts file is useless once its ID token has expired.
 func TestLogout(t *testing.T) {
 	r := newRig(t)
 	r.login(provider.Admin)
@@ -131,14 +133,14 @@ func TestLogout(t *testing.T) {
 	expect(t, "logout", result{Stdout: "Signed out of " + r.node.URL() + "\n"}, r.run("logout"))
 	expect(t, "the file", "contexts:\n  prod:\n    server: "+r.node.URL()+"\ncurrent: prod\n", testfile.Read(t, r.contextsFile()))
 	expect(t, "logout again", result{Stdout: "You are not signed in to " + r.node.URL() + "\n"}, r.run("logout"))
-	if got := r.run("whoami"); got.Code != 1 || !strings.HasSuffix(got.Stderr, "\nSign in with `meshwright login`, or give a valid token or client certificate.\n") {
+	if got := r.run("whoami"); got.Code != 1 || !strings.HasSuffix(got.Stderr, "\nSign in with `meshwright login`, or specify a valid token or client certificate.\n") {
 		t.Errorf("whoami: %+v", got)
 	}
 
 	testfile.Write(t, r.contextsFile(), copied)
 	r.expire()
 	expect(t, "the copy", result{1, "", "meshwright: your sign-in to " + r.node.URL() +
-		" has expired (the provider answered \"invalid_grant\"): run `meshwright login --context prod`\n"}, r.run("whoami"))
+		" has expired (the OIDC provider returned \"invalid_grant\"): run `meshwright login --context prod`\n"}, r.run("whoami"))
 	c := r.start("login", "--context", "prod")
 	r.visit(http.StatusOK, r.authorize(c.page(), provider.Admin))
 	expect(t, "login again", result{Stdout: r.signedIn(provider.Admin, "prod")}, c.outcome())

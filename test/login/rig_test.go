@@ -21,7 +21,7 @@ import (
 	"github.com/meshwright/meshwright/test/provider"
 )
 
-// rig is a provider, a node whose users sign in there, and the home directory of one user.
+// rig holds an OpenID Connect provider, a node that uses it for sign-in, and one user's home directory.
 type rig struct {
 	t        *testing.T
 	provider *provider.Provider
@@ -42,7 +42,7 @@ func (r *rig) contextsFile() string {
 	return filepath.Join(r.home, ".config", "meshwright", "contexts.yaml")
 }
 
-// command is a run of the program.
+// command is one run of the meshwright binary.
 type command struct {
 	*process.Process
 	t              *testing.T
@@ -76,7 +76,7 @@ func (c *command) wait() result {
 	return result{c.ExitCode(), timestamp.ReplaceAllString(c.stdout.String(), "TIME"), c.stderr.String()}
 }
 
-// outcome is like wait for a login, and leaves out the three lines of instructions.
+// outcome is like wait, but omits the three lines of instructions that a login prints.
 func (c *command) outcome() result {
 	c.t.Helper()
 	got := c.wait()
@@ -115,7 +115,7 @@ func withParameter(u *url.URL, name, value string) *url.URL {
 	return &changed
 }
 
-// browser follows the provider's redirects, and stops before the one to the command.
+// browser follows the provider's redirects, but stops before the redirect to the command's callback.
 type browser struct {
 	t      *testing.T
 	client *http.Client
@@ -131,7 +131,7 @@ func newBrowser(t *testing.T) browser {
 	}}}
 }
 
-// send gets a page, or posts a form, and expects a status.
+// send gets page, or posts form if it is not nil. The response must have the given status.
 func (b browser) send(status int, page string, form url.Values) *http.Response {
 	b.t.Helper()
 	var resp *http.Response
@@ -185,13 +185,13 @@ func (r *rig) signedIn(user, context string) string {
 	return "Signed in to " + r.node.URL() + " as " + r.provider.Name(user) + "\nThe current context is " + context + ".\n"
 }
 
-// whoami returns the result that whoami must have.
+// whoami returns the expected result of `meshwright whoami`.
 func (r *rig) whoami(user, context, roles string) result {
 	return result{Stdout: "Server:    " + r.node.URL() + "\nContext:   " + context + "\nName:      " + r.provider.Name(user) +
 		"\nGroups:    " + r.provider.URL + "#staff\nRoles:     " + roles + "\nExpires:   TIME\n"}
 }
 
-// expire moves the stored end of the ID token into the past, in place of an hour's wait.
+// expire moves the ID token's stored expiry into the past, to avoid waiting an hour.
 func (r *rig) expire() {
 	r.t.Helper()
 	testfile.Write(r.t, r.contextsFile(), timestamp.ReplaceAllString(testfile.Read(r.t, r.contextsFile()), "2001-01-01T00:00:00Z"))

@@ -29,7 +29,8 @@ func (m *Mesh) ClusterCA(t testing.TB, trustDomain string, revisions ...string) 
 	return meshcatest.NewClusterCA(t, m.IssuingCA(t), trustDomain, time.Now(), revisions...)
 }
 
-// Certificate returns a certificate below the mesh's root CA for any identity, TRUST-DOMAIN/ns/NAMESPACE/sa/ACCOUNT.
+// Certificate returns a certificate that chains to the mesh's root CA. identity can be any identity of the form
+// TRUST-DOMAIN/ns/NAMESPACE/sa/ACCOUNT.
 func (m *Mesh) Certificate(t testing.TB, identity string) tls.Certificate {
 	t.Helper()
 	return meshcatest.Issue(t, m.IssuingCA(t), "URI:spiffe://"+Expand(t, identity))
@@ -38,7 +39,7 @@ func (m *Mesh) Certificate(t testing.TB, identity string) tls.Certificate {
 // root returns the mesh's root certificate as PEM.
 func (m *Mesh) root(t testing.TB) string { return meshca.EncodeCertificates(m.IssuingCA(t).Chain[1]) }
 
-// SetCAExpiry gives the cluster a CA with another expiry, and restarts istiod.
+// SetCAExpiry replaces the cluster's CA with a CA that expires at expiry, and restarts istiod.
 func (c *Cluster) SetCAExpiry(t testing.TB, expiry time.Time) {
 	t.Helper()
 	c.writeCA(t, meshcatest.NewClusterCA(t, c.mesh.IssuingCA(t), c.TrustDomain, expiry.Add(-meshca.Lifetime)))
@@ -46,8 +47,8 @@ func (c *Cluster) SetCAExpiry(t testing.TB, expiry time.Time) {
 	c.WaitForIstiod(t)
 }
 
-// ReplaceRoot gives the mesh's only cluster a CA below a new root, and restarts istiod. It updates the
-// root in the volumes of the running pods, as a kubelet would.
+// ReplaceRoot replaces the CA of the mesh's only cluster with a CA under a new root, and restarts istiod. It
+// updates the root certificate in the volumes of the running pods, as a kubelet would.
 func (c *Cluster) ReplaceRoot(t testing.TB, running ...*Pod) {
 	t.Helper()
 	c.mesh.ca = nil
@@ -59,7 +60,7 @@ func (c *Cluster) ReplaceRoot(t testing.TB, running ...*Pod) {
 	}
 }
 
-// installCA gives the cluster a CA below the mesh's root, unless it has its own.
+// installCA installs a CA that chains to the mesh's root, unless the cluster has its own CA.
 func (c *Cluster) installCA(t testing.TB) {
 	t.Helper()
 	switch {

@@ -16,8 +16,8 @@ func (c *Cluster) values(t testing.TB, flags ...string) string {
 	return c.mesh.Hub.Run(t, "", append([]string{"cluster", "values", "edge/" + c.Name}, flags...)...)
 }
 
-// renderChart renders one of Istio's charts, and returns the documents of some of its templates
-// by their kinds. The settings are in the notation of Helm's --set, and override the values.
+// renderChart renders the given templates of an Istio chart, and returns the documents keyed by kind. settings
+// use Helm's --set syntax and override values.
 func renderChart(t testing.TB, chart, values string, settings []string, templates ...string) map[string]string {
 	t.Helper()
 	cmd := exec.Command("helm", "template", "istio", IstioFile(t, "manifests/charts/"+chart), "--namespace", "istio-system", "--values", "-")
@@ -47,7 +47,8 @@ func podTemplate(t testing.TB, deployment string) corev1.PodTemplateSpec {
 	return fromYAML[struct{ Spec spec }](t, deployment).Spec.Template
 }
 
-// literalEnv returns those variables of a container that no kubelet has to fill in.
+// literalEnv returns the container's environment variables that have literal values, which need no kubelet to
+// resolve.
 func literalEnv(container corev1.Container) (env []string) {
 	for _, variable := range container.Env {
 		if variable.ValueFrom == nil {

@@ -15,30 +15,31 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// nodeIP is the address of each cluster's node in its pod network. All servers of the cluster listen there.
+// nodeIP is the address of each cluster's node in its pod network. All of the cluster's servers listen on it.
 const nodeIP = "10.244.0.1"
 
-// toIPv6 returns the second address of a node or a pod in a dual-stack cluster.
+// toIPv6 returns the IPv6 address of the node or pod with the IPv4 address ip in a dual-stack cluster.
 func toIPv6(ip string) string { return "fd00::" + strings.ReplaceAll(ip, ".", ":") }
 
-// ClusterConfig describes a cluster. Its record is edge/NAME, and its network has its name.
+// ClusterConfig describes a cluster. The cluster record is edge/NAME, and the cluster's network is also called
+// NAME.
 type ClusterConfig struct {
 	Name         string
 	Region, Zone string
 	TrustDomain  string // default cluster.local
 	EastWestIP   string // default: a free address
 	IngressIP    string // default: a free address
-	ConfigSource string // of istiod; default: the hub, at NAME.edge.example
-	HasAgent     bool   // One cluster of a mesh from [NewReplicated] may have an agent.
+	ConfigSource string // istiod's configuration source; default: the hub, at NAME.edge.example
+	HasAgent     bool   // At most one cluster in a mesh from [NewReplicated] may have an agent.
 
 	HasOwnCA bool // istiod creates its own root, so other clusters do not trust it.
 
-	Fields string // further ones of the record's spec, in the flow style of YAML
+	Fields string // additional fields for the cluster record's spec, in YAML flow style
 
-	hasRecord bool // The hub knows the cluster already.
+	hasRecord bool // The cluster is already registered with the hub.
 }
 
-// standardClusters are those that [Mesh.Cluster] knows by name.
+// standardClusters are the clusters that [Mesh.Cluster] can start by name.
 var standardClusters = map[string]ClusterConfig{
 	"a": {Name: "a", Region: "north", Zone: "north-1"},
 	"b": {Name: "b", Region: "north", Zone: "north-2"},
@@ -47,16 +48,16 @@ var standardClusters = map[string]ClusterConfig{
 
 // Cluster is a running cluster. Its [Host] is its node.
 type Cluster struct {
-	ClusterConfig // with its defaults
+	ClusterConfig // with defaults applied
 	*Host
 	Agent *meshwright.Agent // nil without HasAgent
-	WANIP string            // of its node, from which its pods call other clusters
+	WANIP string            // the node's address, which is the source of the pods' calls to other clusters
 
 	mesh      *Mesh
-	record    *intent.ClusterSpec // at the cluster's start
+	record    *intent.ClusterSpec // as of the cluster's start
 	istiod    *process.Process
 	ztunnel   *ztunnel         // nil unless the record's data plane is ambient or mixed
-	discovery corev1.Container // of istiod, as its chart has it
+	discovery corev1.Container // istiod's container, as rendered by its chart
 	proxy     map[string]any   // meshConfig.defaultConfig
 	podCount  atomic.Int64
 	startOnce sync.Once
@@ -66,8 +67,8 @@ type Cluster struct {
 	gateways map[string]*Pod
 }
 
-// Cluster returns the cluster a, b or c, and starts it at its first use. The first two are in the
-// region north, and c is in the region south and has the trust domain c.example.
+// Cluster returns the cluster a, b or c, starting it on first use. Clusters a and b are in the region north.
+// Cluster c is in the region south and has the trust domain c.example.
 func (m *Mesh) Cluster(t testing.TB, name string) *Cluster {
 	t.Helper()
 	config, ok := standardClusters[name]
@@ -77,7 +78,8 @@ func (m *Mesh) Cluster(t testing.TB, name string) *Cluster {
 	return m.AddCluster(t, config)
 }
 
-// AddCluster registers a cluster with its three gateways and starts it, unless the mesh has one of that name.
+// AddCluster registers a cluster with its three gateways and starts it. If the mesh already has a cluster with
+// that name, AddCluster returns the existing cluster.
 func (m *Mesh) AddCluster(t testing.TB, config ClusterConfig) *Cluster {
 	t.Helper()
 	m.mu.Lock()
@@ -107,8 +109,8 @@ func (m *Mesh) AddCluster(t testing.TB, config ClusterConfig) *Cluster {
 	return c
 }
 
-// StartCluster starts the cluster edge/NAME, which the hub knows already. Its record must have the
-// network NAME, the authority NAME.edge.example, and an east-west gateway with an IPv4 address.
+// StartCluster starts the cluster edge/NAME, which must already be registered with the hub. The cluster record
+// must have the network NAME, NAME.edge.example in authorities, and an east-west gateway with an IPv4 address.
 func (m *Mesh) StartCluster(t testing.TB, name string) *Cluster {
 	t.Helper()
 	record := m.readRecord(t, name)
@@ -148,7 +150,7 @@ func (c *Cluster) start(t testing.TB) {
 	c.startKubernetes(t)
 	c.Apply(t, ownObjects)
 	if c.mesh.hasFacts {
-		c.Kubectl(t, "delete authorizationpolicy quarantine --namespace istio-system") // It would make every verdict unknown.
+		c.Kubectl(t, "delete authorizationpolicy quarantine --namespace istio-system") // This policy would make every verdict unknown.
 		c.startLocalAgent(t)
 	}
 	c.installIstio(t)
@@ -156,10 +158,11 @@ func (c *Cluster) start(t testing.TB) {
 	c.isStarted = true
 }
 
-// isDualStack reports whether pods have IPv6 addresses, too. Services and the wide-area network have none.
+// isDualStack reports whether pods also have IPv6 addresses. Services and the wide-area network are always
+// IPv4-only.
 func (c *Cluster) isDualStack() bool { return len(c.record.IPFamilies) > 1 }
 
-// Record returns the document of the cluster's record.
+// Record returns the cluster record as a YAML document.
 func (c *Cluster) Record() string {
 	return fmt.Sprintf(`anchor: /v2/cluster-providers/edge/clusters
 metadata: { name: %s }
@@ -170,7 +173,8 @@ spec: { network: %[1]s, region: %q, zone: %q, trustDomain: %s, authorities: [%[1
 `, c.Name, c.Region, c.Zone, c.TrustDomain, c.EastWestIP, c.IngressIP, c.Fields)
 }
 
-// ownObjects are in each cluster's API server before Meshwright comes, as in a cluster that people use.
+// ownObjects are created in each cluster's API server before Meshwright is installed, to simulate a cluster
+// that is already in use.
 const ownObjects = `
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry

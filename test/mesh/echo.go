@@ -15,7 +15,7 @@ import (
 
 // Echo is a request as an echo server has received it, and the body of its response.
 type Echo struct {
-	Server string // the pod's Name, or the address of a host outside
+	Server string // the pod's Name, or the address of a host outside the mesh
 	Port   int
 	From   string // the peer's IP address
 	Proto  string
@@ -34,14 +34,14 @@ type EchoServer struct {
 	requests []Echo
 }
 
-// Serve serves a listener, such as one for TLS, until the test ends.
+// Serve serves on l, which may be a TLS listener, until the test ends.
 func (s *EchoServer) Serve(t testing.TB, l net.Listener) {
 	server := &http.Server{Handler: http.HandlerFunc(s.answer), Protocols: new(http.Protocols)}
 	server.ErrorLog = log.New(io.Discard, "", 0) // Tests provoke failed handshakes.
 	server.Protocols.SetHTTP1(true)
 	server.Protocols.SetHTTP2(true)
 	server.Protocols.SetUnencryptedHTTP2(true)
-	go func() { _ = server.Serve(l) }() // It ends with Close.
+	go func() { _ = server.Serve(l) }() // Serve returns after Close.
 	t.Cleanup(func() { server.Close() })
 }
 
@@ -65,10 +65,10 @@ func (s *EchoServer) answer(w http.ResponseWriter, r *http.Request) {
 	if status, err := strconv.Atoi(r.FormValue("status")); err == nil {
 		w.WriteHeader(status)
 	}
-	_ = json.NewEncoder(w).Encode(echo) // It fails only if the caller has gone.
+	_ = json.NewEncoder(w).Encode(echo) // Encode fails only if the caller has disconnected.
 }
 
-// Received returns the requests so far that had a path.
+// Received returns the requests received so far for path.
 func (s *EchoServer) Received(path string) []Echo {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -22,7 +22,7 @@ func NewWithFacts(t testing.TB) *Mesh {
 	return startWithFacts(t, t.Cleanup)
 }
 
-// SharedWithFacts is like [Shared], for a mesh like that of [NewWithFacts].
+// SharedWithFacts is like [Shared], but the mesh is set up as by [NewWithFacts].
 func SharedWithFacts(t testing.TB) *Mesh {
 	t.Helper()
 	sharedMu.Lock()
@@ -57,14 +57,15 @@ func (c *Cluster) startLocalAgent(t testing.TB) {
 	})
 }
 
-// RenewJoinToken gives the agent of a cluster from [NewWithFacts] a new token, with which it joins again.
+// RenewJoinToken writes a new join token, with which the agent can join again. The cluster must belong to a
+// mesh from [NewWithFacts].
 func (c *Cluster) RenewJoinToken(t testing.TB) {
 	t.Helper()
 	c.writeFile(t, "join-token", c.mesh.Hub.JoinToken(t, "edge/"+c.Name))
 }
 
-// Disconnect resets the connections between the agent and the hub, until the caller calls the result.
-// Other clusters still reach the gateways.
+// Disconnect resets all connections between the agent and the hub until reconnect is called. Other clusters can
+// still reach the gateways.
 func (c *Cluster) Disconnect(t testing.TB) (reconnect func()) {
 	t.Helper()
 	const rules = `iptables -%s OUTPUT -d %s -p tcp --dport 15012 ! --tcp-flags RST RST -j REJECT --reject-with tcp-reset
@@ -83,7 +84,8 @@ func (c *Cluster) createIstiodPod(t testing.TB) {
   spec: {serviceAccountName: istiod, containers: [`+toJSON(t, container)+`]}}`)
 }
 
-// proxyContainer returns the container that injection adds to the Pod object, or "". Only an agent reads it.
+// proxyContainer returns the container that sidecar injection would add to the Pod object, or "". Only the
+// agent reads this container.
 func (p *Pod) proxyContainer(t testing.TB) string {
 	t.Helper()
 	if p.NoSidecar || !p.Cluster.mesh.hasFacts {

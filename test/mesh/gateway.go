@@ -6,8 +6,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Gateway returns the pod of the cluster's gateway with the role eastwest, ingress or egress, and starts it at
-// its first use. Istio's chart makes its Service, labels and variables from the values for the cluster's record.
+// Gateway returns the pod of the cluster's gateway for role (eastwest, ingress or egress), starting it on first
+// use. The gateway's Service, labels and environment are rendered from Istio's chart, with the values generated
+// for the cluster record.
 func (c *Cluster) Gateway(t testing.TB, role string) *Pod {
 	t.Helper()
 	c.mu.Lock()
@@ -26,7 +27,7 @@ func (c *Cluster) startGateway(t testing.TB, role string) *Pod {
 	if gateway == nil {
 		t.Fatalf("the record of %s has no gateway with the role %s", c.Name, role)
 	}
-	// External IPs stand in for a load balancer, which passes on the addresses of outside callers.
+	// External IPs stand in for a load balancer that preserves the source addresses of outside callers.
 	var settings []string
 	switch gateway.Role {
 	case intent.EastWest:

@@ -15,7 +15,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
-// ServeGRPC answers each gRPC method at a port with the pod's name, until the test ends.
+// ServeGRPC serves gRPC on port until the test ends. Every method responds with the pod's name.
 func (p *Pod) ServeGRPC(t testing.TB, port int) {
 	t.Helper()
 	server, l := grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, stream grpc.ServerStream) error {
@@ -24,12 +24,12 @@ func (p *Pod) ServeGRPC(t testing.TB, port int) {
 		}
 		return stream.SendMsg(wrapperspb.String(p.Name))
 	})), p.Listen(t, port)
-	go func() { _ = server.Serve(l) }() // It ends with Stop.
+	go func() { _ = server.Serve(l) }() // Serve returns after Stop.
 	t.Cleanup(server.Stop)
 }
 
-// CallGRPC calls a method, such as /shop.Cart/Get, at a host:port of [Pod.ServeGRPC]. The status is 200 for
-// an answer, 403 for PermissionDenied, and NoAnswer for any other error.
+// CallGRPC calls a method, such as /shop.Cart/Get, at an address served by [Pod.ServeGRPC]. The status is 200
+// on success, 403 for PermissionDenied, and NoAnswer for any other error.
 func (h *Host) CallGRPC(address, method string) Response {
 	conn, err := grpc.NewClient("passthrough:///"+address, grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) { return h.Dial(ctx, "tcp", address) }))

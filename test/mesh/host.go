@@ -18,18 +18,18 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
-// Host is a network namespace with a folder: a cluster's node, a pod, or a machine outside the mesh.
+// Host is a network namespace with a directory: a cluster's node, a pod, or a machine outside the mesh.
 type Host struct {
-	IP  string // in its own network
+	IP  string // address in the host's own network
 	Dir string // the working directory of its programs
 
-	netns  string // its name, which also names its link in the network above it
+	netns  string // namespace name; also the name of the host's link in the parent network
 	lookup func(ctx context.Context, name string) ([]string, error)
 }
 
 var hostCount atomic.Int64
 
-// newHost makes a host that has only its loopback interface, and asks the cluster's DNS for names.
+// newHost creates a host that has only a loopback interface and resolves names with the cluster's DNS.
 func newHost(t testing.TB, ip string) *Host {
 	t.Helper()
 	name := fmt.Sprint("host", hostCount.Add(1))
@@ -40,7 +40,7 @@ func newHost(t testing.TB, ip string) *Host {
 	return h
 }
 
-// runInRoot runs a script in the namespace of the hubs and the wide-area networks.
+// runInRoot runs a script in the network namespace that contains the hubs and the wide-area networks.
 func runInRoot(t testing.TB, script string) {
 	t.Helper()
 	if out, err := exec.Command("bash", "-euc", script).CombinedOutput(); err != nil {
@@ -65,7 +65,7 @@ func (h *Host) Run(t testing.TB, script string) string {
 	return strings.TrimSpace(string(out))
 }
 
-// start starts a server with only these variables. The command's words are separated by white space.
+// start starts a server with env and a minimal base environment. command is split at white space.
 func (h *Host) start(t testing.TB, command string, env ...string) *process.Process {
 	t.Helper()
 	cmd := h.Command(strings.Fields(command)...)
@@ -73,7 +73,7 @@ func (h *Host) start(t testing.TB, command string, env ...string) *process.Proce
 	return process.Start(t, cmd)
 }
 
-// writeFile writes a file below the host's folder, with the folders above it.
+// writeFile writes a file under the host's directory, creating parent directories as needed.
 func (h *Host) writeFile(t testing.TB, name, content string) {
 	t.Helper()
 	path := filepath.Join(h.Dir, name)
@@ -85,7 +85,7 @@ func (h *Host) writeFile(t testing.TB, name, content string) {
 	}
 }
 
-// enter calls f on a thread in the host's namespace. The sockets that f opens stay in it.
+// enter calls f on a thread in the host's network namespace. Sockets that f opens remain in that namespace.
 func (h *Host) enter(f func() error) error {
 	target, err := os.Open("/run/netns/" + h.netns)
 	if err != nil {
@@ -136,7 +136,8 @@ func (h *Host) Dial(ctx context.Context, network, address string) (net.Conn, err
 	return nil, fmt.Errorf("%s has no IPv4 address among %v", name, ips)
 }
 
-// dialAddr connects to an IP address. For a name, the dialer would open sockets on other threads.
+// dialAddr connects to an IP address. It must not be given a host name, because the dialer would then open
+// sockets on other threads.
 func (h *Host) dialAddr(ctx context.Context, network, address string) (conn net.Conn, err error) {
 	err = h.enter(func() error {
 		conn, err = new(net.Dialer).DialContext(ctx, network, address)
@@ -145,7 +146,7 @@ func (h *Host) dialAddr(ctx context.Context, network, address string) (conn net.
 	return conn, err
 }
 
-// ServeUDP sends each datagram at a port of the host back, until the test ends.
+// ServeUDP echoes UDP datagrams on port until the test ends.
 func (h *Host) ServeUDP(t testing.TB, port int) {
 	t.Helper()
 	var conn net.PacketConn
@@ -159,7 +160,7 @@ func (h *Host) ServeUDP(t testing.TB, port int) {
 	go func() {
 		datagram := make([]byte, 1500)
 		for n, from, err := conn.ReadFrom(datagram); err == nil; n, from, err = conn.ReadFrom(datagram) {
-			_, _ = conn.WriteTo(datagram[:n], from) // The caller notices a loss.
+			_, _ = conn.WriteTo(datagram[:n], from) // The caller detects a lost datagram.
 		}
 	}()
 }

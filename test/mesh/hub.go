@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// NewReplicated is like [New], with a hub of three nodes that also serves agents.
+// NewReplicated is like [New], but the hub has three nodes and also serves agents.
 func NewReplicated(t testing.TB) *Mesh {
 	t.Helper()
 	skipIfShort(t)

@@ -16,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// upstreamEnvoySettings are the whole difference to a user's istiod chart. They turn off the three
-// filters of Istio's own proxy that upstream Envoy does not have.
+// upstreamEnvoySettings are the only differences from a user's istiod chart. They disable the three filters
+// that exist in Istio's proxy but not in upstream Envoy.
 var upstreamEnvoySettings = []string{"env.PILOT_ENABLE_METADATA_EXCHANGE=false", "env.PILOT_ENABLE_ALPN_FILTER=false", "telemetry.enabled=false"}
 
 // IstioFile returns the path of a file in the source of the Istio release that the tests use.
@@ -35,7 +35,8 @@ func moduleFile(t testing.TB, module, name string) string {
 	return filepath.Join(strings.TrimSpace(string(dir)), name)
 }
 
-// installIstio gives the cluster a CA, and starts istiod and, in ambient mode, ztunnel as their charts would.
+// installIstio installs the cluster's CA and starts istiod, configured as its chart would configure it. In
+// ambient mode it also starts ztunnel.
 func (c *Cluster) installIstio(t testing.TB) {
 	t.Helper()
 	c.installCA(t)
@@ -46,8 +47,8 @@ func (c *Cluster) installIstio(t testing.TB) {
 	if c.record.DataPlane.HasZtunnel() {
 		bootstrap = bootstrapEdits.Replace(bootstrap)
 		c.InstallGatewayAPI(t)
-		c.Apply(t, render("istiod-injector-configmap.yaml")["ConfigMap"]) // It has the template for waypoints.
-		// The garbage collector deletes a waypoint's Deployment and Service with its Gateway.
+		c.Apply(t, render("istiod-injector-configmap.yaml")["ConfigMap"]) // This ConfigMap contains the waypoint template.
+		// The garbage collector deletes a waypoint's Deployment and Service when its Gateway is deleted.
 		c.Host.start(t, "kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0 --controllers garbagecollector")
 	}
 	c.writeFile(t, "bootstrap.json", bootstrap)
@@ -55,7 +56,7 @@ func (c *Cluster) installIstio(t testing.TB) {
 	meshConfig := fromYAML[corev1.ConfigMap](t, chart["ConfigMap"]).Data["mesh"]
 	c.writeFile(t, "mesh", meshConfig)
 	c.proxy = fromYAML[struct{ DefaultConfig map[string]any }](t, meshConfig).DefaultConfig
-	istiodHost, _, _ := strings.Cut(fmt.Sprint(c.proxy["discoveryAddress"]), ":") // It has the name of the revision.
+	istiodHost, _, _ := strings.Cut(fmt.Sprint(c.proxy["discoveryAddress"]), ":") // The host name includes the Istio revision.
 	runInRoot(t, "echo "+nodeIP+" "+istiodHost+" >>/etc/hosts")
 	c.discovery = podTemplate(t, chart["Deployment"]).Spec.Containers[0]
 	if c.mesh.hasFacts {
@@ -68,14 +69,14 @@ func (c *Cluster) installIstio(t testing.TB) {
 	}
 }
 
-// istioValues returns the values for the charts of istiod and ztunnel.
+// istioValues returns the Helm values for the istiod and ztunnel charts.
 func (c *Cluster) istioValues(t testing.TB) string {
 	t.Helper()
 	return c.values(t, "--config-source", strings.TrimPrefix(c.ConfigSource, "xds://"))
 }
 
-// InstallAmbient installs Istio again in a cluster from [NewWithFacts], after the data plane in its
-// record has changed from sidecar. Running proxies keep their settings.
+// InstallAmbient reinstalls Istio after the cluster record's data plane has changed from sidecar to ambient or
+// mixed. The cluster must belong to a mesh from [NewWithFacts]. Running proxies keep their settings.
 func (c *Cluster) InstallAmbient(t testing.TB) {
 	t.Helper()
 	c.record = c.mesh.readRecord(t, c.Name)
@@ -114,7 +115,7 @@ func (c *Cluster) WaitForIstiod(t testing.TB) {
 // IstiodPID returns the process ID of istiod.
 func (c *Cluster) IstiodPID() int { return c.istiod.PID() }
 
-// Debug returns a page of istiod below /debug, such as configz or syncz.
+// Debug returns one of istiod's /debug pages, such as configz or syncz.
 func (c *Cluster) Debug(t testing.TB, page string) string {
 	t.Helper()
 	body, err := c.get(15014, "debug/"+page)

@@ -17,14 +17,14 @@ import (
 
 const apiServerURL = "https://" + nodeIP + ":6443"
 
-// kubeconfig is the administrator's, for programs inside the cluster.
+// kubeconfig is the administrator's kubeconfig for programs inside the cluster.
 const kubeconfig = `{"apiVersion": "v1", "kind": "Config", "current-context": "cluster",
   "clusters": [{"name": "cluster", "cluster": {"server": "` + apiServerURL + `", "insecure-skip-tls-verify": true}}],
   "users": [{"name": "admin", "user": {"token": "admin"}}],
   "contexts": [{"name": "cluster", "context": {"cluster": "cluster", "user": "admin"}}]}`
 
-// Kubeconfig returns a kubeconfig for programs on the wide-area network. It has a context for each
-// cluster, with the cluster's name.
+// Kubeconfig returns a kubeconfig for programs on the wide-area network. It contains one context per cluster,
+// named after the cluster.
 func (m *Mesh) Kubeconfig() string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -69,7 +69,8 @@ status: { addresses: [{ type: InternalIP, address: %s }] }`, c.Name, c.Region, c
 	c.Host.start(t, "kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0 --controllers endpointslice")
 	c.Host.start(t, `kube-proxy --kubeconfig kubeconfig --hostname-override node --proxy-mode iptables --cluster-cidr 10.244.0.0/16 --oom-score-adj 0
 		--conntrack-max-per-core 0 --conntrack-tcp-timeout-established 0 --conntrack-tcp-timeout-close-wait 0`)
-	// All clusters share resolv.conf, and Envoy gives up on a name unless its search domain is a zone.
+	// All clusters share resolv.conf. Envoy fails to resolve a name unless CoreDNS serves the search domain as
+	// a zone.
 	zones := slices.Compact([]string{"cluster.local", c.record.ClusterDomain})
 	c.writeFile(t, "Corefile", fmt.Sprintf(`%s {
   bind %s
@@ -88,14 +89,14 @@ status: { addresses: [{ type: InternalIP, address: %s }] }`, c.Name, c.Region, c
 	c.Host.start(t, "coredns -conf Corefile")
 }
 
-// EnforceNetworkPolicies starts kube-router's controller on the node. It filters all pods of the
-// cluster, so it is for a mesh from [New].
+// EnforceNetworkPolicies starts kube-router's NetworkPolicy controller on the node. The controller affects
+// every pod in the cluster, so use it only in a mesh from [New].
 func (c *Cluster) EnforceNetworkPolicies(t testing.TB) {
 	t.Helper()
 	c.Host.start(t, repository.Binary(t, "firewall", "TEST_FIREWALL", "test-traffic"))
 }
 
-// InstallGatewayAPI installs the definitions of the Kubernetes Gateway API that HTTP services need.
+// InstallGatewayAPI installs the Kubernetes Gateway API CRDs that HTTP services require.
 func (c *Cluster) InstallGatewayAPI(t testing.TB) {
 	t.Helper()
 	for _, kind := range []string{"gatewayclasses", "gateways", "httproutes", "grpcroutes", "referencegrants"} {
@@ -116,7 +117,7 @@ func (c *Cluster) request(method, path, body string) ([]byte, error) {
 		req.URL.RawQuery = "fieldManager=test&force=true"
 	}
 	client := c.Client()
-	client.Timeout = patience // A busy machine takes long to create a definition.
+	client.Timeout = patience // Creating a CRD is slow on a busy machine.
 	client.Transport.(*http.Transport).TLSClientConfig = &tls.Config{InsecureSkipVerify: true}
 	resp, err := client.Do(req)
 	if err != nil {
@@ -130,7 +131,7 @@ func (c *Cluster) request(method, path, body string) ([]byte, error) {
 	return answer, err
 }
 
-// mustRequest is like request, and fails the test on an error.
+// mustRequest is like request, but fails the test on an error.
 func (c *Cluster) mustRequest(t testing.TB, method, path, body string) []byte {
 	t.Helper()
 	answer, err := c.request(method, path, body)
@@ -140,8 +141,8 @@ func (c *Cluster) mustRequest(t testing.TB, method, path, body string) []byte {
 	return answer
 }
 
-// Apply creates or updates the objects of YAML documents in the API server, and their namespaces.
-// It [Expand]s the test's namespace.
+// Apply creates or updates the objects in the YAML documents, and creates their namespaces if needed. It first
+// passes documents through [Expand].
 func (c *Cluster) Apply(t testing.TB, documents string) {
 	t.Helper()
 	for document := range strings.SplitSeq(Expand(t, documents), "\n---\n") {
@@ -183,8 +184,8 @@ func plural(kind string) string {
 	return kind + "s"
 }
 
-// Kubectl runs kubectl as the administrator, and returns its output. The arguments are words of the shell.
-// Other programs on the node find the same credentials in the file kubeconfig.
+// Kubectl runs kubectl as the administrator and returns its output. args is interpreted by the shell. Other
+// programs on the node can use the same credentials from the file kubeconfig.
 func (c *Cluster) Kubectl(t testing.TB, args string) string {
 	t.Helper()
 	return c.Run(t, "kubectl --kubeconfig kubeconfig --cache-dir cache "+Expand(t, args))
@@ -197,8 +198,8 @@ type Port struct {
 	TargetPort int    `json:"targetPort"`
 }
 
-// Service creates a Service in the test's namespace for the pods of the app of the same name.
-// Without ports it has the HTTP port 8080.
+// Service creates a Service named app in the test's namespace, which selects the pods of that app. If no ports
+// are given, the Service has the HTTP port 8080.
 func (c *Cluster) Service(t testing.TB, app string, ports ...Port) {
 	t.Helper()
 	if len(ports) == 0 {

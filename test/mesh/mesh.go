@@ -17,23 +17,23 @@ import (
 // Mesh is a hub and its clusters.
 type Mesh struct {
 	Hub   *meshwright.Node
-	HubIP string // at which the clusters reach the hub, and any other server of the test process
+	HubIP string // address at which clusters reach the hub and any other server in the test process
 
-	number int          // tells its addresses from those of other meshes
-	dir    string       // has the CAs and the file of names
-	atEnd  func(func()) // registers a function for the end of the mesh
+	number int          // keeps the mesh's addresses distinct from other meshes' addresses
+	dir    string       // contains the CAs and the hosts file
+	atEnd  func(func()) // registers a cleanup function that runs when the mesh stops
 
-	nodeIPs    []string           // at which the hub's nodes serve xDS
-	nodes      []*meshwright.Node // of a replicated hub
-	agentFlags []string           // lead an agent to a replicated hub
-	hasFacts   bool               // It is from [NewWithFacts].
+	nodeIPs    []string           // addresses at which the hub's nodes serve xDS
+	nodes      []*meshwright.Node // set only for a replicated hub
+	agentFlags []string           // flags that connect an agent to a replicated hub
+	hasFacts   bool               // The mesh was created by [NewWithFacts].
 
 	caMu sync.Mutex // guards ca
 	ca   *meshca.CA
 
 	mu       sync.Mutex // guards the fields below
 	clusters map[string]*Cluster
-	names    map[string][]string // addresses outside the clusters
+	names    map[string][]string // DNS names outside the clusters, and their addresses
 	outsides int
 }
 
@@ -44,26 +44,26 @@ var (
 	shared, sharedWithFacts *Mesh
 )
 
-// Shared returns the mesh that all tests share. They run in parallel, so each keeps to its
-// [Namespace] and to the project of the same name, and changes no cluster's record.
+// Shared returns the mesh that all tests share. The tests run in parallel, so each test must use only its
+// [Namespace] and the project of the same name, and must not change any cluster record.
 func Shared(t testing.TB) *Mesh {
 	t.Helper()
 	sharedMu.Lock()
 	defer sharedMu.Unlock()
 	if shared == nil {
-		shared = start(t, func(func()) {}) // It ends with the PID namespace.
+		shared = start(t, func(func()) {}) // No cleanup: the mesh stops with the PID namespace.
 	}
 	return shared
 }
 
-// New starts a mesh without clusters that ends with the test. The flags are for its hub.
+// New starts a mesh without clusters, and stops it when the test ends. flags are passed to the hub.
 func New(t testing.TB, flags ...string) *Mesh {
 	t.Helper()
 	skipIfShort(t)
 	return start(t, t.Cleanup, flags...)
 }
 
-// skipIfShort leaves only the tests of the shared mesh in a run with -short.
+// skipIfShort skips the test with -short, so that only tests on the shared mesh run.
 func skipIfShort(t testing.TB) {
 	t.Helper()
 	if testing.Testing() && testing.Short() {
@@ -79,7 +79,7 @@ func start(t testing.TB, atEnd func(func()), flags ...string) *Mesh {
 	return m
 }
 
-// newMesh makes the network of a mesh that has no hub yet.
+// newMesh creates a mesh and its network, without starting a hub.
 func newMesh(t testing.TB, atEnd func(func())) *Mesh {
 	t.Helper()
 	if os.Getenv(insideVariable) == "" {
@@ -89,7 +89,8 @@ func newMesh(t testing.TB, atEnd func(func())) *Mesh {
 	m := &Mesh{HubIP: fmt.Sprintf("172.31.%d.254", n), number: n, atEnd: atEnd, clusters: map[string]*Cluster{}, names: map[string][]string{}}
 	t = m.asOwner(t)
 	m.dir = t.TempDir()
-	// A bridge takes the lowest address of its ports unless it has one, and its neighbors would lose it.
+	// Set the bridge's MAC address explicitly. Otherwise the bridge uses the lowest address of its ports, which
+	// changes as ports are added and makes its neighbors' ARP entries stale.
 	runInRoot(t, fmt.Sprintf(`ip link add %s address 02:00:00:00:%02x:fe up type bridge; ip address add %s/24 dev %[1]s
 		touch %[4]s/hosts`, m.bridge(), n, m.HubIP, m.dir))
 	return m
@@ -97,7 +98,7 @@ func newMesh(t testing.TB, atEnd func(func())) *Mesh {
 
 func (m *Mesh) bridge() string { return fmt.Sprint("wan", m.number) }
 
-// owner is a test whose processes and folders last as long as a mesh.
+// owner wraps a test so that its processes and directories live as long as the mesh.
 type owner struct {
 	testing.TB
 	atEnd func(func())
@@ -107,7 +108,7 @@ func (m *Mesh) asOwner(t testing.TB) testing.TB { return owner{t, m.atEnd} }
 
 func (o owner) Cleanup(f func()) { o.atEnd(f) }
 
-// Failed is false, because the ends of a dozen servers' logs would bury the failure.
+// Failed always returns false, because the log tails of a dozen servers would bury the actual failure.
 func (o owner) Failed() bool { return false }
 
 func (o owner) TempDir() string {
@@ -127,9 +128,9 @@ func Namespace(t testing.TB) string {
 // Expand replaces ${NS} with the test's [Namespace].
 func Expand(t testing.TB, text string) string { return strings.ReplaceAll(text, "${NS}", Namespace(t)) }
 
-// Apply runs meshwright apply with documents, in which it [Expand]s the namespace. It confirms the
-// write, because tests move apps and open services on purpose. It returns the output with the warnings,
-// and does not wait for the clusters.
+// Apply runs `meshwright apply` on documents after passing them through [Expand]. It passes --confirm, because
+// tests deliberately move apps and open up services. It returns the output, including warnings, and does not
+// wait for the clusters.
 func (m *Mesh) Apply(t testing.TB, documents string, flags ...string) string {
 	t.Helper()
 	out, err := m.TryApply(t, documents, append(flags, "--confirm")...)
@@ -139,7 +140,8 @@ func (m *Mesh) Apply(t testing.TB, documents string, flags ...string) string {
 	return out
 }
 
-// TryApply is [Mesh.Apply] for documents that may be refused. It confirms nothing.
+// TryApply is like [Mesh.Apply], but returns an error if the documents are rejected. It does not pass
+// --confirm.
 func (m *Mesh) TryApply(t testing.TB, documents string, flags ...string) (string, error) {
 	t.Helper()
 	cmd := exec.Command(meshwright.Binary(t), append([]string{"apply", "-f", "-", "--server", m.Hub.URL()}, flags...)...)
@@ -148,13 +150,14 @@ func (m *Mesh) TryApply(t testing.TB, documents string, flags ...string) (string
 	return string(out), err
 }
 
-// Trust adds a CA to those of the system, for the proxies that start later. The machine's own file does not change.
+// Trust adds a CA to the system trust store for proxies that start later. The real machine's trust store is not
+// modified.
 func (m *Mesh) Trust(t testing.TB, caFile string) {
 	t.Helper()
 	runInRoot(t, "mkdir -p /etc/ssl/certs; cat "+caFile+" >>/etc/ssl/certs/ca-certificates.crt")
 }
 
-// AddName publishes a name in the DNS outside the clusters. Clusters know it within a second.
+// AddName publishes a name in the DNS outside the clusters. Clusters can resolve the name within a second.
 func (m *Mesh) AddName(t testing.TB, name string, ips ...string) {
 	t.Helper()
 	m.mu.Lock()
@@ -166,7 +169,7 @@ func (m *Mesh) AddName(t testing.TB, name string, ips ...string) {
 			fmt.Fprintln(&lines, ip, name)
 		}
 	}
-	// CoreDNS must not read half of the file.
+	// Replace the file atomically, so that CoreDNS never reads a partial file.
 	next := filepath.Join(m.dir, "hosts.next")
 	if err := os.WriteFile(next, []byte(lines.String()), 0o600); err != nil {
 		t.Fatal(err)

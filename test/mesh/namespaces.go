@@ -13,10 +13,10 @@ import (
 // insideVariable is set only for the process inside the namespaces.
 const insideVariable = "TEST_MESH_INSIDE"
 
-// runDir is a file system in memory for all files of the meshes.
+// runDir is the in-memory file system that holds all mesh files.
 const runDir = "/run/mesh"
 
-// Main runs the tests of a [testing.M] in network, mount and PID namespaces of their own, and returns the exit code.
+// Main runs the tests of a [testing.M] in new network, mount and PID namespaces, and returns the exit code.
 func Main(m interface{ Run() int }) int {
 	if os.Getenv(insideVariable) != "" {
 		if err := setUpMachine(); err != nil {
@@ -40,7 +40,7 @@ func Main(m interface{ Run() int }) int {
 	return 0
 }
 
-// checkPrerequisites returns an error for each thing that the machine lacks.
+// checkPrerequisites returns an error for each missing prerequisite.
 func checkPrerequisites() (missing []error) {
 	if os.Geteuid() != 0 {
 		missing = append(missing, errors.New("network namespaces need root"))
@@ -56,8 +56,8 @@ func checkPrerequisites() (missing []error) {
 	return missing
 }
 
-// machineScript gives the namespaces their files and their network. All clusters have the same
-// node address, so one resolv.conf serves them all.
+// machineScript sets up the file system and network in the new namespaces. All clusters have the same node
+// address, so they can share one resolv.conf.
 const machineScript = `
 mount --make-rprivate /
 mount -n -t proc proc /proc
@@ -81,14 +81,14 @@ echo 1 >/proc/sys/net/ipv4/ip_forward
 echo 0 | tee /proc/sys/net/ipv4/conf/{all,default}/{send_redirects,rp_filter}
 `
 
-// setUpMachine prepares the namespaces, of which this process is the first.
+// setUpMachine prepares the new namespaces, in which this process must be PID 1.
 func setUpMachine() error {
 	if os.Getpid() != 1 {
 		return fmt.Errorf("%s is set outside the namespaces", insideVariable)
 	}
 	syscall.Umask(0o022)
 	for _, name := range []string{"http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY"} {
-		if err := os.Unsetenv(name); err != nil { // There is no route to a proxy.
+		if err := os.Unsetenv(name); err != nil { // An HTTP proxy would be unreachable.
 			return err
 		}
 	}

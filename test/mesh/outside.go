@@ -6,14 +6,15 @@ import (
 	"testing"
 )
 
-// Outside is a machine on the wide-area network that belongs to no cluster. It knows the names of [Mesh.AddName].
+// Outside is a machine on the wide-area network that belongs to no cluster. It resolves the names published by
+// [Mesh.AddName].
 type Outside struct {
 	*Host
 	*EchoServer
 }
 
-// Outside starts a machine with an echo server at some ports. Its address is ip, which no other
-// test may use, or a free one if ip is "".
+// Outside starts a machine with an echo server on ports. The machine's address is ip, which no other test may
+// use, or a free address if ip is "".
 func (m *Mesh) Outside(t testing.TB, ip string, ports ...int) *Outside {
 	t.Helper()
 	if ip == "" {

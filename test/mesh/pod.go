@@ -24,21 +24,21 @@ type PodConfig struct {
 	App                 string            // the value of the label app
 	Namespace           string            // default: the test's
 	ServiceAccount      string            // default: the app's name
-	Labels              map[string]string // further ones
-	Ports               []int             // of the echo server; default 8080 and 9090
+	Labels              map[string]string // additional labels
+	Ports               []int             // echo server ports; default 8080 and 9090
 	Hostname, Subdomain string            // for a pod of a headless Service
 	NoSidecar           bool
 	IsAmbient           bool // ztunnel captures its traffic; implies NoSidecar
-	IgnoresPushedRoots  bool // as with Istio's default settings
-	MayReject           bool // the test sends its proxy an invalid configuration
+	IgnoresPushedRoots  bool // the proxy ignores root certificates pushed by istiod, as it does by default in Istio
+	MayReject           bool // the proxy may reject configuration without failing the test
 
-	ContainerPorts []corev1.ContainerPort // of the Pod object; default: Ports, without names
+	ContainerPorts []corev1.ContainerPort // ports in the Pod object; default: Ports, without names
 }
 
 // Pod is a running pod.
 type Pod struct {
 	Name      string // APP-CLUSTER-NUMBER
-	PodConfig        // with its defaults
+	PodConfig        // with defaults applied
 	Cluster   *Cluster
 	*Host
 	*EchoServer
@@ -94,7 +94,7 @@ func merged[V any](a, b map[string]V) map[string]V {
 	return out
 }
 
-// createPod makes the network and the objects of a pod that is not ready.
+// createPod creates a pod's network and Kubernetes objects. The pod is not ready yet.
 func (c *Cluster) createPod(t testing.TB, config PodConfig) *Pod {
 	t.Helper()
 	config.Namespace, config.ServiceAccount = cmp.Or(config.Namespace, Namespace(t)), cmp.Or(config.ServiceAccount, config.App)
@@ -102,7 +102,7 @@ func (c *Cluster) createPod(t testing.TB, config PodConfig) *Pod {
 	n := c.podCount.Add(1)
 	p := &Pod{Name: fmt.Sprintf("%s-%s-%d", config.App, c.Name, n), PodConfig: config, Cluster: c, Host: newHost(t, fmt.Sprintf("10.244.%d.%d", 1+n/250, 1+n%250))}
 	p.EchoServer = &EchoServer{name: p.Name}
-	// With hairpin mode a pod reaches itself through a Service.
+	// Hairpin mode lets a pod reach itself through a Service.
 	c.Run(t, fmt.Sprintf("ip link add %s master pods up type veth peer eth0 netns %[1]s; ip link set %[1]s type bridge_slave hairpin on", p.netns))
 	p.Run(t, fmt.Sprintf(`ip address add %s/16 dev eth0; ip link set eth0 up; ip route add default via %s
 		echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start`, p.IP, nodeIP))
@@ -157,7 +157,7 @@ func (p *Pod) mountIdentity(t testing.TB) (env []string) {
 	return []string{"POD_NAME=" + p.Name, "POD_NAMESPACE=" + p.Namespace, "INSTANCE_IP=" + p.IP, "SERVICE_ACCOUNT=" + p.ServiceAccount}
 }
 
-// proxyEnv returns the variables that injection copies from the mesh configuration.
+// proxyEnv returns the environment variables that sidecar injection copies from the mesh configuration.
 func (c *Cluster) proxyEnv(pod PodConfig) (env []string) {
 	metadata, _ := c.proxy["proxyMetadata"].(map[string]any)
 	for name, value := range metadata {
@@ -199,7 +199,7 @@ func (p *Pod) startProxy(t testing.TB, kind string, env ...string) {
 		if err == nil {
 			return nil
 		}
-		missing, _ := p.get(15000, "init_dump") // It is empty until Envoy runs.
+		missing, _ := p.get(15000, "init_dump") // The dump is empty until Envoy runs.
 		err = fmt.Errorf("%w\nEnvoy waits for %s\n%s", err, missing, p.logTail())
 		switch hasExited := p.agent.HasExited(); {
 		case restarts < maxRestarts && (hasExited || time.Since(p.proxyStartedAt) > startupTimeout):
@@ -214,8 +214,8 @@ func (p *Pod) startProxy(t testing.TB, kind string, env ...string) {
 	})
 }
 
-// Envoy sometimes crashes or hangs during its start, while parallel tests change its configuration. A
-// kubelet restarts such a container, and so does startProxy. A proxy that has become ready is never restarted.
+// Envoy sometimes crashes or hangs during startup while parallel tests change its configuration. startProxy
+// restarts it, as a kubelet would. A proxy that has become ready is never restarted.
 const (
 	maxRestarts    = 2
 	startupTimeout = 30 * time.Second
@@ -223,7 +223,7 @@ const (
 
 func (p *Pod) path() string { return "/api/v1/namespaces/" + p.Namespace + "/pods/" + p.Name }
 
-// SetReady writes the pod's readiness, as a kubelet does after a probe. The pod goes on running.
+// SetReady sets the pod's readiness, as a kubelet does after a probe. The pod keeps running.
 func (p *Pod) SetReady(t testing.TB, isReady bool) {
 	t.Helper()
 	status := "False"
@@ -239,7 +239,7 @@ func (p *Pod) SetReady(t testing.TB, isReady bool) {
 			` containerStatuses: [{name: app, ready: %t, state: {running: {}}}, %s], hostIP: %s, hostIPs: [{ip: %[5]s}]}}`, p.IP, status, isReady, proxy, p.Cluster.WANIP))
 }
 
-// Delete kills the pod's proxy, and deletes the pod at once.
+// Delete kills the pod's proxy and deletes the pod immediately.
 func (p *Pod) Delete(t testing.TB) {
 	t.Helper()
 	if p.isDeleted {
@@ -255,14 +255,14 @@ func (p *Pod) Delete(t testing.TB) {
 	p.Cluster.mustRequest(t, http.MethodDelete, p.path()+"?gracePeriodSeconds=0", "")
 }
 
-// FollowDeletion waits until somebody deletes the Pod object, and then ends the pod as a kubelet would.
-// The pod must have a sidecar.
+// FollowDeletion waits until the Pod object is deleted, and then terminates the pod as a kubelet would. The pod
+// must have a sidecar.
 func (p *Pod) FollowDeletion() {
 	for range time.Tick(500 * time.Millisecond) {
 		body, err := p.Cluster.request(http.MethodGet, p.path(), "")
 		if bytes.Contains(body, []byte(`"deletionTimestamp"`)) || err != nil && bytes.Contains(body, []byte(`"NotFound"`)) {
 			p.agent.Kill()
-			_, _ = p.Cluster.request(http.MethodDelete, p.path()+"?gracePeriodSeconds=0", "") // A forced deletion has left no object.
+			_, _ = p.Cluster.request(http.MethodDelete, p.path()+"?gracePeriodSeconds=0", "") // After a forced deletion, the object is already gone.
 			return
 		}
 	}
@@ -281,7 +281,7 @@ func (p *Pod) Admin(t testing.TB, page string) string {
 // AgentPID returns the process ID of the pod's pilot-agent, whose child is Envoy.
 func (p *Pod) AgentPID() int { return p.agent.PID() }
 
-// Logs returns the log of the pod's proxy, with the access log.
+// Logs returns the log of the pod's proxy, including the access log.
 func (p *Pod) Logs() string { return p.agent.Logs() }
 
 func (p *Pod) logTail() string {
@@ -293,7 +293,8 @@ func (p *Pod) logTail() string {
 	return tail.String()
 }
 
-// checkLog fails the test if Envoy has rejected configuration. After any failure it shows the end of the log.
+// checkLog fails the test if Envoy has rejected configuration. If the test failed for any reason, it prints the
+// end of the log.
 func (p *Pod) checkLog(t testing.TB) {
 	if p.IsAmbient && t.Failed() {
 		p.Cluster.ztunnel.logErrors(t, p)

@@ -16,7 +16,7 @@ import (
 // In ambient mode, istiod configures extensions that only Istio's build of Envoy has, and no setting
 // turns them off. A relay between pilot-agent and Envoy adapts the configuration to upstream Envoy.
 
-// bootstrapEdits point Envoy at the relay, and remove the discovery of peers' metadata.
+// bootstrapEdits point Envoy at the relay and disable peer metadata discovery.
 var bootstrapEdits = strings.NewReplacer(`/XDS"`, `/relay"`, "if .metadata_discovery", "if false")
 
 // xdsEdits make two telemetry filters optional, and use upstream's name for one factory. They apply to
@@ -47,11 +47,12 @@ func (p *Pod) startXDSRelay(t testing.TB) {
 	check(t, os.Chown(dir+"/relay", 1337, 1337))
 
 	server := grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, envoy grpc.ServerStream) error { return relayXDS(envoy, agent) }))
-	go func() { _ = server.Serve(listener) }() // It ends with Stop.
+	go func() { _ = server.Serve(listener) }() // Serve returns after Stop.
 	t.Cleanup(server.Stop)
 }
 
-// relayXDS relays one stream. An Empty message keeps all fields of any other message as unknown fields.
+// relayXDS relays one xDS stream. It decodes each message as Empty, which preserves all fields as unknown
+// fields.
 func relayXDS(envoy grpc.ServerStream, conn *grpc.ClientConn) error {
 	method, _ := grpc.MethodFromServerStream(envoy)
 	agent, err := conn.NewStream(envoy.Context(), &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, method)
@@ -62,7 +63,7 @@ func relayXDS(envoy grpc.ServerStream, conn *grpc.ClientConn) error {
 		for {
 			var request emptypb.Empty
 			if envoy.RecvMsg(&request) != nil || agent.SendMsg(&request) != nil {
-				return // The loop below gets an error, too.
+				return // The loop below fails too.
 			}
 		}
 	}()

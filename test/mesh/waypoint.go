@@ -8,8 +8,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 )
 
-// StartWaypoint waits until istiod has created the Deployment of a waypoint in the test's namespace,
-// and starts a pod from its template. No waypoint runs until a test calls it.
+// StartWaypoint waits until istiod has created a waypoint Deployment in the test's namespace, and starts a pod
+// from its template. No waypoint runs until a test calls StartWaypoint.
 func (c *Cluster) StartWaypoint(t testing.TB) *Pod {
 	t.Helper()
 	path := "/apis/apps/v1/namespaces/" + Namespace(t) + "/deployments"

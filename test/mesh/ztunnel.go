@@ -25,7 +25,8 @@ type ztunnel struct {
 	zds *net.UnixConn
 }
 
-// startZtunnel starts the ztunnel from the PATH as Istio's chart would, and waits until it is ready.
+// startZtunnel starts the ztunnel found in PATH, configured as Istio's chart would configure it, and waits
+// until it is ready.
 func (c *Cluster) startZtunnel(t testing.TB) {
 	t.Helper()
 	chart := renderChart(t, "ztunnel", c.istioValues(t), nil, "daemonset.yaml")
@@ -60,7 +61,7 @@ func (c *Cluster) startZtunnel(t testing.TB) {
 // add puts a pod into the ambient mesh.
 func (z *ztunnel) add(t testing.TB, p *Pod) {
 	t.Helper()
-	// Istio's own tests record the rules that istio-cni installs in a pod.
+	// Take the in-pod rules that istio-cni installs from a golden file in Istio's tests.
 	_, rules, _ := strings.Cut(testfile.Read(t, IstioFile(t, "cni/pkg/iptables/testdata/default.golden")), "ip6tables-save\n")
 	p.writeFile(t, "rules", strings.ReplaceAll(rules, "* ", "*")+"\n")
 	p.Run(t, `ip rule add fwmark 0x111/0xfff pref 32764 lookup 100; ip route add local default dev lo table 100

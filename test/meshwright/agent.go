@@ -9,14 +9,14 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
-// Agent is an agent at fixed addresses, running or not.
+// Agent is an agent process with fixed addresses. It can be stopped and restarted.
 type Agent struct {
 	program
 	dir, xds, http string
 	flags          []string
 }
 
-// NewAgent returns an agent that is not started yet. The flags say how it reaches its hubs.
+// NewAgent returns an agent that has not been started. flags specify how it connects to its hubs.
 func NewAgent(t testing.TB, flags ...string) *Agent {
 	t.Helper()
 	r := &Agent{dir: t.TempDir(), xds: process.FreeAddr(t), http: process.FreeAddr(t), flags: flags}
@@ -40,11 +40,11 @@ func (a *Agent) WaitReady(t testing.TB) {
 	a.waitReady(t, "http://"+a.http)
 }
 
-// XDSAddr is the address for istiods.
+// XDSAddr returns the address that istiods connect to.
 func (a *Agent) XDSAddr() string { return a.xds }
 
-// Metric returns the value of a metric without labels, or with those that its name has in the
-// text format of Prometheus.
+// Metric returns the value of a metric. If the metric has labels, name must include them in the Prometheus text
+// format.
 func (a *Agent) Metric(t testing.TB, name string) float64 {
 	t.Helper()
 	page, err := process.Get("http://" + a.http + "/metrics")
@@ -64,12 +64,12 @@ func (a *Agent) Metric(t testing.TB, name string) float64 {
 	return 0
 }
 
-// AgentStatus is the status of an agent's link for its cluster.
+// AgentStatus is the status of an agent's connection to the hub.
 type AgentStatus struct {
-	Connected bool      `json:"connected"`
-	Since     time.Time `json:"since"`
-	Reason    string    `json:"reason"`
-	HeldBack  string    `json:"heldBack"`
+	Connected   bool      `json:"connected"`
+	Since       time.Time `json:"since"`
+	Reason      string    `json:"reason"`
+	PauseReason string    `json:"pauseReason"`
 }
 
 // Status returns the agent's own status.
@@ -82,7 +82,7 @@ func (a *Agent) Status(t testing.TB) AgentStatus {
 	return status
 }
 
-// JoinToken makes a join token for a cluster, written provider/cluster.
+// JoinToken creates a join token for cluster, which has the form provider/cluster.
 func (node *Node) JoinToken(t testing.TB, cluster string) string {
 	t.Helper()
 	return strings.TrimSpace(node.Run(t, "", "cluster", "token", "--replace", cluster))

@@ -14,9 +14,9 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/repository"
 )
 
-// Node is a node at fixed addresses, running or not.
+// Node is a node process with fixed addresses. It can be stopped and restarted.
 type Node struct {
-	Dir string // data
+	Dir string // data directory
 
 	program
 	rest, xds, tls, raft string
@@ -24,16 +24,15 @@ type Node struct {
 	flags                []string
 }
 
-// Binary is the meshwright binary: $TEST_MESHWRIGHT, or bin/meshwright of
-// the repository.
+// Binary returns the path of the meshwright binary: $TEST_MESHWRIGHT if it is set, or the repository's
+// bin/meshwright.
 func Binary(t testing.TB) string {
 	t.Helper()
 	return repository.Binary(t, "meshwright", "TEST_MESHWRIGHT", "build")
 }
 
-// Start starts a node and waits until it is ready. The node serves xDS at 127.0.0.1
-// to 127.0.0.9, all with the same port, so that each cluster can have an authority
-// of its own. The node is killed when the test ends.
+// Start starts a node and waits until it is ready. The node serves xDS on the same port at 127.0.0.1 through
+// 127.0.0.9, so that each cluster can use a different :authority. The node is killed when the test ends.
 func Start(t testing.TB, flags ...string) *Node {
 	t.Helper()
 	node := New(t, flags...)
@@ -79,7 +78,7 @@ func (node *Node) LaunchUnder(t testing.TB, wrap ...string) {
 	node.Launch(t)
 }
 
-// Strace returns the path of strace. It installs strace if it can.
+// Strace returns the path of strace, installing it first if it is missing and the test runs as root.
 func Strace(t testing.TB) string {
 	t.Helper()
 	path, err := exec.LookPath("strace")
@@ -101,25 +100,25 @@ func (node *Node) WaitReady(t testing.TB) {
 	node.waitReady(t, node.URL())
 }
 
-// URL is the base URL of the REST interface.
+// URL returns the base URL of the REST API.
 func (node *Node) URL() string { return "http://" + node.rest }
 
-// XDSAddr is the address for the istiod of cluster number n, 127.0.0.n. Its host is
-// the cluster's authority.
+// XDSAddr returns the xDS address for the istiod of cluster number n. The host, 127.0.0.n, is the :authority
+// that identifies the cluster.
 func (node *Node) XDSAddr(n int) string {
-	_, port, _ := net.SplitHostPort(node.xds) // it was split before
+	_, port, _ := net.SplitHostPort(node.xds) // Launch has already validated the address
 	return fmt.Sprintf("127.0.0.%d:%s", n, port)
 }
 
-// TLSAddr is the address of xDS over TLS. It is served when a flag names a
-// certificate.
+// TLSAddr returns the address for xDS over TLS. The node serves it only if a certificate is configured by
+// flags.
 func (node *Node) TLSAddr() string { return node.tls }
 
-// RaftAddr is the address for other nodes.
+// RaftAddr returns the address that other nodes connect to.
 func (node *Node) RaftAddr() string { return node.raft }
 
-// NewSession starts a shell for the commands of the documentation. The binary is in its PATH,
-// and the node stands in for the one at the default address.
+// NewSession starts a shell for the commands in the documentation. The meshwright binary is in the shell's
+// PATH, and the default REST address is replaced with this node's address.
 func (node *Node) NewSession(t *testing.T, cfg doctest.Config) *doctest.Session {
 	t.Helper()
 	path := filepath.Dir(Binary(t)) + ":" + os.Getenv("PATH") + ":/usr/sbin"

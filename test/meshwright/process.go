@@ -18,7 +18,7 @@ func (p program) start(t testing.TB, args []string) {
 	p.Exec(t, exec.Command(args[0], args[1:]...))
 }
 
-// waitReady waits until /readyz answers.
+// waitReady waits until /readyz returns 200.
 func (p program) waitReady(t testing.TB, url string) {
 	t.Helper()
 	wait.Within(t, 2*time.Minute, "the process to be ready", func() error {
@@ -30,8 +30,8 @@ func (p program) waitReady(t testing.TB, url string) {
 	})
 }
 
-// Pause stops the process with SIGSTOP until Resume: it keeps its connections and
-// does not answer.
+// Pause stops the process with SIGSTOP until Resume is called. The process keeps its connections open but does
+// not respond.
 func (p program) Pause(t testing.TB) { p.Signal(t, syscall.SIGSTOP) }
 
 // Resume continues a paused process.

@@ -51,14 +51,14 @@ func (node *Node) Do(ctx context.Context, method, path, body string, header http
 	return resp.StatusCode, resp.Header, answer, err
 }
 
-// Put stores an object. It confirms the write, because tests move apps and open services on purpose.
-// It fails the test if the write is refused.
+// Put stores an object, and fails the test if the write is rejected. It sets confirm=true, because tests
+// deliberately move apps and open up services.
 func (node *Node) Put(t testing.TB, path, body string) {
 	t.Helper()
 	node.must(t, http.MethodPut, path+"?confirm=true", body, http.StatusOK, http.StatusCreated)
 }
 
-// Delete deletes an object. It fails the test if there is none.
+// Delete deletes an object. It fails the test if the object does not exist.
 func (node *Node) Delete(t testing.TB, path string) {
 	t.Helper()
 	node.must(t, http.MethodDelete, path, "", http.StatusNoContent)
@@ -79,7 +79,7 @@ func (node *Node) must(t testing.TB, method, path, body string, want ...int) []b
 	return nil
 }
 
-// Get decodes a JSON response into a value.
+// Get fetches path and decodes the JSON response into into.
 func (node *Node) Get(t testing.TB, path string, into any) {
 	t.Helper()
 	if err := json.Unmarshal(node.must(t, http.MethodGet, path, "", http.StatusOK), into); err != nil {
@@ -97,7 +97,7 @@ func (node *Node) Run(t testing.TB, stdin string, args ...string) string {
 	return out
 }
 
-// TryRun is Run for a command that may fail. The error has the command's standard error.
+// TryRun is like Run, but returns an error if the command fails. The error includes the command's stderr.
 func (node *Node) TryRun(t testing.TB, stdin string, args ...string) (string, error) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), Binary(t), append(args, "--server", node.URL())...)
@@ -111,7 +111,7 @@ func (node *Node) TryRun(t testing.TB, stdin string, args ...string) (string, er
 	return string(out), nil
 }
 
-// Object is a Kubernetes object of a bundle.
+// Object is a Kubernetes object in a bundle.
 type Object struct {
 	APIVersion string `json:"apiVersion"`
 	Kind       string `json:"kind"`
@@ -124,12 +124,12 @@ type Object struct {
 	Spec map[string]any `json:"spec"`
 }
 
-// ID is the object's kind, namespace and name.
+// ID returns the object's kind, namespace and name.
 func (o Object) ID() string {
 	return fmt.Sprintf("%s %s/%s", o.Kind, o.Metadata.Namespace, o.Metadata.Name)
 }
 
-// Bundle returns the objects that a cluster, written provider/cluster, gets over xDS.
+// Bundle returns the objects that a cluster receives over xDS. cluster has the form provider/cluster.
 func (node *Node) Bundle(t testing.TB, cluster string) []Object {
 	t.Helper()
 	var list struct {
@@ -140,8 +140,7 @@ func (node *Node) Bundle(t testing.TB, cluster string) []Object {
 	return list.Items
 }
 
-// Raw returns the name and the body of an istio-resources intent with a manifest for
-// one cluster.
+// Raw returns the name and body of an IstioResource that places manifest on one cluster.
 func Raw(t testing.TB, cluster, manifest string) (name, body string) {
 	t.Helper()
 	var resource map[string]any
@@ -163,7 +162,7 @@ func Raw(t testing.TB, cluster, manifest string) (name, body string) {
 	return name, string(text)
 }
 
-// StartRollout sends a write with a strategy in JSON, and returns the path of the rollout.
+// StartRollout sends a write with a JSON rollout strategy, and returns the rollout's path.
 func (node *Node) StartRollout(t testing.TB, method, path, body, strategy string) string {
 	t.Helper()
 	var started struct{ Name string }
@@ -173,7 +172,7 @@ func (node *Node) StartRollout(t testing.TB, method, path, body, strategy string
 	return "/v2/rollouts/" + started.Name
 }
 
-// WaitForRollout waits until a rollout is in a phase, and its reason or message has a text.
+// WaitForRollout waits until the rollout at path is in phase and its reason or message contains text.
 func (node *Node) WaitForRollout(t testing.TB, path, phase, text string) {
 	t.Helper()
 	wait.Within(t, 4*wait.Limit, "the rollout to be "+phase+" with "+text, func() error {

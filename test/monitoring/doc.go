@@ -1,3 +1,2 @@
-// Package monitoring tests a node together with its monitoring: Jaeger, Prometheus, and
-// a collector of logs.
+// Package monitoring tests a node together with Jaeger, Prometheus and a log collector.
 package monitoring

@@ -14,7 +14,7 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// collectedRecord is a log record as the program collector writes it.
+// collectedRecord is a log record as written by the collector command.
 type collectedRecord struct {
 	Severity, TraceID string
 	Attributes        struct {
@@ -23,7 +23,7 @@ type collectedRecord struct {
 	}
 }
 
-// TestLogInCollector lets an OpenTelemetry Collector parse the log of a node.
+// TestLogInCollector checks that an OpenTelemetry Collector can parse a node's log.
 func TestLogInCollector(t *testing.T) {
 	logFile, config := filepath.Join(t.TempDir(), "meshwright.log"), filepath.Join(t.TempDir(), "collector.yaml")
 	n := meshwright.Start(t)

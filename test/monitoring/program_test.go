@@ -7,7 +7,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
-// startProgram starts a neighbor of the node in a folder of its own.
+// startProgram starts a companion program, such as Prometheus, in its own directory.
 func startProgram(t *testing.T, path string, args ...string) *process.Process {
 	t.Helper()
 	cmd := exec.Command(path, args...)

@@ -73,19 +73,19 @@ func TestPrometheus(t *testing.T) {
 	})
 }
 
-// TestRolloutMetric has a real Prometheus judge rollouts.
+// TestRolloutMetric evaluates rollouts against a real Prometheus.
 func TestRolloutMetric(t *testing.T) {
 	addr := process.FreeAddr(t)
 	startProgram(t, "prometheus", "--config.file="+os.DevNull, "--storage.tsdb.path="+t.TempDir(), "--web.listen-address="+addr)
 	wait.Until(t, "Prometheus to answer", func() error { return process.GetJSON("http://"+addr+"/api/v1/query?query=1", new(any)) })
 	n := meshwright.Start(t, "--prometheus-url", "http://"+addr)
 	n.Run(t, "", "apply", "-f", "../../deploy/example/fleet.yaml")
-	(&meshwright.Edge{Authority: "shop-1.edge.example", Addrs: []string{n.XDSAddr(1)}}).Connect(t)
-	const accessPoint = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/catalog/clients/frontend/access-points/read-items"
+	(&meshwright.XDSClient{Authority: "shop-1.edge.example", Addrs: []string{n.XDSAddr(1)}}).Connect(t)
+	const accessPoint = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/catalog/clients/frontend/access-points/allow-get"
 	for _, tc := range []struct{ query, phase, reason string }{
-		{"vector(0.5)", "RolledBack", "in wave 1 the metric is 0.5, and must be at most 0.01"},
-		{"sum(", "RolledBack", "Prometheus refuses the query"},
-		{"no_such_metric", "RolledBack", "no value of the metric"},
+		{"vector(0.5)", "RolledBack", "in wave 1, the metric is 0.5, but must be at most 0.01"},
+		{"sum(", "RolledBack", "Prometheus rejected the query"},
+		{"no_such_metric", "RolledBack", "no value for the metric"},
 		{"absent(none{cluster='$clusters'}) - absent(none{cluster='shop-1'})", "Succeeded", ""},
 	} {
 		rollout := n.StartRollout(t, http.MethodDelete, accessPoint, "", `{"waves":[{"percent":100}],"timeout":"9s","metric":{"max":0.01,"query":"`+tc.query+`"}}`)

@@ -51,8 +51,8 @@ type jaegerTrace struct {
 	}
 }
 
-// spanPaths lists the spans, each with the node that it is from and the names of the
-// spans above it. A request has only its method as its name. The error names a span that starts before the one above it.
+// spanPaths returns one path per span, which contains the span's node and the names of its ancestors. Request
+// spans are named only by their HTTP method. The error identifies a span that starts before its parent.
 func (trace jaegerTrace) spanPaths(nodes map[string]string) (paths []string, err error) {
 	byID := map[string]int{}
 	for i, s := range trace.Spans {
@@ -84,8 +84,8 @@ func (trace jaegerTrace) spanPaths(nodes map[string]string) (paths []string, err
 	return slices.Compact(paths), err
 }
 
-// TestTraceOfWrite reads the trace of one PUT back from Jaeger. One follower gets the
-// request, the leader commits it, and the other follower pushes it to an istiod.
+// TestTraceOfWrite reads the trace of one PUT back from Jaeger. One follower receives the request, the leader
+// commits it, and the other follower pushes it to an istiod.
 func TestTraceOfWrite(t *testing.T) {
 	otlp, api := startJaeger(t)
 	store := faults.Start(t, 3, func(_ testing.TB, n *meshwright.Node) { n.AddFlags("--otlp-endpoint", otlp) })

@@ -15,11 +15,11 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// Zone is the zone that the name server has.
+// Zone is the zone that the name server serves.
 const Zone = "example.com"
 
-// Bind is a BIND name server with one empty zone. It allows updates and transfers with
-// its TSIG key alone, and no updates of denied.example.com.
+// Bind is a BIND name server with one empty zone. Updates and transfers require its TSIG key, and updates to
+// denied.example.com are always refused.
 type Bind struct {
 	Addr    string // host:port, the same after a restart
 	KeyFile string // as tsig-keygen writes it
@@ -69,12 +69,13 @@ func Start(t testing.TB) *Bind {
 	return b
 }
 
-// startWithZone starts a name server with the configuration of a zone, whose file must be "zone".
+// startWithZone starts a name server with the given zone configuration. The zone file must be named "zone".
 func startWithZone(t testing.TB, zone string) *Bind {
 	t.Helper()
 	dir := t.TempDir()
 	b := &Bind{Addr: process.FreeAddr(t), dir: dir, program: filepath.Join(dir, "named")}
-	// AppArmor keeps /usr/sbin/named from reading other directories, and knows it by its path.
+	// Run a copy of named, because AppArmor's path-based profile prevents /usr/sbin/named from reading other
+	// directories.
 	program := testfile.Read(t, lookPath("named"))
 	_, port, _ := net.SplitHostPort(b.Addr)
 	for name, file := range map[string]struct {
@@ -94,7 +95,7 @@ func startWithZone(t testing.TB, zone string) *Bind {
 	return b
 }
 
-// Launch starts the name server again, with the content that it had.
+// Launch starts or restarts the name server. The zone keeps its previous content.
 func (b *Bind) Launch(t testing.TB) {
 	t.Helper()
 	b.Exec(t, exec.Command(b.program, "-g", "-n", "1", "-c", filepath.Join(b.dir, "named.conf")))
@@ -106,8 +107,8 @@ func (b *Bind) Launch(t testing.TB) {
 	})
 }
 
-// Lookup returns the values of the records of a name and type, in order. It returns none
-// if the name server does not answer.
+// Lookup returns the sorted values of the records for name and recordType. It returns nil if the name server
+// does not respond.
 func (b *Bind) Lookup(t testing.TB, name, recordType string) []string {
 	t.Helper()
 	host, port, _ := net.SplitHostPort(b.Addr)
@@ -122,7 +123,7 @@ func (b *Bind) Lookup(t testing.TB, name, recordType string) []string {
 	return records
 }
 
-// Update changes the zone as somebody else would, with commands of nsupdate.
+// Update changes the zone with nsupdate commands, as a third party would.
 func (b *Bind) Update(t testing.TB, commands ...string) {
 	t.Helper()
 	host, port, _ := net.SplitHostPort(b.Addr)
@@ -143,7 +144,7 @@ func NewKey(t testing.TB, name string) string {
 	return string(out)
 }
 
-// install installs BIND if it is missing and this process may do so.
+// install installs BIND if it is missing and the process runs as root.
 func install(t testing.TB) {
 	t.Helper()
 	isComplete := func() bool {
@@ -164,8 +165,8 @@ func install(t testing.TB) {
 	}
 }
 
-// lookPath finds a program, also where only root has it in the PATH. It returns "" if
-// there is none.
+// lookPath finds a program in PATH or in /usr/sbin, which is usually only in root's PATH. It returns "" if the
+// program is not found.
 func lookPath(name string) string {
 	for _, path := range []string{name, "/usr/sbin/" + name} {
 		if found, err := exec.LookPath(path); err == nil {

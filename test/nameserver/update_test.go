@@ -23,7 +23,7 @@ const (
 	clusters = "/v2/cluster-providers/edge/clusters/"
 )
 
-// writeSettings writes the DNS settings of a node, and returns their file.
+// writeSettings writes a node's DNS settings to a file, and returns the file's path.
 func writeSettings(t testing.TB, b *Bind, keyFile string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "dns.yaml")
@@ -54,7 +54,7 @@ func startStore(t testing.TB, n int, b *Bind) []*meshwright.Node {
 	return nodes
 }
 
-// putCluster stores a cluster whose ingress gateway has some addresses.
+// putCluster stores a cluster whose ingress gateway has the given addresses.
 func putCluster(t testing.TB, node *meshwright.Node, name string, addresses ...string) {
 	t.Helper()
 	node.Put(t, clusters+name, fmt.Sprintf(`
@@ -66,8 +66,7 @@ spec:
 `, name, strings.Join(addresses, ", ")))
 }
 
-// putGroup stores the deployment intent group with the clusters of each app, separated by
-// blanks.
+// putGroup stores the group. placements maps each app to its space-separated cluster names.
 func putGroup(t testing.TB, node *meshwright.Node, placements map[string]string) {
 	t.Helper()
 	body := "metadata: {name: prod}\nspec:\n  namespace: shop\n  placements:\n"
@@ -81,7 +80,7 @@ func putGroup(t testing.TB, node *meshwright.Node, placements map[string]string)
 	node.Put(t, traffic, "metadata: {name: main}")
 }
 
-// putService stores the inbound intent of an app, with an external name in the zone.
+// putService stores a service for app, with an external name in the zone.
 func putService(t testing.TB, node *meshwright.Node, app string) {
 	t.Helper()
 	node.Put(t, servicePath(app), fmt.Sprintf(`
@@ -103,8 +102,8 @@ func waitForRecords(t testing.TB, b *Bind, name, recordType string, want ...stri
 	})
 }
 
-// waitForState waits until the status of a service has a state of its DNS name, and a
-// message with some text.
+// waitForState waits until the status of app's service reports state for its DNS name, with a message that
+// contains message.
 func waitForState(t testing.TB, node *meshwright.Node, app, state, message string) {
 	t.Helper()
 	wait.Within(t, 2*time.Minute, app+" to be "+state, func() error {
@@ -140,8 +139,8 @@ func findLeader(t testing.TB, nodes []*meshwright.Node, ask int) int {
 	return leader
 }
 
-// TestUpdates publishes services at a name server through the life of a store: changes,
-// an outage of the name server, and a change of the leader while it is down.
+// TestUpdates publishes services to a name server and tests changes, a name server outage, and a leader change
+// during that outage.
 func TestUpdates(t *testing.T) {
 	b := Start(t)
 	nodes := startStore(t, 3, b)
@@ -151,7 +150,7 @@ func TestUpdates(t *testing.T) {
 	putCluster(t, node, "c", "lb.cloud.example")
 	putGroup(t, node, map[string]string{"web": "a b", "shop": "c", "old": "a", "taken": "b", "denied": "b"})
 
-	// A name leads to the gateways of all clusters that have the service.
+	// A name resolves to the gateways of all clusters that run the service.
 	putService(t, node, "web")
 	putService(t, node, "shop")
 	putService(t, node, "old")
@@ -162,27 +161,27 @@ func TestUpdates(t *testing.T) {
 		waitForState(t, n, "web", "Published", "")
 	}
 
-	// Records follow the addresses of the gateways, also from a host name to an address.
+	// Records follow gateway address changes, including a change from a host name to an IP address.
 	putCluster(t, node, "a", "203.0.113.11")
 	putCluster(t, node, "c", "203.0.113.30")
 	waitForRecords(t, b, "web.example.com", "A", "203.0.113.11", "203.0.113.20")
 	waitForRecords(t, b, "web.example.com", "AAAA")
 	waitForRecords(t, b, "shop.example.com", "A", "203.0.113.30")
 
-	// Names of others stay as they are, until these delete them.
+	// Records that someone else created are left unchanged until their owner deletes them.
 	b.Update(t, "update add taken.example.com 60 A 198.51.100.1")
 	putService(t, node, "taken")
-	waitForState(t, node, "taken", "Failed", "somebody else has made")
+	waitForState(t, node, "taken", "Failed", "records that Meshwright did not create")
 	waitForRecords(t, b, "taken.example.com", "A", "198.51.100.1")
 	b.Update(t, "update delete taken.example.com A")
 	waitForRecords(t, b, "taken.example.com", "A", "203.0.113.20")
 
-	// A name that the server refuses keeps no other from being published.
+	// A name that the name server refuses does not block other names from being published.
 	putService(t, node, "denied")
 	waitForState(t, node, "denied", "Failed", "REFUSED")
 
-	// A change while the name server is down arrives soon after it is back, even if
-	// another member leads the store by then.
+	// A change made while the name server is down is published soon after it recovers, even if the leader has
+	// changed by then.
 	b.Kill()
 	putCluster(t, node, "b", "203.0.113.21")
 	waitForState(t, node, "web", "Pending", "connection refused")
@@ -199,11 +198,11 @@ func TestUpdates(t *testing.T) {
 	waitForRecords(t, b, "_meshwright.old.example.com", "TXT")
 	waitForState(t, node, "web", "Published", "")
 
-	// Somebody's change of a published name is undone.
+	// An outside change to a published name is reverted.
 	b.Update(t, "update delete web.example.com A 203.0.113.11", "update add web.example.com 30 A 198.51.100.2")
 	waitForRecords(t, b, "web.example.com", "A", "203.0.113.11", "203.0.113.21")
 
-	// With its intent, a name goes.
+	// Deleting the intent deletes its name.
 	node.Delete(t, servicePath("web"))
 	waitForRecords(t, b, "web.example.com", "A")
 	waitForRecords(t, b, "_meshwright.web.example.com", "TXT")
@@ -220,7 +219,7 @@ func TestWrongKey(t *testing.T) {
 	putCluster(t, node, "a", "203.0.113.10")
 	putGroup(t, node, map[string]string{"web": "a"})
 	putService(t, node, "web")
-	waitForState(t, node, "web", "Failed", "does not accept the TSIG key meshwright (BADSIG)")
+	waitForState(t, node, "web", "Failed", "rejected the TSIG key meshwright (BADSIG)")
 	started := time.Now()
 	wait.Holds(t, 5*time.Second, "the state of the service", func() error {
 		if records := b.Lookup(t, "web.example.com", "A"); len(records) > 0 {

@@ -11,11 +11,11 @@ import (
 // istiodConfig prints the configuration that the istiod pod uses.
 const istiodConfig = "kubectl -n istio-system exec deployment/istiod -- istiod request GET /debug/configz"
 
-// join makes both empty clusters members by the scripts that `cluster add` prints. shop-1 is registered
-// with flags, as in the documentation, and shop-2 by its record.
+// join joins both empty clusters to the fleet with the scripts that `cluster add` prints. shop-1 is registered
+// with flags, as in the documentation, and shop-2 with a cluster record.
 func (f *fleet) join(t *testing.T) {
 	f.hub.follow(t, "ca init --root")
-	f.hub.follow(t, "cluster add edge/shop-1")
+	f.hub.follow(t, "--gateway-address 192.0.2.10")
 	f.shop1.follow(t, "sh join.sh")
 	f.shop1.AssignAddress(t, "istio-system", "eastwestgateway", "192.0.2.10")
 	f.hub.follow(t, "apply -f deploy/example/fleet.yaml\n$ meshwright status")
@@ -25,12 +25,12 @@ func (f *fleet) join(t *testing.T) {
 	f.shop2.follow(t, "sh join.sh")
 	f.shop2.AssignAddress(t, "istio-system", "eastwestgateway", "198.51.100.10")
 
-	for _, s := range f.sites() {
-		s.Run(t, "! kubectl -n istio-system get secret istio-ca-secret") // istiod uses the fleet's CA, and has made none
+	for _, s := range f.clusters() {
+		s.Run(t, "! kubectl -n istio-system get secret istio-ca-secret") // istiod uses the fleet's CA instead of creating its own
 	}
 }
 
-// allowPath checks that a change of the intents reaches the proxies of both sites.
+// allowPath allows path in the intents, and checks that the change reaches the proxies in both clusters.
 func (f *fleet) allowPath(t *testing.T, path string) {
 	t.Helper()
 	const client = "name: frontend, allow: ["
@@ -56,7 +56,7 @@ func (f *fleet) checkInstallation(t *testing.T) {
 	s := f.shop1
 	s.await(t, "meshwright status edge/shop-1", `REPORTED +FAILED\s+InSync`)
 	s.follow(t, "applyset")
-	s.await(t, "! meshwright install edge/shop-1 --once", "the agent of edge/shop-1 applies the objects")
+	s.await(t, "! meshwright install edge/shop-1 --once", "the agent for shop-1 manages this cluster's objects")
 	s.shell.Exec(t, "kubectl label namespace shop meshwright.io/applied-by-")
 	s.await(t, "meshwright status edge/shop-1", `REPAIRED.*\nNamespace +\S* +shop `)
 }
@@ -75,7 +75,8 @@ spec: { hosts: [reviews], http: [{ route: [{ destination: { host: reviews } }] }
 	s.await(t, istiodConfig, `reviews\.books`)
 }
 
-// joinWithSharedToken removes the agent of shop-2, and joins as another site that an admin approves.
+// joinWithSharedToken removes shop-2's agent, and then joins with a shared token as a new cluster, which an
+// admin approves.
 func (f *fleet) joinWithSharedToken(t *testing.T) {
 	s := f.shop2
 	f.calls.suspend(callsOfShop2...)
@@ -86,6 +87,6 @@ func (f *fleet) joinWithSharedToken(t *testing.T) {
 	f.hub.shell.Retry(t, commands[0])
 	f.hub.shell.Run(t, commands[1])
 	s.shell.Exec(t, "wait $!")
-	f.hub.await(t, "meshwright status edge/shop-17", `edge/shop-17 +Connected`)
+	f.hub.await(t, "meshwright status edge/shop-17", `\nshop-17 +Connected`)
 	s.await(t, "kubectl -n istio-system get configmap istio -o jsonpath='{.data.mesh}'", `trustDomain: shop-17\.shops\.example`)
 }

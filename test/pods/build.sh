@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Builds what the tests can't download: the images of the app, istiod and Istio's proxy, and Istio's charts.
+# Builds the artifacts that the tests can't download: Istio's charts, and the app, istiod and proxy images.
 #
 #   build.sh DIRECTORY [PREVIOUS_ISTIOD]
 #
-# It takes istiod, pilot-agent, envoy and iptables from the PATH.
+# istiod, pilot-agent, envoy and iptables must be on the PATH.
 set -euo pipefail
 umask 022
 out=$(realpath -m "$1")
@@ -60,7 +60,7 @@ copy_charts() {
 }
 copy_charts "$istio" "$out/istio"
 
-# The previous release has its own istiod and charts, and shares the image of the proxy.
+# The previous release has its own istiod and charts, but uses the same proxy image.
 if [[ -n ${2:-} ]]; then
   install -D "$2" "$root/usr/local/bin/istiod"
   write_image registry.example/istio/pilot:previous istiod 1337:1337

@@ -12,13 +12,13 @@ import (
 
 const cgroupRoot = "/sys/fs/cgroup"
 
-// cgroup is the node's directory in one hierarchy, and that of this process.
+// cgroup holds the directories of the node's cgroup and of this process's cgroup in one hierarchy.
 type cgroup struct{ node, own string }
 
-// cgroups has one cgroup under cgroup v2, and one for each hierarchy under cgroup v1.
+// cgroups holds one cgroup under cgroup v2, or one per hierarchy under cgroup v1.
 type cgroups []cgroup
 
-// createCgroups creates the node's cgroups. After an error it returns those that exist.
+// createCgroups creates the node's cgroups. On error, it also returns the cgroups created so far.
 func createCgroups(name string) (groups cgroups, err error) {
 	text, err := os.ReadFile("/proc/self/cgroup")
 	if err != nil {
@@ -28,12 +28,12 @@ func createCgroups(name string) (groups cgroups, err error) {
 	for _, line := range lines {
 		fields := strings.SplitN(line, ":", 3)
 		controllers, path := strings.TrimPrefix(fields[1], "name="), fields[2]
-		// The node is below this process, whose limits then hold for it, too.
+		// Nest the node under this process's cgroup, so that the process's limits also apply to the node.
 		g := cgroup{own: filepath.Join(cgroupRoot, controllers, path), node: filepath.Join(cgroupRoot, controllers, path, name)}
 		switch {
-		case len(lines) == 1: // Under v2 a cgroup with processes can't give controllers to its children.
+		case len(lines) == 1: // Under v2, a cgroup that contains processes cannot delegate controllers to its children.
 			g.node = filepath.Join(cgroupRoot, name)
-		case controllers == "": // The unified hierarchy beside v1 has no controllers.
+		case controllers == "": // In hybrid mode, the unified hierarchy has no controllers.
 			continue
 		}
 		if err := os.Mkdir(g.node, 0o755); err != nil {
@@ -49,7 +49,7 @@ func createCgroups(name string) (groups cgroups, err error) {
 	return groups, nil
 }
 
-// inherit copies a setting to the node.
+// inherit copies a setting from this process's cgroup to the node's cgroup.
 func (g cgroup) inherit(file string) error {
 	value, err := os.ReadFile(filepath.Join(g.own, file))
 	if err != nil {
@@ -58,8 +58,8 @@ func (g cgroup) inherit(file string) error {
 	return os.WriteFile(filepath.Join(g.node, file), value, 0)
 }
 
-// raiseWeight gives the cgroups the CPU share of eight processes. By default, all nodes and pods together would
-// count as one thread of a compiler that runs beside them, and their probes would time out.
+// raiseWeight gives the cgroups the CPU share of eight processes. With the default weight, all nodes and pods
+// together would get the same share as one thread of a concurrent build, and their probes would time out.
 func (groups cgroups) raiseWeight() (err error) {
 	for _, g := range groups {
 		for name, weight := range map[string]string{"cpu.shares": "8192", "cpu.weight": "800"} {
@@ -86,7 +86,7 @@ func (groups cgroups) runInside(f func() error) (err error) {
 	return f()
 }
 
-// remove removes the node's cgroups with those of its pods. Their processes must have ended.
+// remove removes the node's cgroups, including its pods' cgroups. All of their processes must have exited.
 func (groups cgroups) remove() (err error) {
 	var dirs []string
 	for _, g := range groups {

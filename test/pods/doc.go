@@ -1,12 +1,13 @@
-// Package pods tests the whole product as real pods, with the commands of the documentation: a hub, and two
-// sites with agents, istiod, gateways and injected sidecars. `make test-pods` runs all stages, and
-// `make test-pods TESTFLAGS=-run=Pods/Upgrade` runs the setup and one stage.
+// Package pods tests the whole product as real pods, using the commands in the documentation. It runs a hub and
+// two clusters with agents, istiod, gateways and injected sidecars. `make test-pods` runs all stages, and `make
+// test-pods TESTFLAGS=-run=Pods/Upgrade` runs the setup and one stage.
 //
-// [Main] starts the test process again in new namespaces, where it is the router of a wide-area network. That
-// network has no route to the outside, nothing on the host changes, and everything ends with the process.
-// [StartNode] adds a one-node Kubernetes in nested namespaces, with containerd, the control plane, a kubelet,
-// kube-proxy and CoreDNS. Nodes reach each other only at the addresses from [Node.AssignAddress].
+// [Main] re-executes the test process in new namespaces, where it acts as the router of a wide-area network.
+// That network has no route to the outside, nothing on the host changes, and everything stops when the process
+// exits. [StartNode] adds a single-node Kubernetes cluster in nested namespaces, with containerd, the control
+// plane, a kubelet, kube-proxy and CoreDNS. Nodes can reach each other only at addresses assigned by
+// [Node.AssignAddress].
 //
 // The proxy is upstream Envoy (see build.sh), and the network plugin does not enforce NetworkPolicies. The
-// tests have run under cgroup v1 only: the code for cgroup v2 is untried.
+// tests have been run only under cgroup v1, so the cgroup v2 code is untested.
 package pods

@@ -12,12 +12,12 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// breakPrerequisites misconfigures istiod, the node, a Service and a pod of shop-2. It does so all at once,
-// because each restart of istiod takes time. Doctor must name each fault, and nothing else.
+// breakPrerequisites misconfigures istiod, the node, a Service and a pod in shop-2. It does so all at once,
+// because each istiod restart is slow. `meshwright doctor` must report each fault, and nothing else.
 func (f *fleet) breakPrerequisites(t *testing.T) {
 	s := f.shop2
 	f.awaitFindings(t, f.shop1)
-	f.hub.shell.Retry(t, f.hub.block(t, "meshwright doctor edge/shop-1\nSync").Commands...)
+	f.hub.shell.Retry(t, f.hub.block(t, "Health: Healthy").Commands...)
 	f.calls.suspend(callsOfShop2...)
 
 	const upgradeIstiod = "helm upgrade istiod $ISTIO/manifests/charts/istio-control/istio-discovery --namespace istio-system --values istiod-values.yaml"
@@ -40,8 +40,9 @@ func (f *fleet) breakPrerequisites(t *testing.T) {
 	f.awaitFindings(t, s)
 }
 
-// awaitFindings waits until the findings about a site have exactly the given levels and checks, in alphabetical order.
-func (f *fleet) awaitFindings(t *testing.T, s *site, want ...string) {
+// awaitFindings waits until a cluster's doctor findings have exactly the levels and checks in want, which must
+// be in alphabetical order.
+func (f *fleet) awaitFindings(t *testing.T, s *cluster, want ...string) {
 	t.Helper()
 	wait.Every(t, time.Second, patience, fmt.Sprintf("doctor to find %q", want), func() error {
 		output, exitErr := f.meshwright("doctor", s.Name, "-o", "json")

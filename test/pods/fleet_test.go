@@ -18,10 +18,10 @@ import (
 	"github.com/meshwright/meshwright/test/why"
 )
 
-// A fleet is a hub and two sites, whose apps call each other all the time.
+// A fleet is a hub and two clusters, whose apps call each other continuously.
 type fleet struct {
-	shop1, shop2 *site
-	hub          *hub // it runs on the node of shop1
+	shop1, shop2 *cluster
+	hub          *hub // runs on shop1's node
 	calls        *steadyCalls
 
 	dir     string // the working directory of all terminals
@@ -41,11 +41,11 @@ func newFleet(t *testing.T) *fleet {
 	AddHost(t, "gateway.shop-1.example", "192.0.2.10")
 
 	start, blocks := time.Now(), readBlocks(t)
-	f.shop1, f.shop2 = newSite(t, "shop-1", f.dir, blocks), newSite(t, "shop-2", f.dir, blocks)
+	f.shop1, f.shop2 = newCluster(t, "shop-1", f.dir, blocks), newCluster(t, "shop-2", f.dir, blocks)
 	f.shop1.shell.Exec(t, "cd "+repository.Path(t, ""))
 	f.shop1.follow(t, "make --silent image")
 	f.shop1.shell.Exec(t, "cd "+f.dir)
-	for _, s := range f.sites() {
+	for _, s := range f.clusters() {
 		s.follow(t, "images import")
 	}
 	t.Logf("the nodes are ready after %s", since(start))
@@ -54,17 +54,17 @@ func newFleet(t *testing.T) *fleet {
 	t.Logf("the hub is ready after %s", since(start))
 
 	f.join(t)
-	t.Logf("the sites have joined after %s", since(start))
+	t.Logf("the clusters have joined after %s", since(start))
 
-	for _, s := range f.sites() {
+	for _, s := range f.clusters() {
 		s.Await(t, "kubectl label --overwrite namespace shop istio-injection=enabled") // the agent creates the namespace
 	}
 	f.shop1.deploy(t, "catalog", "till", "kiosk")
 	f.shop2.deploy(t, "stock", "frontend")
-	for _, s := range f.sites() {
+	for _, s := range f.clusters() {
 		s.awaitRollouts(t, "shop")
 	}
-	f.calls = startSteadyCalls(t, f.sites())
+	f.calls = startSteadyCalls(t, f.clusters())
 	f.awaitRecovery(t)
 	t.Logf("the fleet is healthy after %s", since(start))
 	return f
@@ -72,9 +72,10 @@ func newFleet(t *testing.T) *fleet {
 
 func since(start time.Time) time.Duration { return time.Since(start).Round(time.Second) }
 
-func (f *fleet) sites() []*site { return []*site{f.shop1, f.shop2} }
+func (f *fleet) clusters() []*cluster { return []*cluster{f.shop1, f.shop2} }
 
-// edit replaces a text in the intents, and applies them. It returns a function that reverts the edit.
+// edit replaces old with replacement in the intents, and applies them. It returns a function that reverts the
+// edit.
 func (f *fleet) edit(t *testing.T, old, replacement string, flags ...string) (revert func()) {
 	t.Helper()
 	before := f.intents
@@ -108,7 +109,7 @@ func (f *fleet) meshwright(args ...string) (string, error) {
 	return string(output), err
 }
 
-func (f *fleet) status(s *site) (status response.ClusterStatus, _ error) {
+func (f *fleet) status(s *cluster) (status response.ClusterStatus, _ error) {
 	output, err := f.meshwright("status", s.Name, "-o", "json")
 	if err == nil {
 		err = json.Unmarshal([]byte(output), &status)
@@ -116,8 +117,8 @@ func (f *fleet) status(s *site) (status response.ClusterStatus, _ error) {
 	return status, err
 }
 
-// awaitHealth waits until a site is in sync, and its health has a state and exactly the given reason.
-func (f *fleet) awaitHealth(t *testing.T, s *site, state response.State, reason string) (health response.Condition) {
+// awaitHealth waits until a cluster is in sync and its health has the given state and exactly the given reason.
+func (f *fleet) awaitHealth(t *testing.T, s *cluster, state response.State, reason string) (health response.Condition) {
 	t.Helper()
 	wait.Every(t, time.Second, patience, fmt.Sprintf("%s to be %s %s", s.Name, state, reason), func() error {
 		status, err := f.status(s)
@@ -133,7 +134,7 @@ func (f *fleet) awaitHealth(t *testing.T, s *site, state response.State, reason 
 	return health
 }
 
-// awaitCall waits until a call ends with a status, and `meshwright why` agrees. See [why.Check].
+// awaitCall waits until call returns status and `meshwright why` agrees. See [why.Check].
 func (f *fleet) awaitCall(t *testing.T, call why.Call, status int) (answer response.Explanation) {
 	t.Helper()
 	wait.Every(t, time.Second, patience, "the call and why to agree", func() (err error) {
@@ -146,11 +147,11 @@ func (f *fleet) awaitCall(t *testing.T, call why.Call, status int) (answer respo
 	return answer
 }
 
-// awaitRecovery waits until both sites are healthy, all steady calls have their expected results again,
+// awaitRecovery waits until both clusters are healthy, all steady calls return their expected results again,
 // and `meshwright why` agrees.
 func (f *fleet) awaitRecovery(t *testing.T) {
 	t.Helper()
-	for _, s := range f.sites() {
+	for _, s := range f.clusters() {
 		f.awaitHealth(t, s, response.StateHealthy, "")
 	}
 	f.calls.resume(t)

@@ -12,11 +12,11 @@ import (
 	"github.com/meshwright/meshwright/test/why"
 )
 
-// forbidAlarms fails the stage if a site is ever Degraded, or if `meshwright why` ever disagrees with
-// one of the given steady calls.
+// forbidAlarms fails the stage if a cluster is ever Degraded, or if `meshwright why` ever disagrees with any of
+// the given steady calls.
 func (f *fleet) forbidAlarms(t *testing.T, calls ...why.Call) {
 	repeat(t, time.Second, func() {
-		for _, s := range f.sites() {
+		for _, s := range f.clusters() {
 			status, err := f.status(s)
 			if err != nil {
 				t.Error(err)
@@ -27,7 +27,7 @@ func (f *fleet) forbidAlarms(t *testing.T, calls ...why.Call) {
 		for _, call := range calls {
 			answer, err := why.Check(f.meshwright, call, expectedStatus[call])
 			if err != nil && answer.Verdict == response.VerdictUnknown {
-				// A site may have become healthy between the answer and the reading of its status.
+				// The cluster may have become healthy between the answer and the status check.
 				_, err = why.Check(f.meshwright, call, expectedStatus[call])
 			}
 			if err != nil {
@@ -42,7 +42,7 @@ func (f *fleet) restartApps(t *testing.T) {
 	f.forbidAlarms(t, frontendReadsCatalog, kioskReadsCatalog)
 	f.shop1.Run(t, "kubectl -n shop rollout restart deployment/catalog")
 	f.shop2.Run(t, "kubectl -n shop rollout restart deployment/frontend")
-	for _, s := range f.sites() {
+	for _, s := range f.clusters() {
 		s.awaitRollouts(t, "shop")
 	}
 }
@@ -92,15 +92,15 @@ func (f *fleet) nameGateway(t *testing.T) {
 
 // A fault makes real calls differ from the intents.
 type fault struct {
-	site   *site
-	reason string           // of the site's health condition
-	calls  map[why.Call]int // the affected calls, with their status during the fault
-	cause  func()
-	repair func()
+	cluster *cluster
+	reason  string           // expected reason in the cluster's health condition
+	calls   map[why.Call]int // the affected calls, with their status during the fault
+	cause   func()
+	repair  func()
 }
 
-// provoke causes a fault, waits until the status names it and `meshwright why` agrees with the affected
-// calls, and repairs it. The status must then clear by itself.
+// provoke causes a fault, waits until the status reports it and `meshwright why` agrees with the affected
+// calls, and then repairs the fault. The status must then clear on its own.
 func (f *fleet) provoke(t *testing.T, fault fault) {
 	t.Helper()
 	for call := range fault.calls {
@@ -109,7 +109,7 @@ func (f *fleet) provoke(t *testing.T, fault fault) {
 
 	start := time.Now()
 	fault.cause()
-	health := f.awaitHealth(t, fault.site, response.StateDegraded, fault.reason)
+	health := f.awaitHealth(t, fault.cluster, response.StateDegraded, fault.reason)
 	t.Logf("the status named %s after %s: %s", fault.reason, since(start), health.Message)
 	for call, status := range fault.calls {
 		answer := f.awaitCall(t, call, status)
@@ -118,7 +118,7 @@ func (f *fleet) provoke(t *testing.T, fault fault) {
 
 	start = time.Now()
 	fault.repair()
-	f.awaitHealth(t, fault.site, response.StateHealthy, "")
+	f.awaitHealth(t, fault.cluster, response.StateHealthy, "")
 	t.Logf("the status cleared after %s", since(start))
 }
 
@@ -131,7 +131,7 @@ func (f *fleet) cutOffProxy(t *testing.T) {
 		iptables %[1]s FORWARD -d %[2]s -p tcp --sport 15012 -j REJECT --reject-with tcp-reset`
 
 	f.provoke(t, fault{
-		site: f.shop1, reason: "ProxySync",
+		cluster: f.shop1, reason: "ProxySync",
 		calls: map[why.Call]int{revoked: http.StatusOK},
 		cause: func() {
 			f.shop1.Run(t, fmt.Sprintf(firewall, "--insert", address))
@@ -148,7 +148,7 @@ func (f *fleet) cutOffProxy(t *testing.T) {
 
 func (f *fleet) allowAll(t *testing.T) {
 	f.provoke(t, fault{
-		site: f.shop1, reason: "ForeignPolicy",
+		cluster: f.shop1, reason: "ForeignPolicy",
 		calls: map[why.Call]int{kioskReadsCatalog: http.StatusOK, frontendDeletesCatalog: http.StatusOK},
 		cause: func() {
 			f.shop1.Apply(t, `
@@ -164,17 +164,18 @@ spec: { rules: [{}] }`)
 // selectNoPod misspells the labels of the catalog, which leaves its pods without a policy.
 func (f *fleet) selectNoPod(t *testing.T) {
 	f.provoke(t, fault{
-		site: f.shop1, reason: "Labels",
+		cluster: f.shop1, reason: "Labels",
 		calls:  map[why.Call]int{kioskReadsCatalog: http.StatusOK, frontendDeletesCatalog: http.StatusOK},
 		cause:  func() { f.edit(t, "app: catalog", "app: catalogue", "--confirm") },
 		repair: func() { f.edit(t, "app: catalogue", "app: catalog", "--confirm") },
 	})
 }
 
-// selectTooManyPods gives the till a label of all pods, so that its policy also admits the kiosk to the catalog.
+// selectTooManyPods changes the till app's labels to a label that all pods have, so that the till's policy also
+// allows the kiosk to call the catalog.
 func (f *fleet) selectTooManyPods(t *testing.T) {
 	f.provoke(t, fault{
-		site: f.shop1, reason: "Labels,ServiceAccount",
+		cluster: f.shop1, reason: "Labels,ServiceAccount",
 		calls:  map[why.Call]int{kioskReadsCatalog: http.StatusOK},
 		cause:  func() { f.edit(t, "app: till", "part-of: shop", "--confirm") },
 		repair: func() { f.edit(t, "part-of: shop", "app: till", "--confirm") },
@@ -183,7 +184,7 @@ func (f *fleet) selectTooManyPods(t *testing.T) {
 
 func (f *fleet) changeGatewayAddress(t *testing.T) {
 	f.provoke(t, fault{
-		site: f.shop2, reason: "GatewayAddress",
+		cluster: f.shop2, reason: "GatewayAddress",
 		calls:  map[why.Call]int{tillReadsStock: http.StatusServiceUnavailable, kioskReadsStock: http.StatusServiceUnavailable},
 		cause:  func() { f.shop2.AssignAddress(t, "istio-system", "eastwestgateway", "198.51.100.11") },
 		repair: func() { f.edit(t, "198.51.100.10", "198.51.100.11") },

@@ -15,14 +15,15 @@ const (
 	xdsAddress  = "203.0.113.2"
 )
 
-// A hub is an installation of the chart meshwright at a site. The site's terminal has the admin's credentials.
+// A hub is an installation of the meshwright chart in a cluster. That cluster's terminal has the admin's
+// credentials.
 type hub struct {
-	*site
+	*cluster
 	writer *writer
 }
 
-func installHub(t *testing.T, s *site) *hub {
-	h := &hub{site: s}
+func installHub(t *testing.T, s *cluster) *hub {
+	h := &hub{cluster: s}
 	h.follow(t, "create secret tls server")
 	h.shell.Save(t, "values.yaml", h.block(t, "# values.yaml").Content())
 	h.follow(t, "helm install meshwright ")
@@ -34,7 +35,7 @@ func installHub(t *testing.T, s *site) *hub {
 	// A load balancer sends callers to the Service's node port.
 	port := h.Run(t, "kubectl -n meshwright get service meshwright -o jsonpath='{.spec.ports[0].nodePort}'")
 	h.shell.Exec(t, "openssl s_client -verify_return_error -CAfile ca.crt -verify_hostname meshwright.example -connect "+nodeIP+":"+port)
-	// The root file system is read-only, also for these.
+	// Backup and restore must work with the read-only root file system.
 	h.shell.Exec(t, "meshwright backup -o first.backup && meshwright restore --dry-run first.backup")
 	return h
 }
@@ -44,8 +45,7 @@ func (h *hub) assignAddresses(t *testing.T) {
 	h.AssignAddress(t, "meshwright", "meshwright-xds", xdsAddress)
 }
 
-// awaitMembers waits until the store has a number of voters and their pods are ready. It
-// returns the pod of the leader.
+// awaitMembers waits until the store has count voters and their pods are ready. It returns the leader's pod.
 func (h *hub) awaitMembers(t *testing.T, count int) (leader string) {
 	t.Helper()
 	table := h.await(t, "meshwright members", fmt.Sprintf(`^ADDRESS.*\n(\S+ +voter +(leader|ready) .*\n){%d}$`, count))
@@ -65,8 +65,8 @@ func (h *hub) deleteLeader(t *testing.T) {
 	})
 }
 
-// upgrade replaces all pods. The new ones have the image by its digest, and accept the
-// tokens of the cluster's service accounts.
+// upgrade replaces all hub pods. The new pods reference the image by digest, and accept the cluster's service
+// account tokens.
 func (h *hub) upgrade(t *testing.T) {
 	const helmUpgrade = "helm upgrade meshwright deploy/helm/meshwright --namespace meshwright --reset-then-reuse-values "
 	if out, code := h.shell.Try(t, helmUpgrade+"--set settings.rate-limt=500"); code == 0 || !strings.Contains(out, "rate-limt") {
@@ -102,13 +102,13 @@ func (h *hub) cutOffMember(t *testing.T) {
 	firewall := "iptables %[1]s FORWARD -s %[2]s -p tcp --dport 9019 -j DROP; iptables %[1]s FORWARD -d %[2]s -p tcp --dport 9019 -j DROP"
 	h.Run(t, fmt.Sprintf(firewall, "--insert", address))
 
-	// The rules of kube-proxy have a comment for each endpoint that gets connections.
+	// kube-proxy's rules include a comment for each endpoint that receives connections.
 	h.Await(t, "rules=$(iptables-save -t nat); [[ $rules != *'meshwright/meshwright:rest -> "+address+":'* ]]")
 	h.Run(t, "rules=$(iptables-save -t nat); [[ $rules = *'meshwright/meshwright-xds:xds-tls -> "+address+":'* ]]")
 	for range 30 {
 		err := h.writer.write()
-		// The kernel may still send a connection to a pod that the upgrade has replaced. The member that
-		// is cut off has a route, so this hides no write that goes to it.
+		// The kernel may still route a connection to a pod that the upgrade has replaced. The partitioned
+		// member is still routable, so this retry does not hide writes that are sent to it.
 		for retries := 0; errors.Is(err, syscall.EHOSTUNREACH) && retries < 3; retries++ {
 			err = h.writer.write()
 		}
@@ -134,7 +134,8 @@ func (h *hub) loseVolume(t *testing.T) {
 // controlPlane selects the agent and istiod.
 const controlPlane = "--selector 'app.kubernetes.io/instance in (agent, istiod)'"
 
-// loseMajority recovers from one volume. While no hub runs, the agent and istiod restart together.
+// loseMajority recovers the store from a single volume. While the hub is down, the agent and istiod restart
+// together.
 func (f *fleet) loseMajority(t *testing.T) {
 	h := f.hub
 	h.await(t, "meshwright members", `(?m)^meshwright-0\S+ +voter +\w+ +\d+ +0 `)
@@ -159,8 +160,8 @@ func (h *hub) shrink(t *testing.T) {
 	h.writer.check(t)
 }
 
-// scaleEarly installs one node whose volume is late, and scales to three behind Helm's back.
-// The two other pods must not start stores of their own, and join after an upgrade.
+// scaleEarly installs one node whose volume is provisioned late, and scales to three replicas outside of Helm.
+// The two new pods must not start their own stores, and must join after an upgrade.
 func (h *hub) scaleEarly(t *testing.T) {
 	h.shell.Exec(t, "helm uninstall meshwright --namespace meshwright && kubectl -n meshwright delete persistentvolumeclaim --all")
 	h.Run(t, `kubectl -n meshwright create -f - <<EOF
@@ -174,7 +175,7 @@ EOF`)
 	h.assignAddresses(t)
 	h.Run(t, "kubectl -n meshwright scale statefulset meshwright --replicas=3")
 	for _, pod := range []string{"meshwright-1", "meshwright-2"} {
-		h.await(t, "kubectl -n meshwright logs "+pod, "--join: must have this node's address")
+		h.await(t, "kubectl -n meshwright logs "+pod, "--join: must include this node's address")
 	}
 	h.AddVolumes(t, "late", 1)
 	h.await(t, "meshwright members", `^ADDRESS.*\nmeshwright-0\S+ +voter +leader .*\n$`)

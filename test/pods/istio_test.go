@@ -11,21 +11,21 @@ import (
 	"github.com/meshwright/meshwright/test/why"
 )
 
-// shop1Spec is a line of the record of shop-1, after which the stages add fields.
+// shop1Spec is the line in shop-1's cluster record after which stages insert fields.
 const shop1Spec = "  network: shop-1\n"
 
 // policyKinds are the Istio kinds that the API server contains by default.
 const policyKinds = "AuthorizationPolicy EnvoyFilter PeerAuthentication"
 
 // awaitIstioKinds waits until the namespace of the apps contains Istio objects of exactly the given kinds.
-func (s *site) awaitIstioKinds(t *testing.T, kinds string) {
+func (s *cluster) awaitIstioKinds(t *testing.T, kinds string) {
 	t.Helper()
 	s.await(t, "kubectl -n shop get istio-io --no-headers -o custom-columns=:kind | sort -u | xargs", "^"+kinds+`\s*$`)
 }
 
 // awaitProxies waits until the gateway and the sidecars of apps have connected to a restarted istiod. Envoy
-// reconnects with a backoff of up to 30 seconds, and until then sends calls to the pods that it last heard of.
-func (s *site) awaitProxies(t *testing.T, apps ...string) {
+// reconnects with a backoff of up to 30 seconds, and until then uses stale endpoints.
+func (s *cluster) awaitProxies(t *testing.T, apps ...string) {
 	t.Helper()
 	s.awaitRollouts(t, "istio-system")
 	const istiod = "$(kubectl -n istio-system get deployments --selector app=istiod --output name)"
@@ -71,7 +71,8 @@ func (f *fleet) loseConfigSource(t *testing.T) {
 	s.awaitRollouts(t, "istio-system")
 }
 
-// moveToAPIServer disconnects the istiod of shop-1, whose record must have delivery: bundle.
+// moveToAPIServer disconnects shop-1's istiod from Meshwright, so that it reads only from the API server. The
+// cluster record must have delivery: bundle.
 func (f *fleet) moveToAPIServer(t *testing.T) {
 	for _, text := range []string{"istiod=$(helm list", "permissions=all", "bundle ... InSync", "configSources=[]"} {
 		f.shop1.follow(t, text)
@@ -80,7 +81,8 @@ func (f *fleet) moveToAPIServer(t *testing.T) {
 	f.awaitRecovery(t)
 }
 
-// changeDelivery takes shop-1 through all values of delivery. It edits the record too early in both directions.
+// changeDelivery switches shop-1 through all delivery values. In both directions, it deliberately edits the
+// cluster record too early.
 func (f *fleet) changeDelivery(t *testing.T) {
 	s := f.shop1
 	s.shell.Save(t, "both.yaml", f.intents)
@@ -125,7 +127,7 @@ func (f *fleet) upgradeIstio(t *testing.T) {
 		setIstio("1.30", revision)
 		f.awaitRecovery(t)
 		s.follow(t, "helm install istiod-$revision")
-		f.hub.await(t, "meshwright status shop-1", `(?s)edge/shop-1 [^\n]* InSync .*\nISTIOD .*(\d:15014 .*){2}`)
+		f.hub.await(t, "meshwright status shop-1", `(?s)\nshop-1 [^\n]* InSync .*\nISTIOD .*(\d:15014 .*){2}`)
 		s.follow(t, "istio.io/rev=$revision")
 		s.awaitRollouts(t, "shop")
 		s.awaitRollouts(t, "istio-system")
@@ -133,7 +135,7 @@ func (f *fleet) upgradeIstio(t *testing.T) {
 		setIstio(release.version, revision)
 
 		s.await(t, "kubectl -n istio-system get pods -l app=istiod -o jsonpath='{.items[*].spec..image}'", `^\S+/pilot:`+release.image+`\s*$`)
-		f.allowPath(t, "/"+revision) // the copy of the policy has to pass the new istiod's webhook
+		f.allowPath(t, "/"+revision) // the policy's copy must pass the new istiod's validating webhook
 		f.awaitRecovery(t)
 		s.follow(t, "get clusters shop-1 -o wide")
 	}

@@ -7,14 +7,14 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// readCA returns a file of the site's mesh CA.
-func (s *site) readCA(t *testing.T, file string) string {
+// readCA returns one file of the cluster's mesh CA.
+func (s *cluster) readCA(t *testing.T, file string) string {
 	t.Helper()
 	return s.await(t, `kubectl -n istio-system get secret cacerts -o go-template='{{index .data "`+file+`" | base64decode}}'`, "BEGIN")
 }
 
-// renewCA replaces the CA of one site and then the issuing CA. Restarted pods have certificates from the
-// new CA, and call pods that still have certificates from the old CA.
+// renewCA replaces one cluster's CA and then the issuing CA. Restarted pods have certificates from the new CA,
+// and call pods that still have certificates from the old CA.
 func (f *fleet) renewCA(t *testing.T) {
 	f.forbidAlarms(t)
 	key := f.shop1.readCA(t, "ca-key.pem")
@@ -29,16 +29,16 @@ func (f *fleet) renewCA(t *testing.T) {
 	f.shop2.restartPods(t)
 }
 
-// rotateRoot replaces the root by the documentation.
+// rotateRoot rotates the root CA by following the documentation.
 func (f *fleet) rotateRoot(t *testing.T) {
 	f.forbidAlarms(t)
 	oldRoot := f.shop1.readCA(t, "root-cert.pem")
 	f.hub.follow(t, "ca rotate --root new-root.pem")
 	f.hub.shell.Retry(t, f.hub.block(t, "$ meshwright ca activate").Commands...)
 	f.awaitRecovery(t)
-	f.hub.await(t, "! meshwright ca finish", `edge/shop-1, edge/shop-2 \(pods may have certificates below the old root`)
+	f.hub.await(t, "! meshwright ca finish", `shop-1, shop-2 \(pods may still have certificates from the old root`)
 
-	for _, s := range f.sites() {
+	for _, s := range f.clusters() {
 		s.restartPods(t)
 	}
 	f.hub.follow(t, "ca finish --pods-restarted")
@@ -46,7 +46,7 @@ func (f *fleet) rotateRoot(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, s := range f.sites() {
+	for _, s := range f.clusters() {
 		f.awaitHealth(t, s, response.StateHealthy, "")
 		if got := s.readCA(t, "root-cert.pem"); got == oldRoot || strings.TrimSpace(got) != strings.TrimSpace(want) {
 			t.Errorf("%s trusts these roots:\n%s\nwant only the new root:\n%s", s.Name, got, want)
@@ -55,7 +55,7 @@ func (f *fleet) rotateRoot(t *testing.T) {
 	}
 }
 
-func (s *site) restartPods(t *testing.T) {
+func (s *cluster) restartPods(t *testing.T) {
 	t.Helper()
 	s.Run(t, "kubectl -n shop rollout restart deployment")
 	s.awaitRollouts(t, "shop")

@@ -15,12 +15,13 @@ import (
 	"testing"
 )
 
-// dirVariable names the directory of the run. Only the process inside the namespaces has it.
+// dirVariable is the environment variable that holds the run's directory. It is set only for the process inside
+// the namespaces.
 const dirVariable = "TEST_PODS_DIR"
 
 const newNamespaces = syscall.CLONE_NEWNET | syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWUTS | syscall.CLONE_NEWIPC | syscall.CLONE_NEWCGROUP
 
-// Main runs the tests in namespaces of their own, and returns the exit code.
+// Main runs the tests in new namespaces, and returns the exit code.
 func Main(m *testing.M) int {
 	if dir := os.Getenv(dirVariable); dir != "" {
 		if err := setUpRouter(dir); err != nil {
@@ -28,7 +29,7 @@ func Main(m *testing.M) int {
 			return 1
 		}
 		for _, name := range []string{"http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY"} {
-			os.Unsetenv(name) // There is no route to a proxy.
+			os.Unsetenv(name) // An HTTP proxy would be unreachable.
 		}
 		return m.Run()
 	}
@@ -43,7 +44,7 @@ func Main(m *testing.M) int {
 	return 0
 }
 
-// checkPrerequisites returns an error for each thing that the machine lacks.
+// checkPrerequisites returns an error for each missing prerequisite.
 func checkPrerequisites() (missing []error) {
 	if os.Geteuid() != 0 {
 		missing = append(missing, errors.New("a kubelet needs root"))
@@ -77,7 +78,7 @@ func findNetworkPlugins() string {
 	return ""
 }
 
-// runInNamespaces runs this program again in new namespaces, and removes its files and cgroups.
+// runInNamespaces re-executes this program in new namespaces, and removes its files and cgroups afterward.
 func runInNamespaces() (err error) {
 	dir, err := os.MkdirTemp("", "pods-")
 	if err != nil {
@@ -93,7 +94,7 @@ func runInNamespaces() (err error) {
 		return err
 	}
 
-	// A signal ends the tests, and then the deferred calls clean up.
+	// A signal stops the tests, and then the deferred calls clean up.
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	cmd := exec.CommandContext(ctx, os.Args[0], os.Args[1:]...)
@@ -123,7 +124,7 @@ umount --recursive --lazy /sys
 mount -t sysfs -o ro sysfs /sys
 ` + cgroupScript
 
-// setUpRouter prepares the namespaces, of which this process is the first.
+// setUpRouter prepares the new namespaces, in which this process must be PID 1.
 func setUpRouter(dir string) error {
 	if os.Getpid() != 1 {
 		return fmt.Errorf("%s is set outside the new namespaces", dirVariable)

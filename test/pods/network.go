@@ -26,8 +26,8 @@ func runOnRouter(t *testing.T, script string) {
 	}
 }
 
-// AddHost publishes a DNS name for the test process, the nodes and their pods. CoreDNS caches the
-// absence of a name, so add a name well before its first use.
+// AddHost publishes a DNS name to the test process, the nodes and their pods. CoreDNS caches negative answers,
+// so add a name well before its first use.
 func AddHost(t *testing.T, name, address string) {
 	t.Helper()
 	runOnRouter(t, "echo "+address+" "+name+" >>hosts")
@@ -50,8 +50,8 @@ func (n *Node) connect(t *testing.T) {
 		iptables --table nat --append POSTROUTING --out-interface wan --jump MASQUERADE`, n.address, router))
 }
 
-// AssignAddress gives a Service of the type LoadBalancer an address in the wide-area network, as a cloud
-// provider does. Connections to the Service's previous address are reset.
+// AssignAddress assigns a wide-area network address to a LoadBalancer Service, as a cloud provider would.
+// Connections to the Service's previous address are reset.
 func (n *Node) AssignAddress(t *testing.T, namespace, service, address string) {
 	t.Helper()
 	object := "service/" + service + " --namespace " + namespace

@@ -24,9 +24,9 @@ const (
 	podRange     = "10.244.0.0/24"
 	serviceRange = "10.96.0.0/16"
 
-	// volumeCount is the number of volumes in the default storage class. None is used twice.
+	// volumeCount is the number of volumes in the default storage class. Volumes are not reused.
 	volumeCount = 16
-	// patience is the limit of each wait. It is long, because the machine may be busy.
+	// patience is the timeout for each wait. It is long because the machine may be busy.
 	patience = 4 * time.Minute
 )
 
@@ -35,18 +35,18 @@ const (
 //go:embed config
 var configFiles embed.FS
 
-// Node is a one-node Kubernetes.
+// Node is a single-node Kubernetes cluster.
 type Node struct {
 	Name string
 
 	dir     string
-	address string    // in the wide-area network
-	pid     int       // of the node's first process, which is a shell
-	console io.Writer // the input of that shell
+	address string    // address in the wide-area network
+	pid     int       // PID of the node's init process, which is a shell
+	console io.Writer // stdin of that shell
 }
 
-// StartNode starts a node with the image archives in a directory, and waits until it can run pods.
-// The node ends with the test.
+// StartNode starts a node, imports the image archives in the directory images, and waits until the node can run
+// pods. The node stops when the test ends.
 func StartNode(t *testing.T, name, images string) *Node {
 	t.Helper()
 	if os.Getenv(dirVariable) == "" {
@@ -89,8 +89,7 @@ func StartNode(t *testing.T, name, images string) *Node {
 	return n
 }
 
-// machineScript gives a node's namespaces a file system and a network. Its working directory is
-// the node's.
+// machineScript sets up the file system and network in a node's namespaces. It runs in the node's directory.
 const machineScript = mountScript + `
 hostname node
 
@@ -126,7 +125,8 @@ echo 1 >/proc/sys/net/ipv4/ip_forward
 echo 1 >/proc/sys/net/bridge/bridge-nf-call-iptables
 `
 
-// boot starts the node's first process in new namespaces and cgroups. [Main] removes the cgroups together with its own.
+// boot starts the node's init process in new namespaces and cgroups. [Main] removes these cgroups when it
+// removes its own.
 func (n *Node) boot(t *testing.T) {
 	t.Helper()
 	groups, err := createCgroups(n.Name)
@@ -143,7 +143,7 @@ func (n *Node) boot(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.pid, n.console = cmd.Process.Pid, stdin
-	// The kernel ends all processes of a PID namespace together with the first one.
+	// When the init process of a PID namespace exits, the kernel kills all other processes in the namespace.
 	t.Cleanup(func() { _ = cmd.Process.Kill() })
 
 	n.send(t, machineScript+"echo booted; exec >log/console.log 2>&1")
@@ -152,7 +152,7 @@ func (n *Node) boot(t *testing.T) {
 	}
 }
 
-// send passes a script to the node's first process.
+// send sends a script to the node's init shell.
 func (n *Node) send(t *testing.T, script string) {
 	t.Helper()
 	if _, err := fmt.Fprintln(n.console, script); err != nil {
@@ -160,8 +160,8 @@ func (n *Node) send(t *testing.T, script string) {
 	}
 }
 
-// Prefix returns a command that runs its arguments in a directory on the node. There, kubectl and helm
-// act as the administrator.
+// Prefix returns a command prefix that runs its arguments in dir on the node, with kubectl and helm configured
+// as the administrator.
 func (n *Node) Prefix(dir string) []string {
 	args := []string{
 		"nsenter", "--target", strconv.Itoa(n.pid), "--net", "--mount", "--pid", "--uts", "--ipc",
@@ -175,7 +175,7 @@ func (n *Node) Prefix(dir string) []string {
 
 func (n *Node) file(name string) string { return filepath.Join(n.dir, name) }
 
-// writeConfig writes the files of the folder config into the node's directory.
+// writeConfig renders the templates in the config directory into the node's directory.
 func (n *Node) writeConfig(t *testing.T) {
 	t.Helper()
 	var openFiles syscall.Rlimit
@@ -197,21 +197,21 @@ func (n *Node) writeConfig(t *testing.T) {
 	}
 }
 
-// start starts a server, whose output goes to a file in the folder log.
+// start starts a server on the node. Its output goes to a file in the log directory.
 func (n *Node) start(t *testing.T, command string) {
 	t.Helper()
 	args := strings.Fields(command)
 	n.send(t, strings.Join(args, " ")+" </dev/null >log/"+args[0]+".log 2>&1 &")
 }
 
-// AddVolumes creates empty volumes of a storage class. They are of the type local, because
-// the kubelet does not give a hostPath to a pod's fsGroup.
+// AddVolumes creates count empty volumes in a storage class. They are local volumes, because the kubelet does
+// not apply a pod's fsGroup to hostPath volumes.
 func (n *Node) AddVolumes(t *testing.T, class string, count int) {
 	t.Helper()
 	var manifests strings.Builder
 	for i := range count {
 		name := class + "-" + strconv.Itoa(i)
-		// A new file system has this directory, which only root may read.
+		// Simulate a new file system, which contains a lost+found directory that only root can read.
 		if err := os.MkdirAll(n.file("volumes/"+name+"/lost+found"), 0o700); err != nil {
 			t.Fatal(err)
 		}
@@ -236,8 +236,8 @@ func (n *Node) Apply(t *testing.T, manifests string) {
 	n.Run(t, "kubectl apply -f - <<'EOF'\n"+manifests+"\nEOF")
 }
 
-// Try runs a command with bash in the node's directory, and returns its output without the
-// space around it. The error has the output, too.
+// Try runs a command with bash in the node's directory, and returns its output with surrounding white space
+// trimmed. The error also includes the output.
 func (n *Node) Try(command string) (string, error) {
 	args := append(n.Prefix(n.dir), "bash", "-o", "pipefail", "-ec", command)
 	out, err := exec.Command(args[0], args[1:]...).CombinedOutput()
@@ -247,7 +247,7 @@ func (n *Node) Try(command string) (string, error) {
 	return strings.TrimSpace(string(out)), err
 }
 
-// Run is like Try, and fails the test if the command fails.
+// Run is like Try, but fails the test if the command fails.
 func (n *Node) Run(t *testing.T, command string) string {
 	t.Helper()
 	out, err := n.Try(command)
@@ -266,7 +266,7 @@ func (n *Node) Await(t *testing.T, command string) {
 	})
 }
 
-// logState logs the pods, the events and the ends of all logs.
+// logState logs the node's pods, its events and the tail of each log.
 func (n *Node) logState(t *testing.T) {
 	out, _ := n.Try(`set +e
 		kubectl get pods,persistentvolumeclaims,endpointslices --all-namespaces -o wide

@@ -8,21 +8,22 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// disconnectFromHub blocks the connections of a site's pods to the hub. Calls between the sites still work.
-func (s *site) disconnectFromHub(t *testing.T) (reconnect func()) {
+// disconnectFromHub blocks connections from a cluster's pods to the hub. Calls between the clusters still work.
+func (s *cluster) disconnectFromHub(t *testing.T) (reconnect func()) {
 	t.Helper()
 	const rule = " FORWARD -d " + xdsAddress + " -p tcp -j REJECT --reject-with tcp-reset"
 	s.Run(t, "iptables --insert"+rule)
 	return func() { s.Run(t, "iptables --delete"+rule) }
 }
 
-// replaceOfflinePods deletes some pods of the control plane, and waits until a new agent serves without a hub.
-func (s *site) replaceOfflinePods(t *testing.T, selector string) {
+// replaceOfflinePods deletes the control plane pods that match selector, and waits until a new agent serves its
+// last configuration without the hub.
+func (s *cluster) replaceOfflinePods(t *testing.T, selector string) {
 	t.Helper()
 	s.Run(t, "kubectl -n istio-system delete pods "+selector)
 	s.Await(t, "kubectl -n istio-system wait pods "+selector+" --for=condition=Ready")
 	s.awaitRollouts(t, "istio-system")
-	s.await(t, "kubectl -n istio-system logs deployment/agent", "(?s)the last configuration is served.*no hub serves the agent")
+	s.await(t, "kubectl -n istio-system logs deployment/agent", "(?s)serving the last known good configuration.*not connected to a hub")
 }
 
 // restartOffline replaces the agent and istiod while the hub is unreachable. The steady calls then show

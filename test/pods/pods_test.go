@@ -12,16 +12,18 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(Main(m)) }
 
-// A stage is one thing that happens to a fleet. It needs no earlier stage, and leaves the fleet working.
+// A stage is one test scenario for the fleet. It does not depend on earlier stages, and leaves the fleet
+// working.
 type stage struct {
 	name       string
 	run        func(*testing.T)
-	isOptional bool // -short skips the stage, to keep the gate fast
+	isOptional bool // -short skips the stage, to keep CI fast
 	isFinal    bool // the fleet does not recover from the stage, so only other final stages may follow
 }
 
-// TestPods installs a fleet by the documentation, and takes it through the stages. Every steady call must have
-// its expected result, unless the stage has suspended that call. After each stage, both sites must become healthy.
+// TestPods installs a fleet by following the documentation, and runs the stages on it. Every steady call must
+// return its expected result unless the stage has suspended that call. After each stage, both clusters must
+// become healthy.
 func TestPods(t *testing.T) {
 	f := newFleet(t)
 	for _, stage := range []stage{
@@ -37,7 +39,7 @@ func TestPods(t *testing.T) {
 
 		{name: "CARenewal", run: f.renewCA, isOptional: true},
 		{name: "RootRotation", run: f.rotateRoot, isOptional: true},
-		// The status names each fault at a site.
+		// The status reports each fault in a cluster.
 		{name: "ProxyCutOff", run: f.cutOffProxy},
 		{name: "AllowAllPolicy", run: f.allowAll},
 		{name: "LabelsSelectNoPod", run: f.selectNoPod},
@@ -45,7 +47,7 @@ func TestPods(t *testing.T) {
 		{name: "GatewayAddress", run: f.changeGatewayAddress},
 		{name: "Doctor", run: f.breakPrerequisites},
 
-		// A site works without the hub.
+		// A cluster keeps working without the hub.
 		{name: "OfflineRestart", run: f.restartOffline},
 		{name: "Emergency", run: f.handleEmergency, isOptional: true},
 
@@ -59,7 +61,7 @@ func TestPods(t *testing.T) {
 		{name: "MemberCutOff", run: f.hub.cutOffMember},
 		{name: "LostVolume", run: f.hub.loseVolume},
 		{name: "LostMajority", run: f.loseMajority},
-		{name: "OneNode", run: f.hub.shrink, isOptional: true}, // the stages above need three members,
+		{name: "OneNode", run: f.hub.shrink, isOptional: true}, // the stages above need three members
 		{name: "IstioRevisions", run: f.upgradeIstio, isOptional: true, isFinal: true},
 		{name: "Leave", run: f.leave, isOptional: true, isFinal: true},
 		{name: "ScaledBeforeTheFirstNode", run: f.hub.scaleEarly, isOptional: true, isFinal: true},
@@ -86,7 +88,8 @@ func TestPods(t *testing.T) {
 	}
 }
 
-// readBlocks returns the test's blocks of the documentation. A run of all stages fails if it omits a block.
+// readBlocks returns the documentation blocks that this test runs. A run of all stages fails if it omits a
+// block.
 func readBlocks(t *testing.T) (blocks []*doctest.Block) {
 	isPartial := testing.Short() || strings.Contains(flag.Lookup("test.run").Value.String()+flag.Lookup("test.skip").Value.String(), "/")
 	for _, page := range []string{

@@ -34,8 +34,9 @@ kind: Service
 metadata: { name: stock, project: shop, group: prod }
 spec: { port: 8080, targetPort: 8080, clients: [{ name: till }] }`
 
-// TestJoinRunningIstio joins a stock Istio under steady calls. The cluster's own policy protects the catalog.
-// Intents protect the stock, starting while the pods still have their old identities.
+// TestJoinRunningIstio joins a cluster with a running stock Istio while steady calls continue. The cluster's
+// own policy protects the catalog service. Intents protect the stock service, starting while the pods still
+// have their old identities.
 func TestJoinRunningIstio(t *testing.T) {
 	if testing.Short() {
 		t.Skip("only a full run includes this test")
@@ -44,11 +45,11 @@ func TestJoinRunningIstio(t *testing.T) {
 	if err := os.Symlink(repository.Path(t, "deploy"), filepath.Join(dir, "deploy")); err != nil {
 		t.Fatal(err)
 	}
-	s := newSite(t, "depot", dir, doctest.Blocks(t, "docs/tasks/join-running-istio.md"))
+	s := newCluster(t, "depot", dir, doctest.Blocks(t, "docs/tasks/join-running-istio.md"))
 	s.startHubProcess(t)
 	s.installStockIstio(t)
 
-	calls := &steadyCalls{sites: map[string]*site{s.Name: s}, domain: "svc.cluster.local"}
+	calls := &steadyCalls{clusters: map[string]*cluster{s.Name: s}, domain: "svc.cluster.local"}
 	defer calls.check(t)
 	keepCalling := func(client, service string, status int) {
 		call := newCall(s.Name, client, service, "GET")
@@ -89,7 +90,7 @@ func TestJoinRunningIstio(t *testing.T) {
 }
 
 // startHubProcess starts a hub on the node, outside Kubernetes, and imports the agent's image.
-func (s *site) startHubProcess(t *testing.T) {
+func (s *cluster) startHubProcess(t *testing.T) {
 	s.Run(t, "cd "+repository.Path(t, "")+"; make --silent image IMAGE=registry.example/meshwright:1; ctr --namespace k8s.io images import bin/image.tar")
 	s.Run(t, "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=hub -keyout hub.key -out hub.pem")
 	s.Run(t, "openssl rand -base64 32 >encryption-keys")
@@ -99,8 +100,8 @@ func (s *site) startHubProcess(t *testing.T) {
 	s.shell.Exec(t, "meshwright ca init --root root.pem")
 }
 
-// installStockIstio installs Istio with a self-signed root and one setting of its owner, and deploys three apps.
-func (s *site) installStockIstio(t *testing.T) {
+// installStockIstio installs Istio with a self-signed root and one custom setting, and deploys three apps.
+func (s *cluster) installStockIstio(t *testing.T) {
 	s.shell.Exec(t, "helm install istio-base $ISTIO/manifests/charts/base -n istio-system --create-namespace")
 	s.shell.Exec(t, "helm install istiod $ISTIO/manifests/charts/istio-control/istio-discovery -n istio-system --wait "+
 		"--set global.hub=registry.example/istio,global.tag=1.31.0,meshConfig.outboundTrafficPolicy.mode=REGISTRY_ONLY")
@@ -111,7 +112,7 @@ func (s *site) installStockIstio(t *testing.T) {
 }
 
 // restartMesh restarts istiod, and then one app at a time, so that old pods call new pods and new pods call old pods.
-func (s *site) restartMesh(t *testing.T) {
+func (s *cluster) restartMesh(t *testing.T) {
 	t.Helper()
 	s.follow(t, "rollout restart deployment/istiod")
 	s.awaitRollouts(t, "istio-system")
@@ -128,7 +129,7 @@ func (s *site) restartMesh(t *testing.T) {
 }
 
 // checkCertificates checks that each app's proxy has an identity in trustDomain, and trusts exactly the roots in rootsFile.
-func (s *site) checkCertificates(t *testing.T, trustDomain, rootsFile string) {
+func (s *cluster) checkCertificates(t *testing.T, trustDomain, rootsFile string) {
 	t.Helper()
 	wantRoots := splitCertificates(testfile.Read(t, filepath.Join(s.shell.Dir, rootsFile)))
 	for _, app := range depotApps {

@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/test/why"
 )
 
-// The catalog runs on shop-1, and the stock on shop-2.
+// The catalog service runs on shop-1, and the stock service on shop-2.
 var (
 	tillReadsCatalog       = newCall("shop-1", "till", "catalog", "GET")
 	kioskReadsCatalog      = newCall("shop-1", "kiosk", "catalog", "GET")
@@ -30,7 +30,7 @@ var (
 	callsOfShop2 = append([]why.Call{frontendReadsCatalog, frontendDeletesCatalog}, callsToStock...)
 )
 
-// expectedStatus lists the steady calls: an allowed and a forbidden call from each site to each site.
+// expectedStatus lists the steady calls: one allowed and one forbidden call from each cluster to each cluster.
 var expectedStatus = map[why.Call]int{
 	tillReadsCatalog: http.StatusOK, kioskReadsCatalog: http.StatusForbidden,
 	frontendReadsCatalog: http.StatusOK, frontendDeletesCatalog: http.StatusForbidden,
@@ -44,20 +44,20 @@ func newCall(cluster, client, service, method string) why.Call {
 
 // steadyCalls repeats the calls of expectedStatus four times a second, and records each unexpected result.
 type steadyCalls struct {
-	sites  map[string]*site
-	domain string // of the services' host names
+	clusters map[string]*cluster
+	domain   string // DNS domain of the services' host names
 
 	mu        sync.Mutex
 	suspended map[why.Call]bool
-	count     int      // of the calls that were judged since the last check
+	count     int      // calls evaluated since the last check
 	failures  []string // since the last check
 }
 
 // startSteadyCalls makes calls until the test ends. At first, all expectations are suspended.
-func startSteadyCalls(t *testing.T, sites []*site) *steadyCalls {
-	c := &steadyCalls{sites: map[string]*site{}, domain: "mesh.internal", suspended: map[why.Call]bool{}}
-	for _, s := range sites {
-		c.sites[s.Name] = s
+func startSteadyCalls(t *testing.T, clusters []*cluster) *steadyCalls {
+	c := &steadyCalls{clusters: map[string]*cluster{}, domain: "mesh.internal", suspended: map[why.Call]bool{}}
+	for _, s := range clusters {
+		c.clusters[s.Name] = s
 	}
 	for call, status := range expectedStatus {
 		c.suspend(call)
@@ -77,15 +77,15 @@ func repeat(t *testing.T, interval time.Duration, f func()) {
 	t.Cleanup(running.Wait)
 }
 
-// try makes any call once from the client's pod, and returns an error unless it ends with a status.
+// try makes call once from the client's pod, and returns an error unless the call returns status.
 func (c *steadyCalls) try(call why.Call, status int) error {
 	return c.tryInDomain(call, c.domain, status)
 }
 
-// tryInDomain is like try, for the service's name in any DNS domain.
+// tryInDomain is like try, but uses the service's name in the given DNS domain.
 func (c *steadyCalls) tryInDomain(call why.Call, domain string, status int) error {
 	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "unix", c.sites[call.Cluster].file("lib/sockets/"+call.Client))
+		return new(net.Dialer).DialContext(ctx, "unix", c.clusters[call.Cluster].file("lib/sockets/"+call.Client))
 	}
 	client := &http.Client{Timeout: 30 * time.Second, Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true}}
 	r, err := process.Send(context.Background(), client, call.Method, "http://"+call.Service+".shop."+domain+":8080"+call.Path, "")
@@ -119,8 +119,8 @@ func (c *steadyCalls) isSuspended(call why.Call) bool {
 	return c.suspended[call]
 }
 
-// suspend ignores the results of some calls for the rest of the stage. Only a stage that deliberately
-// breaks these calls may use it.
+// suspend ignores the results of calls for the rest of the stage. Only a stage that deliberately breaks these
+// calls may use it.
 func (c *steadyCalls) suspend(calls ...why.Call) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -129,7 +129,7 @@ func (c *steadyCalls) suspend(calls ...why.Call) {
 	}
 }
 
-// resume waits until the suspended calls have their expected results, and then judges them again.
+// resume waits until the suspended calls return their expected results, and then resumes checking them.
 func (c *steadyCalls) resume(t *testing.T) {
 	t.Helper()
 	// One good result is not enough, because proxies keep several connections from before the repair.

@@ -25,8 +25,8 @@ type writer struct {
 	acknowledged []string
 }
 
-// newWriter returns a writer with the admin's certificate from a directory. Each request has
-// a connection of its own, for which the Service chooses a pod.
+// newWriter returns a writer that uses the admin's certificate in dir. Each request uses a new connection, so
+// the Service picks a pod each time.
 func newWriter(t *testing.T, dir string) *writer {
 	t.Helper()
 	certificate, err := tls.LoadX509KeyPair(filepath.Join(dir, "admin.crt"), filepath.Join(dir, "admin.key"))
@@ -68,7 +68,7 @@ func (w *writer) during(t *testing.T, f func()) {
 	go func() {
 		defer close(done)
 		for tick := time.Tick(100 * time.Millisecond); ctx.Err() == nil; <-tick {
-			_ = w.write() // A write may fail while a pod goes. It is counted below.
+			_ = w.write() // A write may fail while a pod terminates. Failures are counted below.
 		}
 	}()
 	f()
@@ -81,11 +81,11 @@ func (w *writer) during(t *testing.T, f func()) {
 	w.check(t)
 }
 
-// check fails the test unless the store takes a write, and has all acknowledged objects.
+// check fails the test unless the store accepts a write and contains all acknowledged objects.
 func (w *writer) check(t *testing.T) {
 	t.Helper()
 	wait.Every(t, time.Second, patience, "a write to be acknowledged", w.write)
-	// The Service may choose a follower, whose own copy lacks the latest writes.
+	// The Service may pick a follower, whose local copy may lack the latest writes.
 	list, err := w.send(http.MethodGet, groupsURL+"?consistency=linearizable", "")
 	if err != nil {
 		t.Fatal(err)

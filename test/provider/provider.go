@@ -1,5 +1,5 @@
-// Package provider runs an OpenID Connect provider for tests: that of the certified library
-// zitadel/oidc, with the storage and the pages of its example. It rotates refresh tokens.
+// Package provider runs an OpenID Connect provider for tests. It uses the certified zitadel/oidc library, with
+// the storage and pages from that library's example. The provider rotates refresh tokens.
 package provider
 
 import (
@@ -18,31 +18,32 @@ import (
 	"github.com/zitadel/oidc/v3/pkg/op"
 )
 
-// The provider has one public client, and these users. All are in the group staff, and have
-// the address NAME@shop.example.
+// The provider has one public client and the following users. All users are in the group staff and have the
+// email address NAME@shop.example.
 const (
 	ClientID   = "meshwright"
 	Password   = "secret"
 	Admin      = "root"
 	User       = "ann"
-	Unverified = "eve" // has not verified her address
+	Unverified = "eve" // email address is not verified
 )
 
 const groupsScope = "groups"
 
 func init() { op.DefaultSupportedScopes = append(op.DefaultSupportedScopes, groupsScope) }
 
-// Provider runs until the test ends.
+// Provider is an OpenID Connect provider that runs until the test ends.
 type Provider struct {
 	URL string
 
-	// Lifetime is that of new ID tokens, in seconds. It is an hour at first.
+	// Lifetime is the lifetime of new ID tokens, in seconds. The initial value is one hour.
 	Lifetime atomic.Int64
-	// Refreshes counts the requests with a refresh token, including refused ones.
+	// Refreshes counts refresh token requests, including refused requests.
 	Refreshes atomic.Int64
 	// IsDown makes the provider answer 503.
 	IsDown atomic.Bool
-	// AlwaysRefreshes makes the provider give refresh tokens without the scope offline_access, as Keycloak does.
+	// AlwaysRefreshes makes the provider issue refresh tokens even without the offline_access scope, as
+	// Keycloak does.
 	AlwaysRefreshes atomic.Bool
 }
 
@@ -66,15 +67,17 @@ func Start(t testing.TB) *Provider {
 	return p
 }
 
-// Flags returns the flags of a server whose users sign in here, and are named by their addresses.
+// Flags returns the flags for a node whose users sign in with this provider and are identified by email
+// address.
 func (p *Provider) Flags() []string {
 	return []string{"--oidc-issuer", p.URL, "--oidc-client-id", ClientID, "--oidc-name-claim", "email", "--admin", p.Name(Admin)}
 }
 
-// Name returns the name that such a server gives a user.
+// Name returns the name that a node started with [Provider.Flags] gives to user.
 func (p *Provider) Name(user string) string { return p.URL + "#" + user + "@shop.example" }
 
-// users gives each user the name as the ID, because the example's device flow takes one for the other.
+// users uses each user's name as the user ID, because the example's device flow treats the two as
+// interchangeable.
 type users struct{}
 
 func (users) ExampleClientID() string               { return "service" }
@@ -116,7 +119,7 @@ func (s store) TokenRequestByRefreshToken(ctx context.Context, token string) (op
 	return s.Storage.TokenRequestByRefreshToken(ctx, token)
 }
 
-// CreateAccessAndRefreshTokens keeps the client of a device flow, which the example loses.
+// CreateAccessAndRefreshTokens preserves the client ID in the device flow, which the example's storage drops.
 func (s store) CreateAccessAndRefreshTokens(ctx context.Context, r op.TokenRequest, old string) (id, refreshToken string, expiry time.Time, err error) {
 	if device, ok := r.(*op.DeviceAuthorizationState); ok {
 		r = &storage.AuthRequest{ApplicationID: device.ClientID, UserID: device.Subject, Scopes: device.Scopes}

@@ -13,10 +13,10 @@ import (
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 )
 
-// Config is the configuration that an istiod gave a proxy, by name.
+// Config is the configuration that an istiod served to a proxy. Each map is keyed by resource name.
 type Config struct {
 	Clusters  map[string]*clusterv3.Cluster
-	Endpoints map[string]*endpointv3.ClusterLoadAssignment // of EDS clusters
+	Endpoints map[string]*endpointv3.ClusterLoadAssignment // for EDS clusters
 	Listeners map[string]*listenerv3.Listener
 	Routes    map[string]*routev3.RouteConfiguration
 }

@@ -1,4 +1,3 @@
-// Package proxy reads the configuration that an istiod gives a sidecar or a gateway.
-// It requests clusters, endpoints, listeners and routes over ADS without TLS, as an
-// Envoy does, and needs no Envoy.
+// Package proxy reads the configuration that an istiod serves to a sidecar or gateway. It requests clusters,
+// endpoints, listeners and routes over plaintext ADS, as Envoy does, but does not require Envoy.
 package proxy

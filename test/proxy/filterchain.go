@@ -15,13 +15,13 @@ import (
 // it sends them.
 type FilterChain struct {
 	Port           int
-	ServerNames    string   // that the chain matches, joined by commas
-	Secret         string   // with the gateway's certificate; "": the gateway does not terminate TLS
-	ClientCASecret string   // with the authority that verifies clients' certificates
-	Clusters       []string // "host cluster" for HTTP, else the cluster, in order
+	ServerNames    string   // server names that the chain matches, comma-separated
+	Secret         string   // secret with the gateway's certificate; "" if the gateway does not terminate TLS
+	ClientCASecret string   // secret with the CA that verifies client certificates
+	Clusters       []string // sorted destinations: "host cluster" for HTTP, otherwise the cluster
 }
 
-// FilterChains returns the filter chains of a gateway by port and server name.
+// FilterChains returns a gateway's filter chains, sorted by port and server name.
 func (c *Config) FilterChains() []FilterChain {
 	var out []FilterChain
 	for _, l := range c.Listeners {

@@ -13,8 +13,7 @@ import (
 type Node struct {
 	// Type is "sidecar" (the default) or "router" (a gateway).
 	Type string
-	// Name, Namespace and IP are those of the pod. The defaults are client-1, default
-	// and 127.0.0.1.
+	// Name, Namespace and IP identify the pod. The defaults are client-1, default and 127.0.0.1.
 	Name, Namespace, IP string
 	// Labels are the labels of the pod, which Gateways, Sidecars and workload selectors
 	// match.

@@ -51,7 +51,7 @@ func Fetch(ctx context.Context, istiodXDSAddr string, node Node) (*Config, error
 		return nil, err
 	}
 	c := NewConfig()
-	// Envoy's order: endpoints need the clusters' names, routes the listeners'.
+	// Use Envoy's order: endpoint names come from the clusters, and route names from the listeners.
 	steps := []struct {
 		typeURL string
 		names   func() []string // nil requests everything

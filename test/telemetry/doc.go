@@ -1,3 +1,3 @@
-// Package telemetry pins the versions of the programs that the tests of the monitoring
-// run with a node. It is a module of its own because these need older libraries.
+// Package telemetry pins the versions of the programs that the monitoring tests run alongside a node. It is a
+// separate module because those programs require older libraries.
 package telemetry

@@ -10,8 +10,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestAccessPoints checks that each client may make the calls of its access points and no others, from
-// the service's cluster and from another one.
+// TestAccessPoints checks that each client can make only the calls that its access points allow, both from the
+// service's cluster and from another cluster.
 func TestAccessPoints(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -85,7 +85,7 @@ func TestAccessPoints(t *testing.T) {
 		{orders, "GET http" + host + ":9000", mesh.NoAnswer},
 	}))
 
-	// Its document says so, and decides.
+	// The client's stored access field records this, and determines the behavior.
 	path := mesh.Expand(t, servicePath("catalog")+"/clients/orders")
 	var stored struct{ Spec struct{ Access string } }
 	if m.Hub.Get(t, path, &stored); stored.Spec.Access != "listed" {
@@ -171,7 +171,7 @@ func TestEndUsers(t *testing.T) {
 		{frontend, items + partner("r2", claims{"kind": "robot"}), 403},
 		{frontend, items + token(claims{"iss": "partner", "kind": "robot"}), 403},
 
-		{frontend, "GET" + host + ":9090" + partner("carol"), mesh.NoAnswer}, // A proxy reads no token on a TCP port.
+		{frontend, "GET" + host + ":9090" + partner("carol"), mesh.NoAnswer}, // A proxy cannot read tokens on a TCP port.
 	})
 	for header, isForwarded := range map[string]bool{login("eve"): false, partner("carol"): true} {
 		if got := makeCall(t, frontend, items+header); got.Status != 200 || (got.Echo.Header.Get("Authorization") != "") != isForwarded {

@@ -45,7 +45,8 @@ spec: {app: payment, port: 8080, targetPort: 8080, clients: [{name: frontend, al
 	stranger.Expect(t, http.StatusForbidden, "POST", two)
 }
 
-// TestOmittedProtocol calls a database on another cluster and an outside host. Neither speaks HTTP, and their documents state no protocol.
+// TestOmittedProtocol calls a database in another cluster and an external host. Neither speaks HTTP, and their
+// documents specify no protocol.
 func TestOmittedProtocol(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)

@@ -11,8 +11,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestAudit adopts a running service. No call fails during the audit, and the sidecar logs exactly those
-// that fail afterwards.
+// TestAudit adopts a running service in audit mode. No call fails during the audit, and the sidecar logs
+// exactly the calls that fail once the policy is enforced.
 func TestAudit(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -29,7 +29,7 @@ func TestAudit(t *testing.T) {
 	var audited, enforced []callCase
 	var want []string
 	for _, c := range []struct {
-		callCase        // with the status after the audit
+		callCase        // with the status expected after the audit
 		logged   string // the identity, port and request
 	}{
 		{callCase{web, "GET" + host + ":8080/items/1", 200}, ""},
@@ -88,7 +88,7 @@ func TestAuditWithoutSidecar(t *testing.T) {
 	expectCases(t, []callCase{{web, "GET http://stock.${NS}.svc.cluster.local:8080", http.StatusOK}})
 }
 
-// auditLines returns the lines of a pod's audit log, each without the words between identity and port.
+// auditLines returns the lines of a pod's audit log, omitting the text between the identity and the port.
 func auditLines(pod *mesh.Pod) (out []string) {
 	for line := range strings.Lines(pod.Logs()) {
 		if _, rest, ok := strings.Cut(strings.TrimSpace(line), "] meshwright audit: would refuse "); ok {

@@ -14,8 +14,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestBoutique runs a whole shop on three clusters, and calls each service from each pod. The
-// expected results come from the long form of the intents, and not from the plan.
+// TestBoutique runs a complete shop application on three clusters, and calls every service from every pod. The
+// expected results are derived from the long form of the intents, not from the plan.
 func TestBoutique(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -39,7 +39,7 @@ func TestBoutique(t *testing.T) {
 			if names := strings.Split(below, "/"); len(names) == 1 {
 				services[d.Spec.App] = d.Spec.ServiceSpec
 			} else {
-				declared[[2]string{names[0], names[2]}] = d.Spec.URL // An access point follows its client.
+				declared[[2]string{names[0], names[2]}] = d.Spec.URL // An access point's document comes after its client's document.
 			}
 		}
 	}

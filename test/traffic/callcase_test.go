@@ -16,19 +16,19 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// callCase is a call and the status that it must get. On a TCP or TLS port the echo server's HTTP is
-// only the payload, and a refused call gets [mesh.NoAnswer].
+// callCase is a call and its expected status. On a TCP or TLS port, the proxies treat the echo server's HTTP as
+// an opaque payload, so a refused call returns [mesh.NoAnswer].
 type callCase struct {
 	from *mesh.Pod
 	call string // as for [makeCall]
 	want int
 }
 
-// anyRejection matches each status but 200. It is for calls that no proxy has a route for.
+// anyRejection matches any status except 200. Use it for calls for which no proxy has a route.
 const anyRejection = -1
 
-// makeCall makes a call that is written "METHOD URL", followed by a line for each header. The URL may have
-// ${NS}, and the schemes http, https, h2c and grpc.
+// makeCall makes a call that is written as "METHOD URL", followed by one line per header. The URL may contain
+// ${NS}, and may use the scheme http, https, h2c or grpc.
 func makeCall(t testing.TB, from *mesh.Pod, call string) mesh.Response {
 	lines := strings.Split(mesh.Expand(t, call), "\n")
 	method, target, _ := strings.Cut(lines[0], " ")
@@ -49,8 +49,8 @@ func makeCall(t testing.TB, from *mesh.Pod, call string) mesh.Response {
 	return mesh.Call(client, method, u.String(), lines[1:]...)
 }
 
-// expectCases waits until all calls get their status together. The calls that must succeed are made
-// first, because a rejection means nothing before the proxies have their configuration.
+// expectCases waits until all calls return their expected status in the same round. The calls that must succeed
+// are checked first, because a refused call proves nothing before the proxies are configured.
 func expectCases(t *testing.T, cases []callCase) {
 	t.Helper()
 	check := func(onlySuccesses bool) (err error) {
@@ -68,13 +68,13 @@ func expectCases(t *testing.T, cases []callCase) {
 	awaitRarely(t, "all calls to get their status", func() error { return check(false) })
 }
 
-// awaitRarely waits for a check that makes many calls.
+// awaitRarely waits until check passes, polling only once per second because check makes many calls.
 func awaitRarely(t *testing.T, subject string, check func() error) {
 	t.Helper()
 	wait.Every(t, time.Second, 2*time.Minute, subject, check)
 }
 
-// bothNames are the ends of a service's global name and of its Kubernetes name.
+// bothNames are the suffixes of a service's global name and Kubernetes name.
 var bothNames = []string{".${NS}.mesh.internal", ".${NS}.svc.cluster.local"}
 
 // byBothNames returns each case twice, with one of bothNames in place of ${DOMAIN}.
@@ -87,7 +87,8 @@ func byBothNames(cases []callCase) (out []callCase) {
 	return out
 }
 
-// addServiceOf creates a Service in the test's namespace for the pods of an app of any name.
+// addServiceOf creates a Service in the test's namespace that selects the pods of app, whose name may differ
+// from the Service's name.
 func addServiceOf(t *testing.T, c *mesh.Cluster, service, app string, ports ...mesh.Port) {
 	t.Helper()
 	list, err := json.Marshal(ports)

@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestCircuitBreaking checks the limits of concurrent calls, and the ejection of a pod that fails.
+// TestCircuitBreaking checks the limits on concurrent calls, and the ejection of a failing pod.
 func TestCircuitBreaking(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -89,7 +89,7 @@ func TestCircuitBreaking(t *testing.T) {
 	}
 }
 
-// serveErrors answers each call at a port of a pod with 500, and returns the count of the calls.
+// serveErrors answers every call to a pod's port with 500, and returns the call counter.
 func serveErrors(t *testing.T, pod *mesh.Pod, port int) *atomic.Int64 {
 	t.Helper()
 	var calls atomic.Int64
@@ -97,7 +97,7 @@ func serveErrors(t *testing.T, pod *mesh.Pod, port int) *atomic.Int64 {
 		calls.Add(1)
 		w.WriteHeader(http.StatusInternalServerError)
 	})}, pod.Listen(t, port)
-	go func() { _ = server.Serve(l) }() // It ends with Close.
+	go func() { _ = server.Serve(l) }() // Serve returns after Close.
 	t.Cleanup(func() { server.Close() })
 	return &calls
 }

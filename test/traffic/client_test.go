@@ -7,15 +7,15 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestClients checks each way to identify a client, and each value of authorization. All services
-// run on one pod, so the clients of one service must not reach the port of another.
+// TestClients checks each way to identify a client, and each value of the authorization field. All services run
+// on one pod, so one service's clients must not reach another service's port.
 func TestClients(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
 	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
 	intents := groupDoc("serviceAccounts: {frontend: web}", "server a", "frontend a b", "batch a", "office a") +
 		intentDoc("/v2/projects/${NS}-bank/composite-apps/bank/v1/deployment-intent-groups/prod", `namespace: "${NS}-bank", placements: [{app: teller, clusters: [{clusterProvider: edge, cluster: a}]}]`)
-	ports := []int{7777} // No service has this one.
+	ports := []int{7777} // No service uses this port.
 	for i, s := range []struct{ name, authorization string }{
 		{"by-account", "clients"},
 		{"by-namespace", "clients"},
@@ -32,7 +32,7 @@ func TestClients(t *testing.T) {
 	addServiceOf(t, a, "undeclared", "server", servicePort("http", 80, 7777))
 	a.Pod(t, mesh.PodConfig{App: "server", Ports: ports})
 	frontend, batch := b.Pod(t, mesh.PodConfig{App: "frontend", ServiceAccount: "web"}), a.Pod(t, mesh.PodConfig{App: "batch"})
-	// The teller has the name of the frontend's service account, in another namespace.
+	// The teller's service account has the same name as the frontend's, but is in another namespace.
 	teller := a.Pod(t, mesh.PodConfig{App: "teller", ServiceAccount: "web", Namespace: mesh.Expand(t, "${NS}-bank")})
 
 	client := func(service, app, fields string) string {
@@ -45,7 +45,7 @@ func TestClients(t *testing.T) {
 		client("by-namespaces", "batch", `namespaces: ["${NS}-bank"], cidrs: []`)+
 		client("by-group", "teller", plain+`, serviceAccount: web, group: {project: "${NS}-bank", compositeApp: bank, version: v1, group: prod}`)+
 		client("by-address", "office", fmt.Sprintf("serviceAccount: office, namespaces: [], cidrs: [%s/32, %s/32]", batch.IP, a.Gateway(t, "eastwest").IP))+
-		client("by-address", "frontend", plain+", serviceAccount: nobody")+ // It gives the frontend's namespace a route.
+		client("by-address", "frontend", plain+", serviceAccount: nobody")+ // This client gives the frontend's namespace a route to the service.
 		client("open", "frontend", plain))
 
 	get := func(service string) string { return "GET http://" + service + ".${NS}.svc.cluster.local" }
@@ -63,7 +63,7 @@ func TestClients(t *testing.T) {
 
 		{batch, get("by-address"), 200},
 		{teller, get("by-address"), 403},
-		{frontend, get("by-address"), 403}, // Its calls come from the address of the east-west gateway.
+		{frontend, get("by-address"), 403}, // The frontend's calls come from the east-west gateway's address.
 
 		{frontend, get("open"), 200},
 		{teller, get("open"), 200},
@@ -72,7 +72,8 @@ func TestClients(t *testing.T) {
 		{batch, get("undeclared"), 403},
 	})
 
-	// The deletion of the last client does not open the service, and takes its name from the client's cluster.
+	// Deleting the last client does not open up the service, and removes the service's name from the client's
+	// cluster.
 	m.Hub.Delete(t, mesh.Expand(t, servicePath("by-account")+"/clients/frontend"))
 	m.Hub.Delete(t, mesh.Expand(t, servicePath("by-namespace")+"/clients/batch"))
 	expectCases(t, []callCase{

@@ -16,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/test/nameserver"
 )
 
-// TestClusterRecord has a cluster with the defaults, and one whose record changes each of them. Each
-// has a pod that serves the other one.
+// TestClusterRecord uses one cluster with default settings, and one whose cluster record overrides each
+// default. Each cluster has a pod that serves the other cluster.
 func TestClusterRecord(t *testing.T) {
 	t.Parallel()
 	bind, settings := nameserver.Start(t), filepath.Join(t.TempDir(), "dns.yaml")

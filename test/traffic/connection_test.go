@@ -66,7 +66,8 @@ func (c *openConnection) awaitEnd(t *testing.T) {
 	}
 }
 
-// TestConnectionSettings checks the reuse of connections, and the two ways to notice a pod that drops packets.
+// TestConnectionSettings checks connection reuse, and the two ways to detect a pod that drops packets: the
+// connect timeout and TCP keepalive.
 func TestConnectionSettings(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -82,7 +83,7 @@ func TestConnectionSettings(t *testing.T) {
 		addServiceOf(t, a, s[0], "server", servicePort(strings.ToLower(s[1]), 80, 8000+i))
 		intents += serviceDoc(s[0], "server", fmt.Sprintf("port: 80, targetPort: %d, protocol: %s, trafficPolicy: {%s}", 8000+i, s[1], s[2])) + clientDoc(s[0], "web")
 	}
-	// The timeout of a call lies between the stated connectTimeout and Istio's default of 10 s.
+	// The call timeout is between the configured connectTimeout and Istio's default of 10 s.
 	m.Apply(t, intents+routingRuleDoc("patient", "all", "timeout: 6s")+routingRuleDoc("hasty", "all", "timeout: 6s"))
 	const domain = ".${NS}.svc.cluster.local"
 
@@ -91,7 +92,7 @@ func TestConnectionSettings(t *testing.T) {
 		if counter == nil {
 			return 0
 		}
-		n, _ := strconv.Atoi(counter[1]) // It has only digits.
+		n, _ := strconv.Atoi(counter[1]) // The pattern matches only digits.
 		return n
 	}
 	for service, want := range map[string]int{"patient": 0, "hasty": 5} {
@@ -108,7 +109,7 @@ func TestConnectionSettings(t *testing.T) {
 		})
 	}
 
-	// A connection keeps the settings that it began with, so each attempt needs a new one.
+	// A connection keeps its initial settings, so each attempt needs a new connection.
 	mesh.Await(t, "the proxy to have the keepalive", func() error {
 		conn := connect(t, web, "probed"+domain+":80")
 		defer conn.Close()
@@ -120,7 +121,7 @@ func TestConnectionSettings(t *testing.T) {
 	probed, unprobed := connect(t, web, "probed"+domain+":80"), connect(t, web, "unprobed"+domain+":80")
 	rule := "iptables -w -t raw %s PREROUTING -s " + web.IP + " -j DROP"
 	server.Run(t, fmt.Sprintf(rule, "-I"))
-	probed.awaitEnd(t) // With Linux's interval and probes this takes eleven minutes.
+	probed.awaitEnd(t) // With Linux's default interval and probe count, this would take eleven minutes.
 	awaitRarely(t, "the connect timeout to end the call", func() error {
 		hasty, patient := makeCall(t, web, "GET http://hasty"+domain), makeCall(t, web, "GET http://patient"+domain)
 		if hasty.Status != http.StatusServiceUnavailable || patient.Status != http.StatusGatewayTimeout {
@@ -134,8 +135,8 @@ func TestConnectionSettings(t *testing.T) {
 	}
 }
 
-// TestDrain gives a second identity access to one of two services. The plan must name the identity, and
-// the service whose open connections end.
+// TestDrain gives a second identity access to one of two services. The plan must name the identity, and the
+// service whose open connections will be closed.
 func TestDrain(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)

@@ -12,8 +12,9 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestDatabases adopts running PostgreSQL and etcd servers with the documents of init. Open connections hide
-// a wrong policy, so it checks replication and quorum only after the sidecars have drained them.
+// TestDatabases adopts running PostgreSQL and etcd servers with the documents that `meshwright init` generates.
+// Open connections would hide an incorrect policy, so the test checks replication and quorum only after the
+// sidecars have drained those connections.
 func TestDatabases(t *testing.T) {
 	if testing.Short() {
 		t.Skip("this test waits for connections to drain: make test-traffic runs it")
@@ -53,7 +54,7 @@ func TestDatabases(t *testing.T) {
 	enforcedAt := primary.Run(t, psql(t, "localhost", "SELECT now()"))
 	m.Apply(t, placeRemoteClient.Replace(endAudit(documents)))
 
-	// A refusal shows that a server has its new policy, and so has begun to drain.
+	// A refused call shows that a server has received its new policy, and has therefore started to drain.
 	awaitRefusal(t, web, psql(t, "billing"+local, "SELECT 1"))
 	awaitRefusal(t, billing, psql(t, "orders-primary"+local, "SELECT 1"))
 	awaitRefusal(t, billing, psql(t, "orders-read"+local, "SELECT 1"))
@@ -83,14 +84,15 @@ func TestDatabases(t *testing.T) {
 	}
 }
 
-// postgresCommand prefixes a command with the folder of PostgreSQL's programs. That folder is not on the PATH,
-// because it also contains an openssl.
+// postgresCommand prefixes command with PostgreSQL's bin directory. That directory is not in PATH, because it
+// also contains an openssl binary.
 func postgresCommand(t *testing.T, command string) string {
 	t.Helper()
 	return filepath.Dir(repository.Binary(t, "postgresql/bin/postgres", "TEST_POSTGRES", "test-traffic")) + "/" + command
 }
 
-// startPostgres creates a data directory with a command, and starts a server whose cluster_name is the pod's host name.
+// startPostgres creates a data directory with the command create, and starts a server whose cluster_name is the
+// pod's host name.
 func startPostgres(t *testing.T, pod *mesh.Pod, create string) {
 	t.Helper()
 	// PostgreSQL refuses to run as root. In a user namespace it sees another user, but can still read root's files.

@@ -1,3 +1,3 @@
-// Package traffic judges intents by real calls: Envoy sidecars and gateways on a stock Istio carry
-// them. Package mesh provides the clusters. Run the tests with make test-traffic.
+// Package traffic tests intents with real calls, which pass through Envoy sidecars and gateways on stock Istio.
+// Package mesh provides the clusters. Run the tests with make test-traffic.
 package traffic

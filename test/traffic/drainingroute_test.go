@@ -11,10 +11,11 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestOfflineCaller changes the version of a service and moves it, while cluster c can reach the service and not
-// the hub. No call of its client may fail, a revocation holds at once, and the old routes go when c is back.
+// TestOfflineCaller changes a service's version and moves the service while cluster c can reach the service but
+// not the hub. No call from c's client may fail, a revocation must take effect immediately, and the draining
+// routes must be removed when c reconnects.
 //
-// Like TestSteadyCalls it does not run in parallel.
+// Like TestSteadyCalls, it does not run in parallel.
 func TestOfflineCaller(t *testing.T) {
 	m := mesh.New(t)
 	a, b, c := m.Cluster(t, "a"), m.Cluster(t, "b"), m.Cluster(t, "c")
@@ -33,7 +34,7 @@ func TestOfflineCaller(t *testing.T) {
 	const call = "POST http://catalog.${NS}.mesh.internal"
 	expectCases(t, []callCase{{online, call, 200}, {offline, call, 200}, {batch, call, 200}})
 	mesh.Await(t, "the plan to name the cluster that it waits for", func() error {
-		if out := m.Apply(t, split(100), "--dry-run"); !strings.Contains(out, "subset version-v1 until the change is confirmed by edge/c,") {
+		if out := m.Apply(t, split(100), "--dry-run"); !strings.Contains(out, "subset version-v1 until the change is acknowledged by c,") {
 			return errors.New(out)
 		}
 		return nil

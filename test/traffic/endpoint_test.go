@@ -15,10 +15,10 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// A namedCall is one way to call a service. It returns the answer to a method.
+// A namedCall is one way to call a service. It returns the response for an HTTP method.
 type namedCall func(method string) mesh.Response
 
-// callsFrom returns the calls of a host to some URLs, by URL.
+// callsFrom returns a call from a host to each of urls, keyed by URL.
 func callsFrom(t *testing.T, from *mesh.Host, urls ...string) map[string]namedCall {
 	calls := map[string]namedCall{}
 	for _, url := range urls {
@@ -28,7 +28,7 @@ func callsFrom(t *testing.T, from *mesh.Host, urls ...string) map[string]namedCa
 	return calls
 }
 
-// awaitServers waits until a series of each call gets 200 from exactly some pods.
+// awaitServers waits until, for each call, a series of requests returns 200 from exactly the given pods.
 func awaitServers(t *testing.T, calls map[string]namedCall, pods ...*mesh.Pod) {
 	t.Helper()
 	var want []string
@@ -54,8 +54,9 @@ func awaitServers(t *testing.T, calls map[string]namedCall, pods ...*mesh.Pod) {
 	}
 }
 
-// TestReadyPods checks that calls and their settings reach the ready pods of a Service that maps its
-// ports and is newer than its intent, whether or not the intent states the pods' ports.
+// TestReadyPods checks that calls reach the ready pods of a Service, with the intent's settings applied. The
+// Service maps its ports and is created after the intent. The test covers intents with and without the pods'
+// ports.
 func TestReadyPods(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -90,7 +91,7 @@ func TestReadyPods(t *testing.T) {
 		one.SetReady(t, true)
 
 		out := m.Apply(t, serviceDoc("cart", "cart", ports+", trafficPolicy: {loadBalancing: {consistentHash: {httpHeader: x-user}}}"))
-		if !strings.Contains(out, "consistentHash does not choose the pod for calls from edge/b ") {
+		if !strings.Contains(out, "consistentHash has no effect on pod selection for calls from b ") {
 			t.Errorf("the write does not warn of the client behind the gateway:\n%s", out)
 		}
 		mesh.Await(t, "each user to keep to one pod", func() error { return checkAffinity(near, url) })
@@ -141,8 +142,8 @@ func checkAffinity(from *mesh.Pod, url string) error {
 	return nil
 }
 
-// TestBlueGreen checks that only the pods that the Kubernetes Service selects receive calls, and that
-// a change of its selector needs no write. Cluster a runs the service alone at first, and then together with c.
+// TestBlueGreen checks that only the pods that the Kubernetes Service selects receive calls, and that changing
+// the selector requires no write to the hub. The service first runs only on cluster a, and then also on c.
 func TestBlueGreen(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -181,8 +182,8 @@ func TestBlueGreen(t *testing.T) {
 	}
 }
 
-// TestUnreadyBehindGateway checks that HTTP calls from another cluster leave a pod that is no longer ready,
-// although the gateway has assigned the caller's connection to that pod.
+// TestUnreadyBehindGateway checks that HTTP calls from another cluster stop going to a pod that is no longer
+// ready, even though the gateway has pinned the caller's connection to that pod.
 func TestUnreadyBehindGateway(t *testing.T) {
 	skipSlowTest(t)
 	t.Parallel()
@@ -199,7 +200,7 @@ func TestUnreadyBehindGateway(t *testing.T) {
 	awaitServers(t, calls, second)
 }
 
-// skipSlowTest skips a test that waits for a proxy's timer in a run with -short.
+// skipSlowTest skips the test with -short. Use it for tests that wait for a proxy's timer.
 func skipSlowTest(t *testing.T) {
 	t.Helper()
 	if testing.Short() {

@@ -13,9 +13,9 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestFailover checks that a service fails over alike by its global name, by its Kubernetes name and through
-// the ingress: as a whole, by version and with weights. Cluster b is nearer to a than c is.
-// The Service maps its ports, and the intent has no targetPort.
+// TestFailover checks that a service fails over the same way under its global name, under its Kubernetes name,
+// and through the ingress gateway. It covers failover of the whole service, by version, and with weights.
+// Cluster b is nearer to a than c is. The Service maps its ports, and the intent has no targetPort.
 func TestFailover(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -42,14 +42,14 @@ func TestFailover(t *testing.T) {
 	own.SetReady(t, false)
 	awaitServers(t, calls, near)
 
-	// The gateway must not send calls on to other gateways.
+	// The gateway must not forward calls to other gateways.
 	for line := range strings.Lines(a.Gateway(t, "eastwest").Admin(t, "clusters")) {
 		if strings.Contains(line, mesh.Expand(t, "_.catalog.${NS}.svc.cluster.local::")) && strings.Contains(line, ":15443") {
 			t.Fatalf("the east-west gateway leads to another one: %s", line)
 		}
 	}
 
-	// Only the farthest cluster has v2.
+	// Only the farthest cluster runs v2.
 	m.Apply(t, routingRuleDoc("catalog", "canary", "split: [{weight: 50, version: {labels: {version: v1}}}, {weight: 50, version: {labels: {version: v2}}}]"))
 	awaitServers(t, calls, near, far)
 	own.SetReady(t, true)
@@ -64,7 +64,8 @@ func TestFailover(t *testing.T) {
 	near.Delete(t)
 	awaitServers(t, calls, own)
 
-	// Access points apply after a failover. This comes last, because without targetPort a DENY also closes the TCP port.
+	// Access points still apply after a failover. This step is last, because without targetPort a DENY also
+	// closes the TCP port.
 	own.Delete(t)
 	m.Hub.Delete(t, mesh.Expand(t, servicePath("catalog")+"/routing-rules/canary"))
 	m.Apply(t, catalog("")+accessPointDoc("catalog", "web", "no-delete", "action: DENY, url: ['*'], access: [DELETE], ports: [80]"))
@@ -72,8 +73,8 @@ func TestFailover(t *testing.T) {
 	web.Expect(t, http.StatusForbidden, "DELETE", mesh.Expand(t, kubernetesName))
 }
 
-// TestFailoverSettings checks failover for the protocols and settings that change a proxy's connections to pods.
-// The group has a sidecar scope.
+// TestFailoverSettings checks failover for the protocols and settings that affect a proxy's connections to
+// pods. The group sets sidecarScope.
 func TestFailoverSettings(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -117,8 +118,8 @@ func TestFailoverSettings(t *testing.T) {
 	awaitServers(t, calls, one)
 }
 
-// TestLocality checks to which clusters the calls from a go. Cluster b is in its region, and c in the
-// region south. In the region east, a machine that answers no call stands in for a gateway.
+// TestLocality checks which clusters receive the calls from cluster a. Cluster b is in the same region as a,
+// and c is in the region south. In the region east, a machine that never answers stands in for a gateway.
 func TestLocality(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -153,7 +154,7 @@ func TestLocality(t *testing.T) {
 	}
 	awaitServers(t, callsTo("anywhere"), near, far)
 
-	// A gateway stands for all pods of its cluster, so the app's own errors must not eject it.
+	// A gateway endpoint represents all pods in its cluster, so the app's own errors must not eject it.
 	awaitServers(t, callsTo("nearest"), near)
 	for range 20 {
 		if got := makeCall(t, web, "GET http://nearest.${NS}.mesh.internal?status=500"); got.Echo.Server != near.Name {
@@ -171,11 +172,12 @@ func TestLocality(t *testing.T) {
 	}
 }
 
-// TestIngressFailover checks that the limits of outside callers hold when the ingress leads to another cluster.
+// TestIngressFailover checks that the restrictions on outside callers still apply when the ingress gateway
+// fails over to another cluster.
 func TestIngressFailover(t *testing.T) {
 	t.Parallel()
 	const url = "http://api.${NS}.example/"
-	s, issuer := newIngressSite(t, 8080), accesstest.NewIssuer(t)
+	s, issuer := newIngressApp(t, 8080), accesstest.NewIssuer(t)
 	b := s.mesh.Cluster(t, "b")
 	addServiceOf(t, b, "api", "site", servicePort("http", 8080, 8080))
 	other := b.Pod(t, mesh.PodConfig{App: "site"})
@@ -194,15 +196,15 @@ func TestIngressFailover(t *testing.T) {
 	}
 }
 
-// TestSilentLink checks that a caller leaves a cluster whose link drops packets, but not one that answers
-// slowly. TestSilentLinkFigures also checks how fast, which takes an idle machine.
+// TestSilentLink checks that a caller fails over from a cluster whose link drops packets, but not from a
+// cluster that responds slowly. TestSilentLinkFigures also checks the timing, which requires an idle machine.
 func TestSilentLink(t *testing.T) {
 	t.Parallel()
 	cutLinkUnderCalls(t, failoverTime+10*time.Second)
 }
 
-// TestDeadGatewayAddress checks that a caller stops using a gateway address that drops packets, although only one
-// cluster runs the service. It changes a cluster's record, so it has its own mesh.
+// TestDeadGatewayAddress checks that a caller stops using a gateway address that drops packets, even though
+// only one cluster runs the service. The test changes a cluster record, so it uses its own mesh.
 func TestDeadGatewayAddress(t *testing.T) {
 	t.Parallel()
 	m := mesh.New(t)
@@ -225,7 +227,7 @@ func TestDeadGatewayAddress(t *testing.T) {
 	}
 }
 
-// cutLinkUnderCalls cuts the link to the nearer of a service's two clusters for some time.
+// cutLinkUnderCalls cuts the link to the nearer of a service's two clusters for duration, while calls continue.
 func cutLinkUnderCalls(t *testing.T, duration time.Duration) silenceFigures {
 	m := mesh.Shared(t)
 	a, b, c := m.Cluster(t, "a"), m.Cluster(t, "b"), m.Cluster(t, "c")
@@ -243,7 +245,7 @@ func cutLinkUnderCalls(t *testing.T, duration time.Duration) silenceFigures {
 	}
 	awaitServers(t, calls, near)
 
-	// Other tests use the same link, so it drops only this pod's packets.
+	// Other tests use the same link, so drop only this pod's packets.
 	setRules := func(verb string) {
 		a.Run(t, fmt.Sprintf("iptables -w %[1]s FORWARD -s %[2]s -d %[3]s -j DROP; iptables -w %[1]s FORWARD -s %[3]s -d %[2]s -j DROP", verb, web.IP, b.EastWestIP))
 	}
@@ -256,24 +258,25 @@ func cutLinkUnderCalls(t *testing.T, duration time.Duration) silenceFigures {
 	return got
 }
 
-// failoverTime is the time after which callers have left a cluster whose link is silent.
+// failoverTime is the time within which callers fail over from a cluster whose link silently drops packets.
 const failoverTime = 40 * time.Second
 
-// silenceFigures describe the calls while a link is cut. All but the longest call are of the time after [failoverTime].
+// silenceFigures describes the calls made while a link is cut. All fields except longest cover only the time
+// after [failoverTime].
 type silenceFigures struct {
 	longest       time.Duration
 	calls, failed int
-	waitingShare  float64 // of the time, in calls that took over a second
+	waitingShare  float64 // fraction of the time spent in calls that took over a second
 }
 
-// measureSilence calls a URL for some time, one call after the other. A call fails unless a server
-// answers it. One that the proxy leaves hanging until the client gives up fails the test.
+// measureSilence calls url sequentially for duration. A call counts as failed unless server answers it. If the
+// proxy leaves a call hanging until the client times out, the test fails.
 func measureSilence(t *testing.T, from *mesh.Pod, url, server string, duration time.Duration) (got silenceFigures) {
 	t.Helper()
 	cut, pace := time.Now(), time.NewTicker(50*time.Millisecond)
 	defer pace.Stop()
 	client := from.Client()
-	client.Timeout = time.Minute // a busy machine can take the usual limit, and a kernel without help takes 15 minutes
+	client.Timeout = time.Minute // a busy machine can exceed the usual timeout; the kernel alone would take 15 minutes to give up
 	var waited time.Duration
 	for ; time.Since(cut) < duration; <-pace.C {
 		begin := time.Now()

@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestFirstCall applies the intents of the README's example, with the clusters a and b for its two shops.
+// TestFirstCall applies the intents from the README's example, with clusters a and b as its two shops.
 func TestFirstCall(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)

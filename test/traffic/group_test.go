@@ -6,7 +6,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestSidecarScope checks that sidecarScope leaves a namespace the services of its clients, and hides others.
+// TestSidecarScope checks that with sidecarScope, a namespace sees the services that its apps are clients of,
+// and no other services.
 func TestSidecarScope(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -30,12 +31,13 @@ func TestSidecarScope(t *testing.T) {
 	}
 	expect(200)
 	m.Apply(t, groupDoc("sidecarScope: true", "server a", "frontend a b"))
-	expect(anyRejection) // A proxy sends plain text to a host that it does not know.
+	expect(anyRejection) // A proxy sends plaintext to an unknown host.
 	m.Apply(t, groupDoc("sidecarScope: false", "server a", "frontend a b"))
 	expect(200)
 }
 
-// TestGroupClients lets a backup app on another cluster call the present and later services of its group.
+// TestGroupClients checks that a backup app on another cluster can call both existing and future services in
+// its group.
 func TestGroupClients(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)

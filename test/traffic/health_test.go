@@ -14,20 +14,20 @@ import (
 	"github.com/meshwright/meshwright/test/why"
 )
 
-// healthSite is a cluster with an agent, in which a frontend calls a catalog.
-type healthSite struct {
+// healthCluster is a cluster with an agent, in which a frontend calls a catalog.
+type healthCluster struct {
 	t                 *testing.T
 	mesh              *mesh.Mesh
 	cluster           *mesh.Cluster
 	frontend, catalog *mesh.Pod
 }
 
-// TestHealth stages faults that leave a cluster in sync. The cluster's health must name each fault, and
-// recover after the repair. `meshwright why` must never contradict the real call once the fault is known.
+// TestHealth injects faults that leave a cluster in sync. The cluster's health must report each fault, and
+// recover after the repair. Once a fault is detected, `meshwright why` must never contradict the real call.
 func TestHealth(t *testing.T) {
 	t.Parallel()
 	m := mesh.NewWithFacts(t)
-	s := &healthSite{t: t, mesh: m, cluster: m.AddCluster(t, mesh.ClusterConfig{Name: "a"})}
+	s := &healthCluster{t: t, mesh: m, cluster: m.AddCluster(t, mesh.ClusterConfig{Name: "a"})}
 	s.cluster.Service(t, "catalog", servicePort("http", 80, 8080))
 	m.Apply(t, groupDoc("", "catalog a", "frontend a")+
 		serviceDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP")+clientDoc("catalog", "frontend"))
@@ -45,7 +45,7 @@ func TestHealth(t *testing.T) {
 	s.cutOffSidecarWithBundle()
 }
 
-func (s *healthSite) addForeignPolicy() {
+func (s *healthCluster) addForeignPolicy() {
 	s.cluster.Apply(s.t, `{apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: theirs, namespace: istio-system},
   spec: {selector: {matchLabels: {app: catalog}}, action: DENY, rules: [{}]}}`)
 	s.expectHealth(response.StateUnknown, "ForeignPolicy")
@@ -55,7 +55,7 @@ func (s *healthSite) addForeignPolicy() {
 	s.expectHealthy()
 }
 
-func (s *healthSite) refuseSidecars() {
+func (s *healthCluster) refuseSidecars() {
 	s.cluster.RestartIstiod(s.t, "TOKEN_AUDIENCES=another")
 	s.expectHealth(response.StateDegraded, "ProxySync")
 	s.revoke()
@@ -69,7 +69,7 @@ func (s *healthSite) refuseSidecars() {
 	s.expectHealthy()
 }
 
-func (s *healthSite) disableDebugEndpoints() {
+func (s *healthCluster) disableDebugEndpoints() {
 	s.cluster.RestartIstiod(s.t, "ENABLE_DEBUG_ON_HTTP=false")
 	s.expectHealth(response.StateUnknown, "Facts")
 	if out, _ := s.mesh.Hub.TryRun(s.t, "", "doctor", "edge/a"); !strings.Contains(out, "ENABLE_DEBUG_ON_HTTP") {
@@ -84,8 +84,8 @@ func (s *healthSite) disableDebugEndpoints() {
 	s.expectHealthy()
 }
 
-func (s *healthSite) replaceRoot() {
-	// With the printed Helm values, running pods follow the new root.
+func (s *healthCluster) replaceRoot() {
+	// With the Helm values that Meshwright prints, running pods pick up the new root.
 	s.cluster.ReplaceRoot(s.t, s.catalog, s.frontend)
 	s.frontend = s.restart(s.frontend)
 	s.expectHealthy()
@@ -102,8 +102,8 @@ func (s *healthSite) replaceRoot() {
 	s.expectHealthy()
 }
 
-func (s *healthSite) expireCA() {
-	expiry := time.Now().Add(45 * time.Second) // istiod and a pod must start before it
+func (s *healthCluster) expireCA() {
+	expiry := time.Now().Add(45 * time.Second) // istiod and a pod must start before the CA expires
 	s.cluster.SetCAExpiry(s.t, expiry)
 	s.frontend = s.restart(s.frontend)
 	wait.Within(s.t, time.Minute, "the CA to expire", func() error {
@@ -119,7 +119,7 @@ func (s *healthSite) expireCA() {
 	s.expectHealthy()
 }
 
-// invalidRoutes passes istiod's validation, but Envoy does not know the variable.
+// invalidRoutes passes istiod's validation, but Envoy rejects it because it uses an unknown variable.
 const invalidRoutes = `
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
@@ -131,7 +131,7 @@ spec:
     match: {context: SIDECAR_OUTBOUND, routeConfiguration: {portNumber: 80}}
     patch: {operation: MERGE, value: {request_headers_to_add: [{header: {key: x-test, value: "%NO_SUCH_VARIABLE%"}}]}}`
 
-func (s *healthSite) rejectRoutes() {
+func (s *healthCluster) rejectRoutes() {
 	name, body := meshwright.Raw(s.t, "edge/a", mesh.Expand(s.t, invalidRoutes))
 	hub, path := s.mesh.Hub, mesh.Expand(s.t, webPath+"/istio-resources/"+name)
 	hub.Put(s.t, path, body)
@@ -152,8 +152,9 @@ func (s *healthSite) rejectRoutes() {
 	s.expectHealthy()
 }
 
-// rejectCluster follows a rejected Envoy cluster with a valid one, which makes istiod forget the rejection.
-func (s *healthSite) rejectCluster() {
+// rejectCluster sends an invalid Envoy cluster followed by a valid one, which makes istiod forget the
+// rejection.
+func (s *healthCluster) rejectCluster() {
 	s.cluster.Apply(s.t, mesh.Expand(s.t, `
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
@@ -171,7 +172,7 @@ spec:
 	s.expectHealthy()
 }
 
-func (s *healthSite) cutOffSidecarWithBundle() {
+func (s *healthCluster) cutOffSidecarWithBundle() {
 	s.cluster.Fields = "delivery: bundle"
 	s.mesh.Apply(s.t, s.cluster.Record())
 	s.expectHealthy()
@@ -199,26 +200,27 @@ func (s *healthSite) cutOffSidecarWithBundle() {
 	s.expectCall(http.StatusForbidden)
 }
 
-func (s *healthSite) revoke() {
+func (s *healthCluster) revoke() {
 	s.mesh.Apply(s.t, accessPointDoc("catalog", "frontend", "all", `action: ALLOW, url: [/other], access: [GET]`))
 }
 
-func (s *healthSite) grant() {
+func (s *healthCluster) grant() {
 	s.mesh.Apply(s.t, accessPointDoc("catalog", "frontend", "all", `action: ALLOW, url: [], access: [GET]`))
 }
 
-func (s *healthSite) restart(old *mesh.Pod) *mesh.Pod {
+func (s *healthCluster) restart(old *mesh.Pod) *mesh.Pod {
 	defer old.Delete(s.t)
 	return s.cluster.Pod(s.t, old.PodConfig)
 }
 
-func (s *healthSite) status() (status response.ClusterStatus) {
+func (s *healthCluster) status() (status response.ClusterStatus) {
 	s.mesh.Hub.Get(s.t, "/v2/status/clusters/edge/a", &status)
 	return status
 }
 
-// expectHealth waits until the cluster is in sync, and its health has a state for exactly one reason.
-func (s *healthSite) expectHealth(state response.State, reason string) {
+// expectHealth waits until the cluster is in sync and its health has the given state and exactly the given
+// reason.
+func (s *healthCluster) expectHealth(state response.State, reason string) {
 	s.t.Helper()
 	start := time.Now()
 	mesh.Await(s.t, fmt.Sprint("the health to be ", state, " ", reason), func() error {
@@ -232,14 +234,14 @@ func (s *healthSite) expectHealth(state response.State, reason string) {
 	s.t.Logf("after %s: %s %s", time.Since(start).Round(time.Second), state, reason)
 }
 
-func (s *healthSite) expectHealthy() {
+func (s *healthCluster) expectHealthy() {
 	s.t.Helper()
 	s.expectHealth(response.StateHealthy, "")
 	s.expectCall(http.StatusOK)
 }
 
-// expectCall waits until the real call has a status, and checks the answer of `meshwright why`.
-func (s *healthSite) expectCall(status int) {
+// expectCall waits until the real call returns status, and checks the answer of `meshwright why`.
+func (s *healthCluster) expectCall(status int) {
 	s.t.Helper()
 	s.frontend.Expect(s.t, status, "GET", mesh.Expand(s.t, "http://catalog.${NS}.mesh.internal/"))
 	cli := func(args ...string) (string, error) { return s.mesh.Hub.TryRun(s.t, "", args...) }

@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// hostileValues has, for each placeholder, values that are special to Envoy or near one of its limits.
+// hostileValues maps each placeholder to values that are special to Envoy or close to one of its limits.
 var hostileValues = map[string][]string{
 	"$TEXT":     {"</caf%C3%A9.css>", "%", "%%", "%REQ(a)%", "%NONE%", "é", " a ", "", "(", "*(", "[*", "**", `a\`, "a\nb", "a\x00", "a;b,c", "a/(", "a/", strings.Repeat("%", 1024)},
 	"$NAME":     {"X-Upper", "%a%", "*", "'", "host", "Host", ":path", ":authority", "connection", "content-length", "cookie", "x-envoy-internal", strings.Repeat("n", 1024)},
@@ -35,7 +35,7 @@ var hostileValues = map[string][]string{
 	},
 }
 
-// The fields of intents, with placeholders.
+// Templates for intent fields, with placeholders.
 var (
 	hostileMatches = []string{
 		"path: {exact: $PATH}", "path: {prefix: $PATH}", "path: {regex: $REGEXP}", "methods: [$NAME, $NAME]",
@@ -61,8 +61,8 @@ var (
 	}
 )
 
-// TestHostileValues writes random intents with hostile values. The hub may reject an intent, but no proxy
-// may reject the configuration of one that the hub has accepted.
+// TestHostileValues writes random intents with hostile values. The hub may reject an intent, but no proxy may
+// reject the configuration for an intent that the hub has accepted.
 func TestHostileValues(t *testing.T) {
 	t.Parallel()
 	m := mesh.New(t) // a rejection would break the other tests of a shared mesh
@@ -70,7 +70,7 @@ func TestHostileValues(t *testing.T) {
 	for i := range hostileServices {
 		a.Service(t, fmt.Sprint("other", i), servicePort("http", 8080, 8080))
 	}
-	site := &ingressSite{mesh: m, cluster: a}
+	site := &ingressApp{mesh: m, cluster: a}
 	m.Apply(t, groupDoc("", "site a", "other a", "frontend a")+
 		site.expose(t, "site", "HTTP", 8080, "site", fmt.Sprintf("jwt: [{issuer: login, jwks: '%s'}]", hostileValues["$JWKS"][0]))+clientDoc("site", "frontend"))
 	frontend := a.Pod(t, mesh.PodConfig{App: "frontend"})
@@ -81,7 +81,7 @@ func TestHostileValues(t *testing.T) {
 	for round := range 40 {
 		w.putAll(t)
 
-		// A proxy that has the marker has received all earlier writes.
+		// A proxy that has received the marker has also received all earlier writes.
 		marker := fmt.Sprintf("/round-%d-end", round)
 		m.Apply(t, routingRuleDoc("site", "marker", "priority: 2, match: [{path: {exact: "+marker+"}}], headers: {response: {set: {link: '</caf%C3%A9.css>'}}}")+
 			accessPointDoc("site", "frontend", "marker", "action: ALLOW, access: [GET], ports: [8080], url: ["+marker+"]"))
@@ -101,7 +101,7 @@ func TestHostileValues(t *testing.T) {
 			return nil
 		})
 	}
-	frontend.Expect(t, http.StatusBadRequest, "GET", origin+"/a%2Fb") // the path filter has survived, too
+	frontend.Expect(t, http.StatusBadRequest, "GET", origin+"/a%2Fb") // the path filter still works, too
 	for name, wasAccepted := range w.wasAccepted {
 		if !wasAccepted {
 			t.Errorf("the hub has rejected every write of %s", name)
@@ -109,7 +109,7 @@ func TestHostileValues(t *testing.T) {
 	}
 }
 
-// hostileWriter writes intents with random values in the place of their placeholders.
+// hostileWriter writes intents whose placeholders are replaced with random values.
 type hostileWriter struct {
 	mesh        *mesh.Mesh
 	dice        *rand.Rand
@@ -134,7 +134,7 @@ func (w hostileWriter) putAll(t *testing.T) {
 
 var placeholderRE = regexp.MustCompile(`\$[A-Z]+`)
 
-// put writes a service, or an intent below it.
+// put writes a service, or one of a service's child intents.
 func (w hostileWriter) put(t *testing.T, name, fields string) {
 	t.Helper()
 	fields = placeholderRE.ReplaceAllStringFunc(fields, func(placeholder string) string {

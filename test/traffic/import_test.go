@@ -17,8 +17,8 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestImport imports and hands over the objects of a cluster. Two of its ServiceEntries share a port, and
-// have only the addresses that istiod has allocated.
+// TestImport imports and hands over a cluster's objects. Two of the ServiceEntries share a port, and have only
+// the addresses that istiod allocated.
 func TestImport(t *testing.T) {
 	t.Parallel()
 	m := mesh.New(t)
@@ -50,7 +50,7 @@ spec: {rules: [{to: [{operation: {methods: [GET]}}]}]}`)
 	}
 	checkCalls()
 
-	// The commands run on the node, because istiod shows its pages only to its own host.
+	// The commands run on the cluster's node, because istiod serves its debug pages only to localhost.
 	hub, err := url.Parse(m.Hub.URL())
 	if err != nil {
 		t.Fatal(err)
@@ -62,7 +62,7 @@ spec: {rules: [{to: [{operation: {methods: [GET]}}]}]}`)
 		return a.Run(t, meshwright.Binary(t)+" "+args+" --server http://127.0.0.1:9051 --kubeconfig kubeconfig")
 	}
 	before := readProxyConfig(t, web)
-	if plan := run("import edge/a"); strings.Count(plan, "its calls need the address") != len(databases) {
+	if plan := run("import edge/a"); strings.Count(plan, "calls to it need an address") != len(databases) {
 		t.Errorf("the plan does not leave both ServiceEntries:\n%s", plan)
 	}
 	run("import hand-over edge/a --istiod http://127.0.0.1:15014 --backup backup.yaml")
@@ -75,7 +75,7 @@ spec: {rules: [{to: [{operation: {methods: [GET]}}]}]}`)
 		t.Errorf("the sidecar's configuration has changed (-before +after):\n%s", diff)
 	}
 
-	// The record of a shared cluster must not change, so this test is here.
+	// This subtest is here because it changes a cluster record, which tests on the shared mesh must not do.
 	t.Run("calls don't bypass a missing egress gateway", func(t *testing.T) {
 		m.AddName(t, "api.example.com", databases["ledger.example.com"])
 		web.Expect(t, http.StatusOK, "GET", "http://api.example.com:8080")

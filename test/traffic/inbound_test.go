@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestProtocols calls a service of each protocol and shape by both its names, from its own cluster and
-// from another one. Each Service maps its port.
+// TestProtocols calls a service of each protocol and shape under both of its names, from the same cluster and
+// from another cluster. Each Service maps its port.
 func TestProtocols(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -90,7 +90,8 @@ func TestProtocols(t *testing.T) {
 			}
 		}
 		for _, address := range []string{"mail" + domain + ":25", "mysql" + domain + ":3306"} {
-			// Envoy judges a connection at the client's first byte, so the stranger may get the greeting.
+			// Envoy authorizes a connection at the client's first byte, so an undeclared caller may receive the
+			// greeting.
 			for _, from := range []*mesh.Pod{near, far, stranger} {
 				if err := greetAndAsk(t, from, address); (err != nil) != (from == stranger) {
 					t.Errorf("%s: the dialog with %s has ended with the error %v", from.Name, address, err)
@@ -100,8 +101,8 @@ func TestProtocols(t *testing.T) {
 	}
 }
 
-// serveGreeting serves a protocol in which the server speaks first, and then answers one command, until
-// the listener is closed.
+// serveGreeting serves a server-first protocol until l is closed. On each connection it sends a greeting and
+// then answers one command.
 func serveGreeting(l net.Listener) {
 	go func() {
 		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
@@ -175,7 +176,7 @@ func TestTLSModes(t *testing.T) {
 		callCase{plain, "GET https://simple" + local, 200},
 		callCase{plain, "GET http://legacy" + local, 200}))
 
-	// A sidecar tells its app the identity of a caller that has used mutual TLS.
+	// A sidecar passes the identity of a mutual TLS caller to its app.
 	for _, c := range []struct {
 		from     *mesh.Pod
 		service  string
@@ -190,8 +191,8 @@ func TestTLSModes(t *testing.T) {
 	}
 }
 
-// TestSimpleTLS has sidecars originate TLS to apps that terminate it, with and without a sidecar of their
-// own. Sidecars verify the app's certificate with the CAs of their system.
+// TestSimpleTLS checks that sidecars originate TLS to apps that terminate it themselves, whether or not the app
+// has a sidecar. The sidecars verify the app's certificate against their system CAs.
 func TestSimpleTLS(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -229,8 +230,8 @@ func TestSimpleTLS(t *testing.T) {
 			8000+i, 8440+i, s.protocol, map[*mesh.Pod]string{bare: "no", proxied: "yes"}[s.pod])) + clientDoc(s.name, "web")
 		cases = append(cases, callCase{web, fmt.Sprintf("GET http://%s${DOMAIN}:%d", s.name, 8000+i), s.want})
 	}
-	const warning = "sidecars refuse TLS for the app on HTTP ports"
-	if out := m.Apply(t, intents); strings.Count(out, warning) != 1 || !strings.Contains(out, "shielded on edge/a: "+warning) {
+	const warning = "with management.tlsType SIMPLE, calls to HTTP ports from within the cluster fail"
+	if out := m.Apply(t, intents); strings.Count(out, warning) != 1 || !strings.Contains(out, "shielded on a: "+warning) {
 		t.Errorf("the write must warn of the service shielded alone:\n%s", out)
 	}
 	expectCases(t, byBothNames(cases))

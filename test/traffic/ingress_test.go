@@ -19,25 +19,26 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// ingressSite is a pod whose ports are services of their own, and the ingress gateway before it.
-type ingressSite struct {
+// ingressApp is a pod behind an ingress gateway. Each of the pod's ports is a separate service.
+type ingressApp struct {
 	mesh    *mesh.Mesh
 	cluster *mesh.Cluster
 	pod     *mesh.Pod
 	ca      *accesstest.CA
 }
 
-func newIngressSite(t *testing.T, ports ...int) *ingressSite {
+func newIngressApp(t *testing.T, ports ...int) *ingressApp {
 	t.Helper()
 	m := mesh.Shared(t)
 	a := m.Cluster(t, "a")
 	a.Gateway(t, "ingress")
 	m.Apply(t, groupDoc("", "site a"))
-	return &ingressSite{m, a, a.Pod(t, mesh.PodConfig{App: "site", Ports: ports}), accesstest.NewCA(t)}
+	return &ingressApp{m, a, a.Pod(t, mesh.PodConfig{App: "site", Ports: ports}), accesstest.NewCA(t)}
 }
 
-// expose creates the Service for a port of the pod, and returns its inbound intent.
-func (s *ingressSite) expose(t *testing.T, service, protocol string, port int, host, fields string) string {
+// expose creates the Kubernetes Service for one of the pod's ports, and returns the document of the
+// corresponding service intent.
+func (s *ingressApp) expose(t *testing.T, service, protocol string, port int, host, fields string) string {
 	t.Helper()
 	s.cluster.Apply(t, fmt.Sprintf(`{apiVersion: v1, kind: Service, metadata: {name: %s, namespace: "${NS}"}, spec: {selector: {app: site}, ports: [{name: %s, port: %d}]}}`,
 		service, strings.ToLower(protocol), port))
@@ -45,13 +46,14 @@ func (s *ingressSite) expose(t *testing.T, service, protocol string, port int, h
 }
 
 // applyWithSecrets applies intents, and then the Secrets of the cluster's bundle.
-func (s *ingressSite) applyWithSecrets(t *testing.T, intents string) {
+func (s *ingressApp) applyWithSecrets(t *testing.T, intents string) {
 	t.Helper()
 	s.mesh.Apply(t, intents)
 	installBundle(t, s.mesh, s.cluster, "Secret")
 }
 
-// installBundle applies the test's objects of some kinds, separated by commas, from a cluster's bundle.
+// installBundle applies the test's objects from a cluster's bundle. kinds is a comma-separated list of the
+// kinds to apply.
 func installBundle(t *testing.T, m *mesh.Mesh, c *mesh.Cluster, kinds string) {
 	t.Helper()
 	var bundle struct{ Items []json.RawMessage }
@@ -63,8 +65,8 @@ func installBundle(t *testing.T, m *mesh.Mesh, c *mesh.Cluster, kinds string) {
 	}
 }
 
-// certificateFields returns the fields of externalCerts with a new certificate for some hosts.
-func (s *ingressSite) certificateFields(t *testing.T, hosts string) string {
+// certificateFields returns the externalCerts fields with a new certificate for the space-separated hosts.
+func (s *ingressApp) certificateFields(t *testing.T, hosts string) string {
 	t.Helper()
 	certificate, key := s.ca.ServerFiles(strings.Fields(mesh.Expand(t, hosts))...)
 	secret := fileAsBase64(t, key)
@@ -81,8 +83,8 @@ func fileAsBase64(t *testing.T, file string) string {
 	return base64.StdEncoding.EncodeToString([]byte(testfile.Read(t, file)))
 }
 
-// caller returns a client on a new machine outside the mesh, for which every name leads to the gateway.
-func (s *ingressSite) caller(t *testing.T, certificates ...tls.Certificate) (client *http.Client, ip string) {
+// caller returns a client on a new machine outside the mesh. The client dials the gateway for every host name.
+func (s *ingressApp) caller(t *testing.T, certificates ...tls.Certificate) (client *http.Client, ip string) {
 	t.Helper()
 	machine := s.mesh.Outside(t, "")
 	client = machine.Client()
@@ -95,7 +97,7 @@ func (s *ingressSite) caller(t *testing.T, certificates ...tls.Certificate) (cli
 	return client, machine.IP
 }
 
-// expectAtIngress waits until a GET has a status and, unless port is 0, is answered by that port of the pod.
+// expectAtIngress waits until a GET returns status and, unless port is 0, is answered by that port of the pod.
 func expectAtIngress(t *testing.T, client *http.Client, status, port int, url string, headers ...string) (last mesh.Response) {
 	t.Helper()
 	for i := range headers {
@@ -110,10 +112,11 @@ func expectAtIngress(t *testing.T, client *http.Client, status, port int, url st
 	return last
 }
 
-// TestIngressHosts has a shop whose hosts share a certificate: one is divided by path, and one is a wildcard.
+// TestIngressHosts tests a shop whose hosts share a certificate. One host is split across services by path, and
+// one is a wildcard.
 func TestIngressHosts(t *testing.T) {
 	t.Parallel()
-	s := newIngressSite(t, 8001, 8002, 8003, 8004, 8005)
+	s := newIngressApp(t, 8001, 8002, 8003, 8004, 8005)
 	certs := "httpsRedirect: true, externalCerts: {" + s.certificateFields(t, "*.${NS}.example *.stores.${NS}.example") + "}"
 	s.applyWithSecrets(t, s.expose(t, "pages", "HTTP", 8001, "www", "external: {"+certs+"}")+
 		routingRuleDoc("pages", "beta", "match: [{headers: {x-beta: {exact: '1'}}}], timeout: 9s")+
@@ -134,7 +137,8 @@ func TestIngressHosts(t *testing.T) {
 	}
 	expectAtIngress(t, client, http.StatusNotFound, 0, "http://other.${NS}.example/")
 
-	// Other tests change the gateway's listener, which ends its connections, so this may take several attempts.
+	// Other tests change the gateway's listener, which closes its connections, so this may take several
+	// attempts.
 	transport := client.Transport.(*http.Transport)
 	mesh.Await(t, "one HTTP/2 connection to serve all hosts", func() error {
 		var dials atomic.Int64
@@ -156,10 +160,10 @@ func TestIngressHosts(t *testing.T) {
 	})
 }
 
-// TestIngressTLS has a service that asks for client certificates, and one that terminates TLS itself.
+// TestIngressTLS tests a service that requires client certificates, and a service that terminates TLS itself.
 func TestIngressTLS(t *testing.T) {
 	t.Parallel()
-	s := newIngressSite(t, 8001)
+	s := newIngressApp(t, 8001)
 	s.pod.Serve(t, tls.NewListener(s.pod.Listen(t, 8443), &tls.Config{Certificates: []tls.Certificate{s.ca.ServerCertificate(mesh.Expand(t, "*.${NS}.example"))}}))
 	s.applyWithSecrets(t, s.expose(t, "vault", "TLS", 8443, "vault", "")+s.expose(t, "orders", "HTTP", 8001, "orders",
 		fmt.Sprintf("external: {externalCerts: {%s, caCertificate: %s}}", s.certificateFields(t, "orders.${NS}.example"), fileAsBase64(t, s.ca.CAFile))))
@@ -180,7 +184,7 @@ func outsideClientDoc(service, name, cidr string) string {
 	return intentDoc(servicePath(service)+"/clients/"+name, fmt.Sprintf("app: %[1]s, appLabel: app=%[1]s, namespaces: [], cidrs: [%s]", name, cidr))
 }
 
-// jwtField returns the field jwt of a service that accepts the tokens of an issuer.
+// jwtField returns the jwt field for a service that accepts tokens from issuer.
 func jwtField(t *testing.T, issuer *accesstest.Issuer) string {
 	t.Helper()
 	key := issuer.Key()
@@ -191,11 +195,11 @@ func jwtField(t *testing.T, issuer *accesstest.Issuer) string {
 	return fmt.Sprintf("jwt: [{issuer: %q, jwks: %q}]", issuer.URL, keys)
 }
 
-// TestIngressClients limits the callers outside the mesh by their addresses and by tokens.
+// TestIngressClients restricts callers outside the mesh by address and by token.
 func TestIngressClients(t *testing.T) {
 	t.Parallel()
 	const url = "http://api.${NS}.example/"
-	s, issuer := newIngressSite(t, 8001), accesstest.NewIssuer(t)
+	s, issuer := newIngressApp(t, 8001), accesstest.NewIssuer(t)
 	office, officeIP := s.caller(t)
 	stranger, _ := s.caller(t)
 	token, inside := "Authorization: Bearer "+issuer.Token("ann"), mesh.Expand(t, "http://api.${NS}.svc.cluster.local:8001/")
@@ -222,11 +226,11 @@ func TestIngressClients(t *testing.T) {
 	s.pod.Expect(t, http.StatusForbidden, "GET", inside+"health")
 }
 
-// TestIngressTCP has a plain TCP port, which the gateway's Service maps to another one.
+// TestIngressTCP tests a plain TCP port that the gateway's Service maps to a different port.
 func TestIngressTCP(t *testing.T) {
 	t.Parallel()
 	const url = "http://db.${NS}.example:7432/"
-	s := newIngressSite(t, 7432)
+	s := newIngressApp(t, 7432)
 	office, officeIP := s.caller(t)
 	stranger, _ := s.caller(t)
 	s.mesh.Apply(t, s.expose(t, "db", "TCP", 7432, "db", ""))
@@ -236,17 +240,17 @@ func TestIngressTCP(t *testing.T) {
 	expectAtIngress(t, stranger, mesh.NoAnswer, 0, url)
 	expectAtIngress(t, office, http.StatusOK, 7432, url)
 
-	// The deletion of the last client with cidrs does not open the port to everybody.
+	// Deleting the last client with cidrs does not open the port to everyone.
 	s.mesh.Hub.Delete(t, mesh.Expand(t, servicePath("db")+"/clients/office"))
 	expectAtIngress(t, office, mesh.NoAnswer, 0, url)
 	expectAtIngress(t, stranger, mesh.NoAnswer, 0, url)
 }
 
-// TestIngressRoutes has a routing rule and a Secret that is in the cluster already, for HTTP, and a TCP
-// service whose TLS the gateway terminates.
+// TestIngressRoutes tests an HTTP service with a routing rule and an existing Secret, and a TCP service whose
+// TLS the gateway terminates.
 func TestIngressRoutes(t *testing.T) {
 	t.Parallel()
-	s := newIngressSite(t, 8001, 8002)
+	s := newIngressApp(t, 8001, 8002)
 	checkIngressRoutes(t, s, "Secret")
 
 	s.applyWithSecrets(t, s.expose(t, "cache", "TCP", 8002, "cache",
@@ -257,10 +261,11 @@ func TestIngressRoutes(t *testing.T) {
 	expectAtIngress(t, stranger, mesh.NoAnswer, 0, "https://cache.${NS}.example/")
 }
 
-// TestIngressGatewayAPI expects the same of the Kubernetes Gateway API, whose objects only the bundle has.
+// TestIngressGatewayAPI runs the HTTP checks of TestIngressRoutes with the Kubernetes Gateway API, whose
+// objects are delivered only in the bundle.
 func TestIngressGatewayAPI(t *testing.T) {
 	t.Parallel()
-	s := newIngressSite(t, 8001)
+	s := newIngressApp(t, 8001)
 	s.cluster.InstallGatewayAPI(t)
 	s.mesh.Apply(t, groupDoc("gatewayApi: true", "site a"))
 	checkIngressRoutes(t, s, "Gateway,HTTPRoute,ReferenceGrant")
@@ -269,8 +274,9 @@ func TestIngressGatewayAPI(t *testing.T) {
 	}
 }
 
-// checkIngressRoutes exposes a service, installs some kinds of the bundle, and calls the service.
-func checkIngressRoutes(t *testing.T, s *ingressSite, kinds string) {
+// checkIngressRoutes exposes a service, installs the bundle's objects of the given kinds, and calls the
+// service.
+func checkIngressRoutes(t *testing.T, s *ingressApp, kinds string) {
 	t.Helper()
 	certificate, key := s.ca.ServerFiles(mesh.Expand(t, "www.${NS}.example"))
 	s.cluster.Apply(t, fmt.Sprintf(`{apiVersion: v1, kind: Secret, type: kubernetes.io/tls, metadata: {name: "${NS}", namespace: istio-system}, data: {tls.crt: %s, tls.key: %s}}`,

@@ -48,18 +48,23 @@ func TestInitBookinfo(t *testing.T) {
 	checkDoctor()
 }
 
-// runInit returns the documents for a file of manifests, in the test's namespace on cluster a.
+// runInit runs `meshwright init` on a manifest file, for the test's namespace on cluster a, and returns the
+// generated documents.
 func runInit(t *testing.T, manifests string, flags ...string) string {
 	t.Helper()
 	args := []string{"init", "-f", manifests, "-n", mesh.Namespace(t), "-p", mesh.Namespace(t), "--cluster", "a"}
-	out, err := exec.CommandContext(t.Context(), meshwright.Binary(t), append(args, flags...)...).CombinedOutput()
+	var stderr strings.Builder // warnings are not part of the documents
+	cmd := exec.CommandContext(t.Context(), meshwright.Binary(t), append(args, flags...)...)
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
 	if err != nil {
-		t.Fatalf("meshwright init: %v\n%s", err, out)
+		t.Fatalf("meshwright init: %v\n%s", err, &stderr)
 	}
 	return string(out)
 }
 
-// awaitClients repeats makeCalls until init finds clients for a number of services in the pods' logs, and returns its documents.
+// awaitClients repeats makeCalls until `meshwright init` finds clients for the given number of services in the
+// pods' logs. It returns the generated documents.
 func awaitClients(t *testing.T, manifests string, pods map[string]*mesh.Pod, services int, makeCalls func()) (documents string) {
 	t.Helper()
 	awaitRarely(t, "the audit log to show the clients", func() error {
@@ -81,14 +86,14 @@ func endAudit(documents string) string {
 	return strings.ReplaceAll(documents, "authorization: audit", "authorization: clients")
 }
 
-// deployManifests creates the Services in a file, and starts the pods of its Deployments and StatefulSets.
-// It returns the pods by WORKLOAD-INDEX.
+// deployManifests creates the Services in file, and starts the pods of the file's Deployments and StatefulSets.
+// It returns the pods keyed by WORKLOAD-INDEX.
 func deployManifests(t *testing.T, c *mesh.Cluster, file string, echoPorts ...int) map[string]*mesh.Pod {
 	t.Helper()
 	c.Apply(t, `{apiVersion: v1, kind: Namespace, metadata: {name: "${NS}", labels: {istio-injection: enabled}}}`)
 	pods := map[string]*mesh.Pod{}
 	for manifest := range strings.SplitSeq(testfile.Read(t, file), "\n---\n") {
-		var w appsv1.StatefulSet // It has all the fields of a Deployment that matter here.
+		var w appsv1.StatefulSet // A StatefulSet has all the Deployment fields that matter here.
 		if err := yaml.Unmarshal([]byte(manifest), &w); err != nil {
 			t.Fatal(err)
 		}

@@ -11,16 +11,16 @@ const (
 	webPath  = prodPath + "/traffic-group-intents/web"
 )
 
-// The functions below return documents for [mesh.Mesh.Apply], which can be joined with +. Their
-// fields are those of a YAML flow mapping, without its braces.
+// The functions below return documents for [mesh.Mesh.Apply], which can be concatenated. Their fields parameter
+// is the content of a YAML flow mapping, without the braces.
 
 // intentDoc returns the document of any intent.
 func intentDoc(path, fields string) string {
 	return fmt.Sprintf("\n---\nanchor: %s\nspec: {%s}\n", path, fields)
 }
 
-// groupDoc returns the test's group, with further fields, and its traffic group. Each placement is
-// an app and its clusters, such as "catalog a b".
+// groupDoc returns the test's group, with additional fields, and its traffic group. Each placement is an app
+// followed by its clusters, such as "catalog a b".
 func groupDoc(fields string, placements ...string) string {
 	var list []string
 	for _, placement := range placements {
@@ -32,7 +32,8 @@ func groupDoc(fields string, placements ...string) string {
 
 func servicePath(service string) string { return webPath + "/inbound-intents/" + service }
 
-// serviceDoc returns a service of the pods with the label app. The fields must have its port and protocol.
+// serviceDoc returns a service for the pods whose app label equals app. fields must include the port and
+// protocol.
 func serviceDoc(service, app, fields string) string {
 	return intentDoc(servicePath(service), fmt.Sprintf("app: %[2]s, appLabel: app=%[2]s, serviceName: %[1]s, %[3]s", service, app, fields))
 }

@@ -6,7 +6,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestIstioResources checks that raw objects take effect on the clusters that they name, until they are deleted.
+// TestIstioResources checks that IstioResources take effect on the clusters that they specify, until they are
+// deleted.
 func TestIstioResources(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)

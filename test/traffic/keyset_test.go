@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestIssuerKeys has an issuer on the hub's machine, which the cluster can never reach.
+// TestIssuerKeys uses a token issuer on the hub's machine, which the cluster cannot reach.
 func TestIssuerKeys(t *testing.T) {
 	t.Parallel()
 	m, issuer := mesh.New(t, "--jwks-networks", "127.0.0.0/8", "--jwks-refresh-interval", "1s"), accesstest.NewIssuer(t)
@@ -47,9 +47,9 @@ func TestIssuerKeys(t *testing.T) {
 	expect(http.StatusUnauthorized, "/", first)
 
 	issuer.SetBroken(true)
-	expectProblems("can't be fetched from its jwksUri: it answers with status 404. The last good keys stay in use")
+	expectProblems("can't be fetched from its jwksUri: the server responded with status 404. The last successfully fetched keys remain in use")
 	a.RestartIstiod(t)
-	// The 403 shows that the proxy has its configuration from the new istiod.
+	// The 403 shows that the proxy has received its configuration from the new istiod.
 	m.Apply(t, accessPointDoc("catalog", "frontend", "no-admin", "action: DENY, url: [/admin], access: ['*']"))
 	expect(http.StatusForbidden, "/admin", second)
 	expect(http.StatusOK, "/", second)

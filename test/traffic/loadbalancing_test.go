@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestLoadBalancing has two pods, with a service for each way to choose between them.
+// TestLoadBalancing runs two pods, with one service for each load balancing policy.
 func TestLoadBalancing(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -76,8 +76,9 @@ func TestLoadBalancing(t *testing.T) {
 		})
 	}
 
-	// With PASSTHROUGH a call goes to the address that the app has chosen. Without it only the host counts.
-	// The global name then leads to the ClusterIP, which balances connections instead of calls.
+	// With PASSTHROUGH, a call goes to the address that the app dialed. Without PASSTHROUGH, only the Host
+	// header matters. With PASSTHROUGH the global name leads to the ClusterIP, which balances connections
+	// instead of requests.
 	awaitServers(t, callsFrom(t, web.Host, "http://direct.${NS}.mesh.internal:8008"), one, two)
 	mesh.Await(t, "calls to the address of one pod", func() error {
 		if _, y := count(20, "GET http://"+two.IP+":8008\nHost: direct.${NS}.svc.cluster.local:8008"); y != 20 {

@@ -9,8 +9,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestWithoutMesh installs the bundles for a service with serviceMesh none, which has an HTTP and a UDP port.
-// Its cluster enforces NetworkPolicies, and its clients are placed by a label.
+// TestWithoutMesh installs the bundles for a service with serviceMesh: none, which has an HTTP port and a UDP
+// port. The service's cluster enforces NetworkPolicies, and its clients are placed by label.
 func TestWithoutMesh(t *testing.T) {
 	t.Parallel()
 	m := mesh.New(t)

@@ -7,7 +7,7 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestOpenPorts has a Prometheus without a sidecar, which reads a port that no Service has.
+// TestOpenPorts simulates a Prometheus without a sidecar that scrapes a port that no Service lists.
 func TestOpenPorts(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -30,7 +30,7 @@ func TestOpenPorts(t *testing.T) {
 	expect(mesh.NoAnswer, "9091")
 	expect(mesh.NoAnswer, "8080")
 
-	// Now the policies alone close the other ports.
+	// Now only the authorization policies protect the other ports.
 	m.Apply(t, serviceDoc("stock", "stock", "port: 8080, protocol: HTTP, openPorts: [9090], management: {tlsType: NONE}")+clientDoc("stock", "web"))
 	expect(http.StatusForbidden, "8080")
 	expect(http.StatusOK, "9090")

@@ -18,8 +18,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// A bank is a machine outside the mesh. It serves HTTPS for *.bank.example, and states the name in the client's
-// certificate, or "anonymous", as the server of its echo.
+// A bank is a machine outside the mesh that serves HTTPS for *.bank.example. In its echo response, the Server
+// field holds the name in the client's certificate, or "anonymous".
 type bank struct {
 	*mesh.Outside
 	roots *x509.CertPool
@@ -44,10 +44,10 @@ func startBank(t *testing.T, m *mesh.Mesh, clients ...string) *bank {
 		if chain := r.TLS.PeerCertificates; len(chain) > 0 {
 			echo.Server = chain[0].Subject.CommonName
 		}
-		_ = json.NewEncoder(w).Encode(echo) // It fails only if the caller has gone.
+		_ = json.NewEncoder(w).Encode(echo) // Encode fails only if the caller has disconnected.
 	})}
 	listener := tls.NewListener(b.Listen(t, 443), &tls.Config{Certificates: []tls.Certificate{pair}, ClientCAs: b.roots, ClientAuth: tls.VerifyClientCertIfGiven})
-	go func() { _ = server.Serve(listener) }() // It ends with Close.
+	go func() { _ = server.Serve(listener) }() // Serve returns after Close.
 	t.Cleanup(func() { server.Close() })
 	return b
 }
@@ -57,12 +57,12 @@ func (b *bank) file(t *testing.T, name string) string {
 	return base64.StdEncoding.EncodeToString([]byte(testfile.Read(t, filepath.Join(b.Dir, name))))
 }
 
-// mutualTLS returns the field tls of an external service with a client's certificate.
+// mutualTLS returns an external service's tls field, with the certificate of client.
 func (b *bank) mutualTLS(t *testing.T, client string) string {
 	return fmt.Sprintf("tls: {mode: MUTUAL, caCertificate: %s, clientCertificate: %s, clientPrivateKey: %s}", b.file(t, "ca.crt"), b.file(t, client+".crt"), b.file(t, client+".key"))
 }
 
-// expectHTTPS waits until a pod that opens TLS itself gets a status.
+// expectHTTPS waits until an HTTPS call from a pod, which originates TLS itself, returns status.
 func (b *bank) expectHTTPS(t *testing.T, from *mesh.Pod, status int, url string) {
 	t.Helper()
 	client := from.Client()
@@ -75,7 +75,7 @@ func (b *bank) expectHTTPS(t *testing.T, from *mesh.Pod, status int, url string)
 	})
 }
 
-// expectAnswerFrom waits until a pod's calls are answered by a server.
+// expectAnswerFrom waits until a pod's calls to url are answered by server.
 func expectAnswerFrom(t *testing.T, from *mesh.Pod, url, server string) (last mesh.Response) {
 	t.Helper()
 	mesh.Await(t, fmt.Sprintf("%s from %s to reach %s", url, from.Name, server), func() error {
@@ -87,8 +87,9 @@ func expectAnswerFrom(t *testing.T, from *mesh.Pod, url, server string) (last me
 	return last
 }
 
-// expectUseOfCluster repeats a call until a proxy has connected by an Envoy cluster whose name has a text. A
-// sidecar also lets calls to unknown hosts out, so an answer alone does not show that an intent has an effect.
+// expectUseOfCluster repeats call until the proxy has connected through an Envoy cluster whose name contains
+// text. A sidecar also passes calls to unknown hosts through, so a response alone does not prove that an intent
+// took effect.
 func expectUseOfCluster(t *testing.T, proxy *mesh.Pod, text string, call func()) {
 	t.Helper()
 	used := regexp.MustCompile(regexp.QuoteMeta(text) + `[^:\n]*::\S+::cx_total::[1-9]`)
@@ -100,8 +101,8 @@ func expectUseOfCluster(t *testing.T, proxy *mesh.Pod, text string, call func())
 	})
 }
 
-// externalServiceDocs returns the test's group, whose apps pay, web and job run on cluster a, with external services that are
-// each written "NAME: FIELDS". Only the service account of pay is declared.
+// externalServiceDocs returns the test's group and its external services, each of which is written as "NAME:
+// FIELDS". The group's apps pay, web and job run on cluster a. Only pay has a declared service account.
 func externalServiceDocs(externals ...string) string {
 	documents := groupDoc("serviceAccounts: {pay: pay}", "pay a", "web a", "job a")
 	for _, o := range externals {
@@ -111,7 +112,7 @@ func externalServiceDocs(externals ...string) string {
 	return documents
 }
 
-// TestOutbound calls hosts outside the mesh with each field of an outbound intent.
+// TestOutbound tests each field of an external service by calling hosts outside the mesh.
 func TestOutbound(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -159,7 +160,7 @@ func TestOutbound(t *testing.T) {
 	m.Apply(t, strings.NewReplacer(prodPath, prodPath+"-next", `"${NS}"`, "${NS}-next").Replace(externalServiceDocs(
 		"gateway: app: pay, externalServiceName: gateway.bank.example, egressGateway: true"+http80+bank.mutualTLS(t, "neighbor"))))
 
-	// An installer would also apply the bundle's objects of other tests.
+	// Apply only this test's Secrets. An installer would also apply other tests' objects from the bundle.
 	for secret := range strings.SplitSeq(m.Hub.Run(t, "", "bundle", "edge/a", "--kinds", "Secret"), "\n---\n") {
 		if strings.Contains(secret, mesh.Expand(t, prodPath)) {
 			a.Apply(t, secret)
@@ -178,7 +179,8 @@ func TestOutbound(t *testing.T) {
 				expectUseOfCluster(t, pod, "|443||maps.bank.example", func() { bank.expectHTTPS(t, pod, http.StatusOK, "https://maps.bank.example") })
 			}
 		},
-		// The cluster's own ServiceEntry for billing has its address from istiod, and the others from Meshwright.
+		// istiod allocates the address of the cluster's own ServiceEntry for billing, and Meshwright allocates
+		// the other addresses.
 		"databases share a port": func(t *testing.T) {
 			for _, name := range []string{"db1.example.com", "db2.example.com", "billing.example.com"} {
 				expectUseOfCluster(t, pay, "|5432||"+name, func() { expectAnswerFrom(t, pay, "http://"+name+":5432", databases[name]) })
@@ -207,7 +209,7 @@ func TestOutbound(t *testing.T) {
 		"each sidecar shows its own certificate": func(t *testing.T) {
 			expectAnswerFrom(t, pay, "http://direct.bank.example", "pay")
 			expectAnswerFrom(t, web, "http://direct.bank.example", "web")
-			expectTLSFailure(t, job, "direct.bank.example") // It has no CA either, and still sends no plain text.
+			expectTLSFailure(t, job, "direct.bank.example") // The job has no CA either, but still must not send plaintext.
 		},
 		"the gateway shows each app's certificate": func(t *testing.T) {
 			for pod, name := range map[*mesh.Pod]string{pay: "pay", web: "web", neighbor: "neighbor"} {
@@ -240,7 +242,8 @@ func TestOutbound(t *testing.T) {
 	}
 }
 
-// expectTLSFailure waits until a pod's sidecar refuses the certificate of a host. Only its access log has the reason.
+// expectTLSFailure waits until a pod's sidecar rejects a host's certificate. The reason appears only in the
+// sidecar's access log.
 func expectTLSFailure(t *testing.T, from *mesh.Pod, host string) {
 	t.Helper()
 	rejection := regexp.MustCompile(`CERTIFICATE_VERIFY_FAILED.*"` + regexp.QuoteMeta(host) + `"`)

@@ -43,14 +43,15 @@ func expectUnchangedPath(t *testing.T, from *mesh.Host, origin, path string, hea
 	}
 }
 
-// TestUnchangedPaths checks that only the ports and prefixes with enforced rules on paths reject encoded slashes.
+// TestUnchangedPaths checks that encoded slashes are rejected only on ports and prefixes that have enforced
+// path rules.
 func TestUnchangedPaths(t *testing.T) {
 	t.Parallel()
 	const (
 		path = "/api/queues/%2F/a//b"
 		rule = "action: ALLOW, url: ['/api/*'], access: [GET]"
 	)
-	s := newIngressSite(t, 8001, 8002, 8003, 8004)
+	s := newIngressApp(t, 8001, 8002, 8003, 8004)
 	s.mesh.Apply(t, groupDoc("", "site a", "frontend a", "unlisted a")+
 		s.expose(t, "guarded", "HTTP", 8001, "guarded", "")+clientDoc("guarded", "frontend")+accessPointDoc("guarded", "frontend", "api", rule)+
 		s.expose(t, "audited", "HTTP", 8002, "audited", "authorization: audit")+clientDoc("audited", "frontend")+accessPointDoc("audited", "frontend", "api", rule)+

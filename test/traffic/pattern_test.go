@@ -10,8 +10,9 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// A chain is a data center with a catalog, and nine shops whose tills call it. Each has its own trust
-// domain. Only the data center and shop-99999 run, which is the last in a list of principals.
+// A chain is a data center with a catalog, and nine shops whose tills call the catalog. Each cluster has its
+// own trust domain. Only the data center and shop-99999 actually run. shop-99999 comes last in a list of
+// principals.
 type chain struct {
 	*mesh.Mesh
 	center, shop  *mesh.Cluster
@@ -22,7 +23,7 @@ const chainShops = 9
 
 const chainCatalogURL = "http://catalog.${NS}.mesh.internal:8080/"
 
-// startChain starts a chain with further placements and intents.
+// startChain starts a chain with additional placements and intents.
 func startChain(t *testing.T, placements, intents string) *chain {
 	t.Helper()
 	c := &chain{Mesh: mesh.New(t)}
@@ -41,7 +42,7 @@ func startChain(t *testing.T, placements, intents string) *chain {
 	return c
 }
 
-// runningShopDoc returns the record of shop-99999 with a value of the label tier.
+// runningShopDoc returns the cluster record of shop-99999, with its tier label set to tier.
 func (c *chain) runningShopDoc(tier string) string {
 	return "\n---\n" + strings.Replace(c.shop.Record(), "name: shop-99999 }", "name: shop-99999, labels: {tier: "+tier+"} }", 1)
 }
@@ -56,8 +57,8 @@ func (c *chain) inboundListener(t *testing.T) string {
 	return c.catalog.Admin(t, "config_dump?resource=dynamic_listeners&name_regex=virtualInbound")
 }
 
-// awaitPush applies an outbound intent with a new port, and waits until the catalog's proxy listens
-// there. The proxy has all earlier changes then.
+// awaitPush applies an external service with a new port, and waits until the catalog's proxy listens on that
+// port. At that point the proxy has received all earlier changes.
 func (c *chain) awaitPush(t *testing.T, port int) {
 	t.Helper()
 	c.Apply(t, intentDoc(fmt.Sprint(webPath, "/outbound-intents/marker-", port),
@@ -70,8 +71,8 @@ func (c *chain) awaitPush(t *testing.T, port int) {
 	})
 }
 
-// TestPattern checks that the data center admits shops by a pattern of trust domains, and that the
-// objects of a shop work without the name of its own.
+// TestPattern checks that the data center authorizes shops by a trust domain pattern, and that a shop's objects
+// work without naming the shop's own trust domain.
 func TestPattern(t *testing.T) {
 	t.Parallel()
 	// The printer is a client of the catalog, so the till's namespace keeps its route when the shop is excluded.

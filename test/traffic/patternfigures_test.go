@@ -16,8 +16,9 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestPatternFigures measures the cost of a chain's shops to a data center with ten services, for
-// docs/reference/benchmarks.md: first with a pattern, and then with exactPrincipals on one service.
+// TestPatternFigures measures what a chain's shops cost a data center with ten services, for
+// docs/reference/benchmarks.md. It measures first with a trust domain pattern, and then with exactPrincipals on
+// one service.
 func TestPatternFigures(t *testing.T) {
 	placements, intents := "", ""
 	for i := range 9 {
@@ -28,7 +29,8 @@ func TestPatternFigures(t *testing.T) {
 	c, shops, port := startChain(t, placements, intents), chainShops, 7000
 	istiod := c.center.IstiodPID()
 
-	// istiodCost returns istiod's CPU time in the seconds after a write, whose push is delayed and batched.
+	// istiodCost returns istiod's CPU time in the seconds after a write, because istiod delays and batches its
+	// pushes.
 	istiodCost := func(documents string) time.Duration {
 		start := cpuTime(t, istiod)
 		if documents != "" {
@@ -37,7 +39,8 @@ func TestPatternFigures(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		return cpuTime(t, istiod) - start
 	}
-	// measure returns the cost of a call relative to the till's, because other load changes both alike.
+	// measure returns the catalog proxy's cost per call relative to the till proxy's cost, because background
+	// load affects both equally.
 	measure := func(policy string, calls int) float64 {
 		port++
 		c.awaitPush(t, port)
@@ -67,8 +70,8 @@ func TestPatternFigures(t *testing.T) {
 	measure("list", 50)
 }
 
-// cpuPerCall returns the CPU time of the catalog's and the till's Envoy for a call over an open connection,
-// each as the median of five rounds. The till's does not depend on the fleet.
+// cpuPerCall returns the CPU time that the catalog's Envoy and the till's Envoy use per call on an open
+// connection. Each value is the median of five rounds. The till's CPU time does not depend on the fleet.
 func (c *chain) cpuPerCall(t *testing.T, calls int) (catalog, till time.Duration) {
 	t.Helper()
 	client := c.till.Client()
@@ -101,7 +104,7 @@ func envoyPID(t *testing.T, p *mesh.Pod) int {
 	return children[0]
 }
 
-// cpuTime returns the time for which the threads of a process have run.
+// cpuTime returns the total CPU time of a process's threads.
 func cpuTime(t *testing.T, pid int) (sum time.Duration) {
 	t.Helper()
 	for _, nanoseconds := range firstNumbers(t, fmt.Sprintf("/proc/%d/task/*/schedstat", pid)) {
@@ -110,7 +113,8 @@ func cpuTime(t *testing.T, pid int) (sum time.Duration) {
 	return sum
 }
 
-// firstNumbers returns the number at the start of each file that matches a pattern and has one.
+// firstNumbers returns the leading number of each file that matches pattern, skipping files that do not start
+// with a number.
 func firstNumbers(t *testing.T, pattern string) (numbers []int) {
 	t.Helper()
 	files, err := filepath.Glob(pattern)
@@ -118,7 +122,7 @@ func firstNumbers(t *testing.T, pattern string) (numbers []int) {
 		t.Fatalf("no file matches %s: %v", pattern, err)
 	}
 	for _, file := range files {
-		text, _ := os.ReadFile(file) // Its thread may have ended.
+		text, _ := os.ReadFile(file) // The thread may have exited.
 		word, _, _ := strings.Cut(string(text), " ")
 		if n, err := strconv.Atoi(word); err == nil {
 			numbers = append(numbers, n)

@@ -6,7 +6,7 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestPeers has two members of a StatefulSet, which call each other on a port that the service does not list.
+// TestPeers runs two StatefulSet pods that call each other on a port that the service does not list.
 func TestPeers(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)

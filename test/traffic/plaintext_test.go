@@ -7,7 +7,7 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestPlaintextClient admits a scraper without a sidecar to the port that mesh clients call.
+// TestPlaintextClient allows a scraper without a sidecar to call the same port that mesh clients call.
 func TestPlaintextClient(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -39,7 +39,7 @@ func TestPlaintextClient(t *testing.T) {
 		scraperFrom(scraper.IP+"/32")+accessPointDoc("catalog", "scraper", "read", "action: ALLOW, url: [/metrics], access: [GET]"))
 	expectCases(t, append(common, callCase{stranger, byAddress + ":8080/metrics", 403}))
 
-	// The range now contains the mesh pods and the east-west gateway, which gain nothing.
+	// The CIDR range now includes the mesh pods and the east-west gateway, but gives them no additional access.
 	m.Apply(t, scraperFrom("0.0.0.0/0"))
 	expectCases(t, append(common, callCase{stranger, byAddress + ":8080/metrics", 200}))
 

@@ -21,11 +21,11 @@ import (
 
 var planSeed = flag.Uint64("plan-seed", 1, "the seed of the random fleets of TestPlan")
 
-// TestPlan changes the intents and raw objects of a fleet at random, and after each round of changes
-// compares real calls with the call graph, until 10,000 have agreed.
+// TestPlan randomly changes a fleet's intents and IstioResources. After each round of changes it compares real
+// calls with the call graph, until 10,000 calls have agreed.
 func TestPlan(t *testing.T) {
 	t.Parallel()
-	m := mesh.New(t) // it writes to the root namespace
+	m := mesh.New(t) // the test writes to the root namespace
 	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
 	ports := []mesh.Port{{Name: "http", Port: 8080, TargetPort: 8080}, {Name: "tcp", Port: 9090, TargetPort: 9090}}
 	a.Service(t, "orders", ports...)
@@ -68,7 +68,7 @@ func TestPlan(t *testing.T) {
 	}
 }
 
-// The outcomes of a call. An answer is followed by the cluster that gave it.
+// The outcomes of a call. outcomeAnswered is followed by the name of the cluster that answered.
 const outcomeAnswered, outcomeRefused, outcomeRedirected = "answered", "refused", "redirected"
 
 // A plannedCall is a call with the outcomes that the graph allows.
@@ -78,15 +78,15 @@ type plannedCall struct {
 	method, path string
 	host         string
 	port         int
-	way          *response.Way // nil if the graph has none
+	way          *response.Way // nil if the graph has no way for this call
 	want         []string
 
 	got      string
 	response mesh.Response
 }
 
-// awaitAgreement waits until all calls have a planned outcome in one pass. Proxies get a change one after
-// the other, and a connection that they drain serves one more request by the old policies.
+// awaitAgreement waits until all calls have a planned outcome in the same pass. Proxies receive a change at
+// different times, and a draining connection serves one more request under the old policies.
 func awaitAgreement(t *testing.T, subject string, calls []*plannedCall, fleet *randomFleet) {
 	t.Helper()
 	var wrong []*plannedCall
@@ -105,8 +105,8 @@ func awaitAgreement(t *testing.T, subject string, calls []*plannedCall, fleet *r
 	})
 }
 
-// makeCalls makes calls, those of each pod in their order, and returns those with an outcome that is not
-// planned. A pod stops when it has had some of these.
+// makeCalls makes each pod's calls in order, and returns the calls whose outcome was not planned. A pod stops
+// after mostWrong such calls.
 func makeCalls(calls []*plannedCall, mostWrong int) (wrong []*plannedCall) {
 	byPod := map[*mesh.Pod][]*plannedCall{}
 	for _, c := range calls {
@@ -117,7 +117,7 @@ func makeCalls(calls []*plannedCall, mostWrong int) (wrong []*plannedCall) {
 	for pod, own := range byPod {
 		group.Go(func() {
 			clients := map[int]*http.Client{8080: pod.Client(), 9090: pod.Client()}
-			clients[8080].Transport.(*http.Transport).DisableKeepAlives = false // proxies judge each request there
+			clients[8080].Transport.(*http.Transport).DisableKeepAlives = false // on an HTTP port, proxies authorize each request separately
 			defer clients[8080].CloseIdleConnections()
 			left := mostWrong
 			for _, c := range own {
@@ -139,7 +139,8 @@ func makeCalls(calls []*plannedCall, mostWrong int) (wrong []*plannedCall) {
 
 func (c *plannedCall) make(client *http.Client) {
 	if (c.way == nil || len(c.way.Routes) == 0) && strings.HasSuffix(c.host, ".mesh.internal") {
-		// The caller may still know the address. Its sidecar then tries to connect to it for 10 seconds.
+		// The caller may still resolve the name. Its sidecar would then try to connect to the address for 10
+		// seconds.
 		client = &http.Client{Transport: client.Transport, CheckRedirect: client.CheckRedirect, Timeout: time.Second}
 	}
 	c.response = mesh.Call(client, c.method, fmt.Sprintf("http://%s:%d%s", c.host, c.port, c.path))
@@ -153,7 +154,7 @@ func (c *plannedCall) make(client *http.Client) {
 	}
 }
 
-// planCalls returns the calls of a pod about which the graph says something, if only by leaving them out.
+// planCalls returns the pod's calls whose outcome the graph determines, either explicitly or by omitting them.
 func planCalls(t *testing.T, graph *response.Traffic, fleet *randomFleet, pod *mesh.Pod) (out []*plannedCall) {
 	for _, service := range []string{"orders", "stock"} {
 		for _, port := range []int{8080, 9090} {
@@ -165,10 +166,10 @@ func planCalls(t *testing.T, graph *response.Traffic, fleet *randomFleet, pod *m
 				out = append(out, planCallsByName(t, byName, plannedCall{from: pod, service: service, host: host, port: port})...)
 			}
 			methods, paths := []string{"GET", "POST", "PUT", "DELETE"}, []string{"/", "/items", "/items/1", "/items/1/photo", "/admin", "/admin/users", "/old", "/metrics"}
-			if way == nil || port == 9090 { // more calls would show nothing more
+			if way == nil || port == 9090 { // more calls would add no information
 				methods, paths = methods[:2], paths[:2]
 			}
-			if way != nil && len(way.Routes) == 0 { // each takes long, see [plannedCall.make]
+			if way != nil && len(way.Routes) == 0 { // each call is slow; see [plannedCall.make]
 				methods, paths = methods[:1], paths[:1]
 			}
 			for _, method := range methods {
@@ -183,7 +184,7 @@ func planCalls(t *testing.T, graph *response.Traffic, fleet *randomFleet, pod *m
 	return out
 }
 
-// planCallsByName returns some calls like one, to each instance that has a per-cluster name in a way.
+// planCallsByName returns calls modeled on like, to each instance in way that has a per-cluster name.
 func planCallsByName(t *testing.T, way *response.Way, like plannedCall) (out []*plannedCall) {
 	for _, route := range way.Routes {
 		for _, cluster := range route.Shares[0].Clusters[0] {
@@ -206,9 +207,10 @@ func planCallsByName(t *testing.T, way *response.Way, like plannedCall) (out []*
 	return out
 }
 
-// findWay returns the name by which a pod calls a service, and its way in the graph. Without a way
-// the calls must be refused. isPlanned is false if the graph describes the pod only as one of the
-// workloads in the namespace of a client or of the service, whose routes may be others. byName asks for the calls by per-cluster names.
+// findWay returns the host name by which a pod calls a service, and the call's way in the graph. If way is nil,
+// the calls must be refused. isPlanned is false if the graph covers the pod only as an unspecified workload in
+// a client's or the service's namespace, whose routes may differ. byName selects the calls that use per-cluster
+// names.
 func findWay(graph *response.Traffic, pod *mesh.Pod, service string, port int, byName bool) (host string, way *response.Way, isPlanned bool) {
 	global, local := service+".plan.mesh.internal", service+".plan.svc.cluster.local"
 	ways := map[string]*response.Way{} // by app or kind of node, and identity
@@ -269,7 +271,7 @@ func (c *plannedCall) outcomes(t *testing.T) (out []string) {
 				} else {
 					out = append(out, outcomeRefused)
 				}
-				canFailOver = canFailOver || len(access.Allow) == 0 // it may refuse the connection, like a pod that has failed
+				canFailOver = canFailOver || len(access.Allow) == 0 // the instance may refuse the connection, which looks like a failed pod
 			}
 			if !canFailOver {
 				break
@@ -279,7 +281,7 @@ func (c *plannedCall) outcomes(t *testing.T) (out []string) {
 	return out
 }
 
-// matches reports whether a permission has the call, which has no token.
+// matches reports whether permission p covers the call, which carries no token.
 func (c *plannedCall) matches(t *testing.T, p response.Permission) bool {
 	account := c.from.Namespace + "/" + c.from.ServiceAccount
 	facts := map[string]string{
@@ -297,7 +299,7 @@ func (c *plannedCall) matches(t *testing.T, p response.Permission) bool {
 	})
 }
 
-// matchesGlob reports whether a text matches a pattern of an AuthorizationPolicy.
+// matchesGlob reports whether text matches an AuthorizationPolicy pattern.
 func matchesGlob(pattern, text string) bool {
 	expression := strings.NewReplacer(`\{\*\*\}`, ".*", `\{\*\}`, "[^/]+", `\*`, ".*").Replace(regexp.QuoteMeta(pattern))
 	return regexp.MustCompile("^" + expression + "$").MatchString(text)

@@ -11,7 +11,7 @@ import (
 // TestPreflights tries both documented ways to let CORS preflights reach a service that requires a token.
 func TestPreflights(t *testing.T) {
 	t.Parallel()
-	s := newIngressSite(t, 8001, 8002, 8003)
+	s := newIngressApp(t, 8001, 8002, 8003)
 	jwt := jwtField(t, accesstest.NewIssuer(t))
 	s.mesh.Apply(t, s.expose(t, "closed", "HTTP", 8001, "closed", jwt)+
 		s.expose(t, "routed", "HTTP", 8002, "routed", jwt)+

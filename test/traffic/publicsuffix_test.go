@@ -8,8 +8,9 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestPublicSuffix shows the reason for the warning about a global name that anybody can register: a pod
-// whose proxy has forgotten the name sends its calls to the domain's owner. The default name leads nowhere.
+// TestPublicSuffix demonstrates why Meshwright warns about a global name in a domain that anyone can register:
+// once a pod's proxy no longer resolves the name, the pod sends its calls to the domain's owner. The default
+// global name resolves to nothing in that case.
 func TestPublicSuffix(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)

@@ -15,8 +15,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// forgedNames returns the lists of names that the CA of a shop could try, to pass as itself or as shop-1.
-// path is the end of an identity that some policy admits.
+// forgedNames returns the lists of SANs that a shop's CA could put in a certificate to pass as the shop itself
+// or as shop-1. path is the path of a SPIFFE identity that a policy allows.
 func forgedNames(domain, path string) [][]string {
 	const neighbor = "shop-1.shops.example"
 	own, upper, foreign := "URI:spiffe://"+domain, "URI:spiffe://S"+domain[1:], "spiffe://"+neighbor+path
@@ -48,10 +48,11 @@ func forgedNames(domain, path string) [][]string {
 	return all
 }
 
-// TestStolenCluster quarantines a shop, whose thief then calls the data center with certificates from the shop's CA.
+// TestStolenCluster quarantines a stolen shop. The thief then calls the data center with certificates from the
+// shop's CA.
 func TestStolenCluster(t *testing.T) {
 	t.Parallel()
-	// Each service restricts its callers in another way. The catalog has a pattern.
+	// Each service restricts its callers in a different way. The catalog uses a trust domain pattern.
 	ports := map[string]int{"catalog": 8080, "exact": 8081, "by-namespace": 8082, "open": 8080}
 	service := func(name, app, fields string) string {
 		return serviceDoc(name, app, fmt.Sprintf("port: %d, protocol: HTTP, %s", ports[name], fields))

@@ -13,12 +13,12 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// randomFleet writes random intents and raw objects for the pods of TestPlan. Unlike the fleets of package
-// fleettest, these fit a few running pods.
+// randomFleet writes random intents and IstioResources for the pods of TestPlan. Unlike the fleets from package
+// fleettest, they match a small set of running pods.
 type randomFleet struct {
 	mesh  *mesh.Mesh
 	dice  *rand.Rand
-	specs map[string]string // by path below the traffic group
+	specs map[string]string // keyed by path relative to the traffic group
 
 	hasNames map[string]bool // the services with perClusterNames, which have no TCP port
 }
@@ -56,7 +56,7 @@ func (f *randomFleet) String() string {
 
 func (f *randomFleet) one(of ...string) string { return of[f.dice.IntN(len(of))] }
 
-// sometimes returns a text in one of n cases, and else "".
+// sometimes returns text with probability 1/n, and "" otherwise.
 func (f *randomFleet) sometimes(n int, text string) string {
 	if f.dice.IntN(n) > 0 {
 		return ""
@@ -64,7 +64,7 @@ func (f *randomFleet) sometimes(n int, text string) string {
 	return text
 }
 
-// set writes an intent with the members of a spec in YAML, or deletes it if there are none.
+// set writes an intent whose spec has the YAML fields in spec, or deletes the intent if spec is empty.
 func (f *randomFleet) set(t *testing.T, path, spec string) {
 	t.Helper()
 	if f.specs[path] == spec {
@@ -83,7 +83,7 @@ func (f *randomFleet) set(t *testing.T, path, spec string) {
 	f.specs[path] = spec
 }
 
-// setRaw writes a raw object for random clusters, or deletes it if it has no spec.
+// setRaw writes an IstioResource for random clusters, or deletes it if spec is empty.
 func (f *randomFleet) setRaw(t *testing.T, kind, name, metadata, spec string) {
 	t.Helper()
 	group := "networking"
@@ -97,14 +97,15 @@ func (f *randomFleet) setRaw(t *testing.T, kind, name, metadata, spec string) {
 	f.set(t, "/istio-resources/"+name, spec)
 }
 
-// change rolls all intents and raw objects again.
+// change randomizes all intents and IstioResources again.
 func (f *randomFleet) change(t *testing.T) {
 	t.Helper()
 	mode := func() string {
 		return "{mode: " + f.one("STRICT", "PERMISSIVE", "PERMISSIVE", "PERMISSIVE", "UNSET", "DISABLE") + "}"
 	}
 	selector := func(apps ...string) string { return "selector: {matchLabels: {app: " + f.one(apps...) + "}}, " }
-	// This one is written first and never deleted, so it is older than the generated ones.
+	// This PeerAuthentication is written first and never deleted, so it is older than the generated
+	// PeerAuthentications.
 	f.setRaw(t, "PeerAuthentication", "older", "namespace: plan", selector("orders", "stock", "none")+"mtls: "+mode()+f.sometimes(3, ", portLevelMtls: {9090: "+mode()+"}"))
 	f.changeService(t, "orders")
 	f.changeService(t, "stock")
@@ -139,15 +140,15 @@ func (f *randomFleet) authorizationRule(hasSource bool) string {
 	return "{" + f.one(from, to, from+", "+to, from+", "+to, f.sometimes(2, from)) + "}"
 }
 
-// changeService rolls a service with its clients, access points and routing rules.
+// changeService randomizes a service and its clients, access points and routing rules.
 func (f *randomFleet) changeService(t *testing.T, app string) {
 	t.Helper()
 	in := "/inbound-intents/" + app
-	// An ejected endpoint would stay away for the next rounds.
+	// Disable outlier detection, because an ejected endpoint would stay ejected in later rounds.
 	policy := "circuitBreaking: {consecutive5xxErrors: 0}"
 	// The clusters are in one region, and in two zones.
 	scope := f.one("", "", "fleet", "region", "zone", "cluster")
-	isWide := scope != "cluster" // only then may policies and splits name clusters
+	isWide := scope != "cluster" // only then may policies and splits refer to clusters
 	if app == "orders" && isWide {
 		policy += f.one("", "", ", locality: {mode: none}", ", locality: {mode: weighted, weights: {edge/a: 30, edge/b: 70}}")
 	}
@@ -155,7 +156,7 @@ func (f *randomFleet) changeService(t *testing.T, app string) {
 	if f.hasNames[app] = isWide && f.dice.IntN(4) == 0; f.hasNames[app] {
 		tcp = "perClusterNames: true"
 	}
-	f.set(t, in+"/routing-rules/some", "") // it may name a client, or a cluster
+	f.set(t, in+"/routing-rules/some", "") // the rule may refer to a client or a cluster
 	f.set(t, in+"/routing-rules/all", "")
 	f.set(t, in, fmt.Sprintf("app: %s, appLabel: app=%[1]s, serviceName: %[1]s, port: 8080, protocol: HTTP, targetPort: 8080, "+
 		"%s, scope: %q, authorization: %s, trafficPolicy: {%s}%s",

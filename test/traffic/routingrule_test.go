@@ -11,7 +11,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// splitByVersion returns the field of a routing rule that sends a percentage of the calls to v2, and the rest to v1.
+// splitByVersion returns a routing rule's split field, which sends v2 percent of the calls to version v2 and
+// the rest to v1.
 func splitByVersion(v2 int) string {
 	var shares []string
 	for i, weight := range []int{100 - v2, v2} {
@@ -22,7 +23,8 @@ func splitByVersion(v2 int) string {
 	return "split: [" + strings.Join(shares, ", ") + "]"
 }
 
-// checkAnswers makes calls, and checks that each succeeds, and that a pod answers between least and most of them.
+// checkAnswers repeats call the given number of times. Every call must succeed, and pod must answer between
+// least and most of the calls.
 func checkAnswers(t *testing.T, from *mesh.Pod, call string, calls int, pod *mesh.Pod, least, most int) error {
 	answers := 0
 	for range calls {
@@ -40,8 +42,8 @@ func checkAnswers(t *testing.T, from *mesh.Pod, call string, calls int, pod *mes
 	return nil
 }
 
-// TestRoutingRules checks each field of a routing rule by both names of the service, from its own
-// cluster and from another one.
+// TestRoutingRules checks each routing rule field under both of the service's names, from the same cluster and
+// from another cluster.
 func TestRoutingRules(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -94,7 +96,8 @@ func TestRoutingRules(t *testing.T) {
 	rule("wide", "shares", "split: [{weight: 90, cluster: edge/a}, {weight: 10, cluster: edge/b}]")
 	m.Apply(t, intents)
 
-	// check waits until a function passes for each caller and name. It gets a new path element each time.
+	// check waits until f passes for each caller and service name. f receives a unique path element on each
+	// attempt.
 	check := func(name string, f func(from *mesh.Pod, domain, unique string) error) {
 		t.Run(name, func(t *testing.T) {
 			n := 0
@@ -163,8 +166,8 @@ func TestRoutingRules(t *testing.T) {
 			{"GET", "/retry", "status=409", 409, 3},
 			{"GET", "/retry-not", "status=404", 404, 1},
 			{"GET", "/per-try", "sleep=5s", 504, 2},
-			{"POST", "/order", "status=503", 503, 1}, // Without a rule for it, a request that reached the app is not repeated.
-			{"GET", "/", "", 200, 1},                 // It ends the row of errors, which would eject the pod.
+			{"POST", "/order", "status=503", 503, 1}, // Without a matching rule, a request that reached the app is not retried.
+			{"GET", "/", "", 200, 1},                 // This call breaks the run of consecutive errors, which would eject the pod.
 		} {
 			path := strings.TrimSuffix(c.path, "/") + unique
 			got := makeCall(t, from, c.method+" http://catalog"+domain+path+"?"+c.query)

@@ -9,7 +9,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestShops has the shops a and c, each with a till and a printer, and the center b. The region north has a and b.
+// TestShops uses the shops a and c, each with a till and a printer, and the data center b. Clusters a and b are
+// in the region north.
 func TestShops(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -32,7 +33,8 @@ func TestShops(t *testing.T) {
 	)
 	fromA := callsFrom(t, tillA.Host, globalName, kubernetesName)
 
-	// Somebody in shop a has written a route to the printer of shop c. It works while the fleet is the scope.
+	// Someone in shop a has added a route to shop c's printer. The route works as long as the service's scope
+	// is fleet.
 	a.Apply(t, mesh.Expand(t, fmt.Sprintf(forgedRoute, c.EastWestIP)))
 	const forged = "http://forged.example:8080"
 	m.Apply(t, place("a c", "")+printer("scope: fleet")+clientDoc("printer", "till"))
@@ -47,7 +49,8 @@ func TestShops(t *testing.T) {
 	awaitServers(t, callsFrom(t, tillC.Host, globalName, kubernetesName), printerC)
 	printerA.SetReady(t, true)
 
-	// The center calls each shop by its name. The gateway passes the till now, and the printer refuses it.
+	// The data center calls each shop by its per-cluster name. The gateway now lets the till through, and the
+	// printer refuses it.
 	m.Apply(t, printer("perClusterNames: true")+clientDoc("printer", "office"))
 	awaitServers(t, callsFrom(t, office.Host, nameOfA), printerA)
 	awaitServers(t, callsFrom(t, office.Host, nameOfC), printerC)
@@ -56,7 +59,7 @@ func TestShops(t *testing.T) {
 	awaitUnavailable(t, callsFrom(t, office.Host, nameOfA))
 	printerA = a.Pod(t, mesh.PodConfig{App: "printer"})
 
-	// A region fails over within itself, and no further.
+	// With scope: region, calls fail over within the region but not beyond it.
 	printerB := startPrinter(b)
 	m.Apply(t, place("a b c", "sidecarScope: true")+printer("perClusterNames: true, scope: region"))
 	awaitServers(t, callsFrom(t, office.Host, "http://b.edge.printer.${NS}.mesh.internal:8080"), printerB)
@@ -68,12 +71,12 @@ func TestShops(t *testing.T) {
 	printerB.Delete(t)
 	awaitUnavailable(t, fromA)
 
-	if out := m.Apply(t, place("a b", "")); !strings.Contains(out, "on edge/c: its calls fail, because the scope is region") {
+	if out := m.Apply(t, place("a b", "")); !strings.Contains(out, "on c: the client's calls fail, because the service's scope is region") {
 		t.Errorf("the write does not warn of the till that has no printer in its region:\n%s", out)
 	}
 }
 
-// forgedRoute leads a host to the printer behind the east-west gateway at an address.
+// forgedRoute routes a host to the printer behind the east-west gateway at a given address.
 const forgedRoute = `
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
@@ -99,7 +102,8 @@ spec:
     connectionPool: { http: { maxRequestsPerConnection: 1 } }
 `
 
-// awaitUnavailable waits until a series of each call gets 503. It is longer than a proxy needs to fail over.
+// awaitUnavailable waits until a series of each call returns 503. The series is longer than a proxy needs to
+// fail over.
 func awaitUnavailable(t *testing.T, calls map[string]namedCall) {
 	t.Helper()
 	for name, call := range calls {

@@ -7,7 +7,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestServerIdentity lets a workload with another service account answer behind the gateway.
+// TestServerIdentity puts a workload with the wrong service account behind the gateway, to test that callers
+// verify the server's identity.
 func TestServerIdentity(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)

@@ -13,10 +13,10 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestSteadyCalls changes the intents and breaks the control plane while calls go on, and no call may
-// fail. Cluster a has an agent, and the istiod of b dials the three nodes of the hub.
+// TestSteadyCalls changes the intents and breaks the control plane while calls continue. No call may fail.
+// Cluster a has an agent, and cluster b's istiod connects directly to the hub's three nodes.
 //
-// It does not run in parallel: the hub gives istiod a second to tell its proxies, and other tests
+// It does not run in parallel, because the hub allows istiod one second to update its proxies, and other tests
 // could keep the machine busy for longer.
 func TestSteadyCalls(t *testing.T) {
 	m := mesh.NewReplicated(t)
@@ -45,7 +45,7 @@ func TestSteadyCalls(t *testing.T) {
 	expectCases(t, append(cases, callCase{batch, batchCall, 200}))
 	load := startSteadyLoad(t, cases)
 
-	// step makes a change, and waits until the clusters are in sync and the calls are answered by some pods.
+	// step makes a change, and waits until the clusters are in sync and the calls are answered by servers.
 	step := func(name string, change func(), servers ...*mesh.Pod) {
 		load.step.Store(name)
 		change()
@@ -89,7 +89,7 @@ func TestSteadyCalls(t *testing.T) {
 		nodes := m.Nodes(t)
 		nodes[0].Kill()
 		m.Hub = nodes[1]
-		m.Nodes(t) // It waits for the next leader.
+		m.Nodes(t) // Nodes waits for the next leader.
 		split(0)()
 		nodes[0].Launch(t)
 		nodes[0].WaitReady(t)
@@ -121,7 +121,7 @@ type steadyLoad struct {
 	step atomic.Value // names the change that is being made
 
 	mu      sync.Mutex // guards answers
-	answers [][]string // the servers so far, for each call
+	answers [][]string // for each call, the servers that have answered so far
 }
 
 // startSteadyLoad makes each call 20 times a second, each on a new connection, until the test ends.
@@ -152,7 +152,8 @@ func startSteadyLoad(t *testing.T, cases []callCase) *steadyLoad {
 	return l
 }
 
-// awaitAnswers waits until some pods have answered all of the last 20 calls of each kind, and each pod some of them.
+// awaitAnswers waits until, for each call, the last 20 responses all came from pods, and each pod sent at least
+// one of them.
 func (l *steadyLoad) awaitAnswers(t *testing.T, pods []*mesh.Pod) {
 	t.Helper()
 	const window = 20

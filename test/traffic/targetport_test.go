@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestUnknownTargetPort has a Service that maps its ports, and intents that don't say so. Its second
-// port has the number to which the first one leads.
+// TestUnknownTargetPort uses a Service that maps its ports, and intents that omit targetPort. The Service's
+// second port has the same number as the first port's target port.
 func TestUnknownTargetPort(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -35,7 +35,7 @@ func TestUnknownTargetPort(t *testing.T) {
 	web.Expect(t, http.StatusOK, "GET", first)
 	m.Outside(t, "").Expect(t, http.StatusOK, "GET", "http://"+a.IngressIP+"/", mesh.Expand(t, "Host: ${NS}.example.com"))
 
-	// The access point for PUT shows when the proxy has the write.
+	// The access point for PUT shows when the proxy has received the write.
 	expectWarning(m.Apply(t, orders("ports: [{port: 8080, protocol: HTTP}]")+
 		accessPointDoc("orders", "web", "no-put", "action: DENY, url: ['*'], access: [PUT], ports: [80]")), "it also applies to ports 8080")
 	web.Expect(t, http.StatusForbidden, "PUT", first)

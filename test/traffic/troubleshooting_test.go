@@ -11,7 +11,8 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestSymptoms provokes each symptom of a failed call in docs/tasks/troubleshooting.md by the cause that the page gives.
+// TestSymptoms reproduces each failed-call symptom in docs/tasks/troubleshooting.md, using the cause that the
+// page describes.
 func TestSymptoms(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)

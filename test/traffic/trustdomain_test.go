@@ -10,8 +10,9 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestTrustDomains calls in both directions between c.example and cluster.local, which Istio takes
-// for the server's own trust domain in a policy. Each pod is also the server of its cluster's service.
+// TestTrustDomains calls in both directions between the trust domains c.example and cluster.local. In a policy,
+// Istio treats cluster.local as an alias for the server's own trust domain. Each pod is both a client and the
+// server of its cluster's service.
 func TestTrustDomains(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -36,8 +37,8 @@ func TestTrustDomains(t *testing.T) {
 	}
 }
 
-// TestIdentities calls a pod in c.example with certificates for clients of three trust domains, and for
-// identities that resemble them.
+// TestIdentities calls a pod in c.example with certificates for clients in three trust domains, and for
+// lookalike identities.
 func TestIdentities(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -45,7 +46,7 @@ func TestIdentities(t *testing.T) {
 	c := m.Cluster(t, "c")
 	c.Service(t, "catalog")
 	catalog := c.Pod(t, mesh.PodConfig{App: "catalog"})
-	// foreignClient returns the client of another group, which has a namespace and a cluster of its own.
+	// foreignClient returns a client from another group, which has its own namespace and cluster.
 	foreignClient := func(app, cluster, fields string) string {
 		return intentDoc("/v2/projects/${NS}/composite-apps/store/v1/deployment-intent-groups/"+app,
 			fmt.Sprintf("namespace: %[1]s, placements: [{app: %[1]s, clusters: [{clusterProvider: edge, cluster: %s}]}]", app, cluster)) +
@@ -78,7 +79,7 @@ func TestIdentities(t *testing.T) {
 		{"c.example/ns/${NS}/sa/both", "/admin"}:     403,
 		{"cluster.local/ns/${NS}/sa/both", "/admin"}: 403,
 
-		// These two clients are known only by their namespaces.
+		// These two clients are identified only by their namespaces.
 		{"depots.example/ns/desk/sa/any", "/"}: 200,
 		{"c.example/ns/desk/sa/any", "/"}:      403,
 		{"cluster.local/ns/desk/sa/any", "/"}:  403,
@@ -88,7 +89,7 @@ func TestIdentities(t *testing.T) {
 		{"depots.example/ns/teller/sa/teller", "/"}: 200,
 		{"depots.example/ns/${NS}/sa/teller", "/"}:  403,
 
-		// This client is placed nowhere.
+		// This client is not placed on any cluster.
 		{"c.example/ns/${NS}/sa/nowhere", "/"}:     403,
 		{"cluster.local/ns/${NS}/sa/nowhere", "/"}: 403,
 	}

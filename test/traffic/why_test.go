@@ -17,7 +17,7 @@ import (
 	"github.com/meshwright/meshwright/test/why"
 )
 
-// A question is a real call, and the same call as `meshwright why` is asked about it.
+// A question is a call that the test both makes and asks `meshwright why` about.
 type question struct {
 	from            *mesh.Pod
 	service         string
@@ -29,7 +29,7 @@ type outcome struct {
 	status  int
 	verdict response.Verdict
 	cause   response.Cause
-	hop     string // the first one that does not allow the call, as "policy on edge/a"
+	hop     string // the first hop that does not allow the call, such as "policy on edge/a"
 }
 
 var isAllowed = outcome{http.StatusOK, response.VerdictAllowed, response.CauseClient, ""}
@@ -43,11 +43,11 @@ type failure struct {
 	name string
 	*question
 	outcome
-	names  string // a text of the answer's message, fix or deciding object
-	remedy func() // nil: apply the answer's document
+	names  string // text expected in the answer's message, fix or deciding object
+	remedy func() // if nil, the document suggested in the answer is applied
 }
 
-// await waits until the real call and `meshwright why` have an outcome together, and returns the answer.
+// await waits until both the real call and `meshwright why` match want, and returns the answer.
 func (q question) await(t *testing.T, m *mesh.Mesh, want outcome) (e response.Explanation) {
 	t.Helper()
 	url := mesh.Expand(t, "http://"+q.service+".${NS}.mesh.internal"+q.urlPath)
@@ -107,15 +107,15 @@ func expectFailures(t *testing.T, m *mesh.Mesh, failures ...failure) {
 	}
 }
 
-// TestWhy makes calls from cluster b to cluster a fail for one cause each. `meshwright why` must name the cause and
-// its hop, and after the remedy both the call and the answer must be allowed.
+// TestWhy makes calls from cluster b to cluster a fail, each for a different cause. `meshwright why` must
+// report the cause and the hop. After the remedy, the call must succeed and the verdict must be allowed.
 func TestWhy(t *testing.T) {
 	t.Parallel()
 	m := mesh.NewWithFacts(t)
 	a := m.AddCluster(t, mesh.ClusterConfig{Name: "a", TrustDomain: "a.example"})
 	b := m.AddCluster(t, mesh.ClusterConfig{Name: "b", TrustDomain: "b.example"})
 
-	// One pod has all services, each at its own port.
+	// One pod serves all services, each on its own port.
 	var ports []int
 	portOf := map[string]int{}
 	for i, name := range []string{"orders", "items", "admin", "raw", "account", "broken", "local", "billing", "idle", "late"} {
@@ -138,7 +138,7 @@ func TestWhy(t *testing.T) {
 		rawPolicy = webPath + "/istio-resources/no-export"
 		readAll   = `action: ALLOW, url: [], access: [GET]`
 	)
-	// Cluster c does not run. It keeps the routes at the gateway of a while b is quarantined.
+	// Cluster c does not run. It exists so that a's gateway keeps its routes while b is quarantined.
 	m.Apply(t, intentDoc("/v2/cluster-providers/edge/clusters/c", "trustDomain: c.example")+
 		groupDoc("serviceAccounts: {batch: batch, legacy: legacy}", "server a", "stock a", "ledger a", "frontend b c", "batch b", "worker b", "legacy b")+
 		service("orders", "")+clientDoc("orders", "legacy")+
@@ -163,7 +163,7 @@ func TestWhy(t *testing.T) {
 		routeOnA, gatewayOnA, policyOnA = "route on edge/a", "gateway on edge/a", "policy on edge/a"
 	)
 
-	// A rejection means nothing before the proxies have their configuration.
+	// A refused call proves nothing before the proxies are configured.
 	orders := get(frontend, "orders")
 	orders.await(t, m, isAllowed)
 	question{frontend, "items", "GET", "/items/1"}.await(t, m, isAllowed)
@@ -173,7 +173,7 @@ func TestWhy(t *testing.T) {
 
 	expectFailures(t, m,
 		failure{"an undeclared client", get(batch, "orders"), isRefused(403, response.CauseNotAClient, policyOnA), "batch", nil},
-		failure{"a method outside the access points", &question{frontend, "items", "POST", "/items/1"}, isRefused(403, response.CauseNoAccessPoint, policyOnA), "POST", nil},
+		failure{"a method outside the access points", &question{frontend, "items", "POST", "/items/1"}, isRefused(403, response.CauseNoMatchingRule, policyOnA), "POST", nil},
 		failure{
 			"a DENY access point", &question{frontend, "admin", "POST", "/reset"}, isRefused(403, response.CauseDenied, policyOnA),
 			"no-reset", remove(servicePath("admin") + "/clients/frontend/access-points/no-reset"),
@@ -187,12 +187,12 @@ func TestWhy(t *testing.T) {
 		failure{"an injected abort", get(frontend, "broken"), isRefused(418, response.CauseAborted, routeOnB), "chaos", remove(servicePath("broken") + "/routing-rules/chaos")},
 		failure{"a service out of scope", get(frontend, "local"), isRefused(mesh.NoAnswer, response.CauseOutOfScope, routeOnB), "scope", apply(service("local", "scope: fleet"))},
 	)
-	// The documents have revoked nothing, and have granted no more than the calls.
+	// The suggested documents have revoked nothing, and have granted only the calls that failed.
 	orders.await(t, m, isAllowed)
 	question{frontend, "items", "GET", "/items/1"}.await(t, m, isAllowed)
-	question{frontend, "items", "DELETE", "/items/1"}.await(t, m, isRefused(403, response.CauseNoAccessPoint, policyOnA))
+	question{frontend, "items", "DELETE", "/items/1"}.await(t, m, isRefused(403, response.CauseNoMatchingRule, policyOnA))
 
-	// These causes are in the facts that the agents report.
+	// These causes are detected from the facts that the agents report.
 	expectFailures(t, m,
 		failure{
 			"another service account", get(b.Pod(t, mesh.PodConfig{App: "worker"}), "billing"), isRefused(403, response.CauseServiceAccount, policyOnA),
@@ -215,15 +215,15 @@ func TestWhy(t *testing.T) {
 	if e := fromLegacy.await(t, m, outcome{http.StatusOK, response.VerdictAllowed, response.CauseOutdated, ""}); e.Pending == nil || e.Pending.Cause != response.CauseNotAClient {
 		t.Errorf("the answer does not announce the revocation: %+v", e.Pending)
 	}
-	expectFailures(t, m, failure{"an offline service cluster with an old policy", get(batch, "items"), isRefused(403, response.CauseOutdated, policyOnA), "edge/a", reconnect})
+	expectFailures(t, m, failure{"an offline service cluster with an old policy", get(batch, "items"), isRefused(403, response.CauseOutdated, policyOnA), "meshwright status a", reconnect})
 	fromLegacy.await(t, m, isRefused(403, response.CauseNotAClient, policyOnA))
 
 	reconnect = b.Disconnect(t)
 	m.Apply(t, service("late", ""))
-	expectFailures(t, m, failure{"an offline client cluster without the name", get(frontend, "late"), isRefused(mesh.NoAnswer, response.CauseOutdated, nameOnB), "edge/b", reconnect})
+	expectFailures(t, m, failure{"an offline client cluster without the name", get(frontend, "late"), isRefused(mesh.NoAnswer, response.CauseOutdated, nameOnB), "meshwright status b", reconnect})
 
 	m.Apply(t, "{anchor: /v2/cluster-providers/edge/clusters/a, spec: {network: a, trustDomain: a.example}}")
-	expectFailures(t, m, failure{"no east-west gateway", orders, isRefused(mesh.NoAnswer, response.CauseNoGateway, "gateway on edge/b"), "edge/a", apply(a.Record())})
+	expectFailures(t, m, failure{"no east-west gateway", orders, isRefused(mesh.NoAnswer, response.CauseNoGateway, "gateway on edge/b"), "a has no eastwest gateway", apply(a.Record())})
 
 	const gatewayService = "service istio-eastwestgateway --namespace istio-system "
 	selectPods := func(selector string) {
@@ -232,7 +232,8 @@ func TestWhy(t *testing.T) {
 	selector := a.Kubectl(t, "get "+gatewayService+"-o 'jsonpath={.spec.selector}'")
 	a.Pod(t, mesh.PodConfig{App: "other", Namespace: "istio-system", NoSidecar: true})
 	selectPods(`{"app": "other"}`)
-	// No connection to idle is open yet. One from before the change would outlast it.
+	// No connection to the idle service is open yet. A connection opened before the change would survive the
+	// change.
 	mesh.Await(t, "kube-proxy to lead to the other pod", func() error {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 		defer cancel()
@@ -254,7 +255,7 @@ func TestWhy(t *testing.T) {
 	expectFailures(t, m, failure{"another trust domain", orders, isRefused(403, response.CauseTrustDomain, policyOnA), "other.example", apply(b.Record())})
 
 	m.Hub.Run(t, "", "cluster", "quarantine", "edge/b")
-	expectFailures(t, m, failure{"a quarantined cluster", orders, isRefused(403, response.CauseQuarantined, policyOnA), "edge/b", func() {
+	expectFailures(t, m, failure{"a quarantined cluster", orders, isRefused(403, response.CauseQuarantined, policyOnA), "b is quarantined", func() {
 		m.Hub.Run(t, "", "cluster", "release", "edge/b")
 		b.RenewJoinToken(t)
 	}})

@@ -26,10 +26,11 @@ func (c Call) String() string {
 
 var exitCodes = map[response.Verdict]int{response.VerdictAllowed: 0, response.VerdictRefused: 80, response.VerdictUnknown: 81}
 
-// Check asks `meshwright why` about a call that has really ended with an HTTP status, and returns the answer.
+// Check asks `meshwright why` about a real call that returned the given HTTP status, and returns the answer.
 //
-// The verdict must match the status, or be unknown with a reason. It may be unknown only if it depends on
-// the end user's token, or if `meshwright status` shows that a cluster of the call is not in sync or not healthy.
+// The verdict must match the status, or be unknown with a reason. It may be unknown only if it depends on the
+// end user's token, or if `meshwright status` shows that a cluster involved in the call is out of sync or
+// unhealthy.
 func Check(run CLI, call Call, status int) (response.Explanation, error) {
 	answer, err := ask(run, call)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// methods are those that RFC 9110 and RFC 5789 define, and all of them.
+// methods contains the HTTP methods defined by RFC 9110 and RFC 5789, and the wildcard "*".
 var methods = map[string]bool{
 	"GET": true, "HEAD": true, "POST": true, "PUT": true, "PATCH": true,
 	"DELETE": true, "CONNECT": true, "OPTIONS": true, "TRACE": true, "*": true,
@@ -22,19 +22,18 @@ func UpperMethods(list []string) {
 	}
 }
 
-// CheckAccess checks a full method name, or * for all methods. Istio would read
-// a longer text with a * at either end as a pattern.
+// CheckAccess checks that m is a full method name, or * for all methods. Istio would treat any other value that
+// starts or ends with * as a pattern.
 func CheckAccess(m string) string {
 	if m != "*" && strings.Contains(m, "*") {
-		return fmt.Sprintf("%q must be a method in full, or * for all", Clip(m))
+		return fmt.Sprintf("%q must be a full method name, or * for all methods", Clip(m))
 	}
 	return CheckToken(m)
 }
 
-// conditionKeys are Istio's condition keys that every supported release knows.
-// Newer ones (source.serviceAccount, source.trustDomain) are missing: an istiod
-// that does not know a key ignores the whole rule, so a DENY rule would have no
-// effect.
+// conditionKeys are the condition keys that every supported Istio release recognizes. Newer keys
+// (source.serviceAccount, source.trustDomain) are excluded: istiod ignores a whole rule if it contains an
+// unknown key, so a DENY rule would have no effect.
 var conditionKeys = []string{
 	"request.headers[NAME]", "request.auth.principal", "request.auth.audiences", "request.auth.presenter", "request.auth.claims[NAME]",
 	"source.ip", "remote.ip", "source.namespace", "source.principal", "destination.ip", "destination.port",
@@ -69,8 +68,7 @@ func CheckConditionKey(key string) string {
 	return fmt.Sprintf("%q is not one of %s", Clip(key), strings.Join(conditionKeys, ", "))
 }
 
-// isBracketed reports whether s is one or more names in brackets, such as [a]
-// or [a][b], which is a claim within a claim.
+// isBracketed reports whether s is one or more names in brackets, such as [a], or [a][b] for a nested claim.
 func isBracketed(s string) bool {
 	inner, ok := strings.CutPrefix(s, "[")
 	if !ok || !strings.HasSuffix(inner, "]") {
@@ -84,32 +82,32 @@ func isBracketed(s string) bool {
 	return true
 }
 
-// CheckClaimName checks the name of a claim. A claim within others has all
-// their names in brackets: [realm_access][roles].
+// CheckClaimName checks a claim name. A nested claim is written with each name in brackets, as in
+// [realm_access][roles].
 func CheckClaimName(name string) string {
 	switch {
 	case name == "":
-		return "a claim needs a name"
+		return "the claim name must not be empty"
 	case strings.ContainsAny(name, "[]") && !isBracketed(name):
-		return fmt.Sprintf("%q must be a name without brackets, or each name in brackets as in [realm_access][roles]", Clip(name))
+		return fmt.Sprintf("%q must be a name without brackets, or have each name in brackets, as in [realm_access][roles]", Clip(name))
 	}
 	return ""
 }
 
-// CheckIdentity checks an issuer or subject. Istio would read a * at either end
-// as a pattern, which matches other users too.
+// CheckIdentity checks an issuer or subject. It rejects a leading or trailing *, which Istio would treat as a
+// pattern that also matches other users.
 func CheckIdentity(s string) string {
 	switch {
 	case s == "":
 		return "must not be empty"
 	case strings.HasPrefix(s, "*") || strings.HasSuffix(s, "*"):
-		return fmt.Sprintf("%q must not start or end with *: name it in full, and leave subjects out for every user of an issuer", Clip(s))
+		return fmt.Sprintf("%q must not start or end with *: specify the full value, or omit subjects to match every user of an issuer", Clip(s))
 	}
 	return ""
 }
 
-// CheckAuthorizationPath is a path as Istio's AuthorizationPolicy takes it:
-// exact, with a * at one end, or a template with {*} and {**}.
+// CheckAuthorizationPath checks that p is a valid path for Istio's AuthorizationPolicy: an exact path, a path
+// with a * at one end, or a template with {*} and {**}.
 func CheckAuthorizationPath(p string) string {
 	switch {
 	case p == "":
@@ -119,7 +117,7 @@ func CheckAuthorizationPath(p string) string {
 	case !strings.HasPrefix(p, "/") && !strings.HasPrefix(p, "*"):
 		return fmt.Sprintf("%q must start with / or *", Clip(p))
 	case strings.ContainsAny(p, " ?#") || CheckText(p) != "":
-		return fmt.Sprintf("%q must be a path: no space, control character, query or fragment", Clip(p))
+		return fmt.Sprintf("%q must be a path without spaces, control characters, a query or a fragment", Clip(p))
 	}
 	if strings.ContainsAny(p, "{}") {
 		return checkPathTemplate(p)
@@ -127,19 +125,19 @@ func CheckAuthorizationPath(p string) string {
 	middle := strings.TrimSuffix(strings.TrimPrefix(p, "*"), "*")
 	switch {
 	case strings.Contains(middle, "*"):
-		return fmt.Sprintf("%q: a * may stand at the start or the end only; use {*} for one segment", Clip(p))
+		return fmt.Sprintf("%q: * is allowed only at the start or the end; use {*} to match one segment", Clip(p))
 	case strings.HasPrefix(p, "*") && strings.HasSuffix(p, "*"):
-		return fmt.Sprintf("%q: a * may stand at the start or at the end, not at both", Clip(p))
+		return fmt.Sprintf("%q: * is allowed at the start or the end, but not both", Clip(p))
 	}
 	return ""
 }
 
-// maxPathTemplate is Envoy's limit of 256 characters, less room for the wildcard that a DENY rule appends.
+// maxPathTemplate is Envoy's limit of 256 characters, minus room for the wildcard that a DENY rule appends.
 const maxPathTemplate = 250
 
 func checkPathTemplate(p string) string {
 	if len(p) > maxPathTemplate {
-		return fmt.Sprintf("a path with {*} or {**} must be at most %d characters, has %d", maxPathTemplate, len(p))
+		return fmt.Sprintf("a path with {*} or {**} must be at most %d characters, but has %d", maxPathTemplate, len(p))
 	}
 	if strings.Contains(p, "//") { // Envoy would crash
 		return fmt.Sprintf("%q: a path with {*} or {**} must not contain //", Clip(p))
@@ -150,7 +148,7 @@ func checkPathTemplate(p string) string {
 		switch {
 		case segment == "{*}" || segment == "{**}":
 			if rest {
-				return fmt.Sprintf("%q: nothing with a wildcard may follow {**}", Clip(p))
+				return fmt.Sprintf("%q: {**} must be the last wildcard", Clip(p))
 			}
 			rest = segment == "{**}"
 		case strings.ContainsAny(segment, "{}*"):

@@ -16,42 +16,43 @@ import (
 	"github.com/go-jose/go-jose/v4"
 )
 
-// CheckPEM checks base64 of PEM blocks whose type ends in want.
+// CheckPEM checks that s is base64-encoded PEM whose first block has a type that ends in want. An empty s is
+// valid.
 func CheckPEM(s, want string) string {
 	if s == "" {
 		return ""
 	}
 	raw, err := base64.StdEncoding.DecodeString(s)
 	if err != nil {
-		return "must be base64 of PEM"
+		return "must be base64-encoded PEM"
 	}
 	if want == "CERTIFICATE" && strings.Contains(string(raw), "PRIVATE KEY") {
-		return "holds a private key: certificates are shown to whoever may read the intent, so give the key in its own field and replace it, if this one was in use"
+		return "contains a private key, and certificates are visible to anyone who can read the intent: put the key in its own field, and rotate it if it was in use"
 	}
 	block, rest := pem.Decode(raw)
 	if block == nil || !strings.HasSuffix(block.Type, want) {
-		return fmt.Sprintf("must hold a PEM block of type %s", want)
+		return fmt.Sprintf("must contain a PEM block of type %s", want)
 	}
 	for ; block != nil && want == "CERTIFICATE"; block, rest = pem.Decode(rest) {
 		if _, err := x509.ParseCertificate(block.Bytes); err != nil {
-			return "holds a certificate that can't be read"
+			return "contains a certificate that cannot be parsed"
 		}
 	}
 	return ""
 }
 
-// CheckKeyPair checks that a certificate and a key, both PEM in base64, belong
-// together. It accepts values that are illegal by themselves, because they are
-// checked elsewhere.
+// CheckKeyPair checks that certificate and key, both base64-encoded PEM, match and use a key type that proxies
+// support. It ignores values that are empty or malformed, which [CheckPEM] and the caller report.
 func CheckKeyPair(certificate, key string) string {
-	if CheckPEM(certificate, "CERTIFICATE") != "" || CheckPEM(key, "PRIVATE KEY") != "" || certificate == "" || key == "" {
+	isMalformed := CheckPEM(certificate, "CERTIFICATE") != "" || CheckPEM(key, "PRIVATE KEY") != ""
+	if isMalformed || certificate == "" || key == "" {
 		return ""
 	}
 	certPEM, _ := base64.StdEncoding.DecodeString(certificate) // cannot fail: CheckPEM accepted both
 	keyPEM, _ := base64.StdEncoding.DecodeString(key)
 	pair, err := tls.X509KeyPair(certPEM, keyPEM)
 	if err != nil { // the error may quote the key, so it is not repeated
-		return "does not belong to the certificate, or can't be read: give the unencrypted key that the certificate was made for"
+		return "does not match the certificate or cannot be parsed: specify the certificate's unencrypted private key"
 	}
 	if !isSupportedTLSKey(pair.PrivateKey) {
 		return "is not supported by proxies: use RSA with at least 2048 bits, or ECDSA with P-256, P-384 or P-521"
@@ -69,14 +70,14 @@ func isSupportedTLSKey(key any) bool {
 	return true
 }
 
-// CheckJWKS checks a JSON Web Key Set. It must have only public keys, because
-// everybody who can read the intent can see it.
+// CheckJWKS checks a JSON Web Key Set. The set must contain only public keys, because it is visible to anyone
+// who can read the intent.
 func CheckJWKS(text string) string {
 	var set struct {
 		Keys []json.RawMessage `json:"keys"`
 	}
 	if json.Unmarshal([]byte(text), &set) != nil || len(set.Keys) == 0 {
-		return "must be a JSON Web Key Set: an object whose keys hold at least one key"
+		return "must be a JSON Web Key Set: an object whose keys array contains at least one key"
 	}
 	for i, raw := range set.Keys {
 		var key map[string]json.RawMessage
@@ -86,7 +87,7 @@ func CheckJWKS(text string) string {
 		// RFC 7518, section 6: the members of private and symmetric keys.
 		for _, member := range []string{"d", "p", "q", "dp", "dq", "qi", "oth", "k"} {
 			if _, ok := key[member]; ok {
-				return fmt.Sprintf("key %d has member %q, which is secret: give only public keys", i, member)
+				return fmt.Sprintf("key %d contains the private member %q: specify only public keys", i, member)
 			}
 		}
 	}
@@ -99,7 +100,7 @@ func CheckUsableJWKS(text string) string {
 	if message := CheckJWKS(text); message != "" {
 		return message
 	}
-	var set map[string]json.RawMessage // unlike a struct, it is case-sensitive
+	var set map[string]json.RawMessage // unlike a struct, a map matches keys case-sensitively
 	var keys []json.RawMessage
 	if json.Unmarshal([]byte(text), &set) == nil && json.Unmarshal(set["keys"], &keys) == nil {
 		for _, raw := range keys {
@@ -109,10 +110,11 @@ func CheckUsableJWKS(text string) string {
 			}
 		}
 	}
-	return "has no key that proxies can verify signatures with: give an RSA, ECDSA or Ed25519 key whose alg suits it"
+	return "contains no key that proxies can use to verify signatures: specify an RSA, ECDSA or Ed25519 key with a matching alg"
 }
 
-// CanVerify reports whether a key is a public key for signatures that Envoy supports, with an algorithm that suits it.
+// CanVerify reports whether key is a public signing key that Envoy supports, and whose algorithm matches its
+// key type.
 func CanVerify(key *jose.JSONWebKey) bool {
 	var algorithms []string
 	switch public := key.Key.(type) {
@@ -129,5 +131,7 @@ func CanVerify(key *jose.JSONWebKey) bool {
 	default:
 		return false
 	}
-	return key.Valid() && (key.Use == "" || key.Use == "sig") && (key.Algorithm == "" || slices.Contains(algorithms, key.Algorithm))
+	isForSignatures := key.Use == "" || key.Use == "sig"
+	hasMatchingAlgorithm := key.Algorithm == "" || slices.Contains(algorithms, key.Algorithm)
+	return key.Valid() && isForSignatures && hasMatchingAlgorithm
 }

@@ -9,7 +9,7 @@ import (
 	"unicode"
 )
 
-// CheckHost is a full host name without wildcards; a bare address is none.
+// CheckHost checks that s is a host name. It rejects wildcards and IP addresses.
 func CheckHost(s string) string {
 	if msg := CheckDNSName(s); msg != "" {
 		return msg
@@ -24,14 +24,14 @@ func CheckHost(s string) string {
 	return ""
 }
 
-// CheckFullHost checks a host name that has more than one part. A single word
-// would be a name inside the cluster.
+// CheckFullHost checks that s is a host name with at least two labels. A single label would resolve to a name
+// inside the cluster.
 func CheckFullHost(s string) string {
 	if msg := CheckHost(s); msg != "" {
 		return msg
 	}
 	if !strings.Contains(s, ".") {
-		return fmt.Sprintf("%q must be a full host name: a single word is a name inside the cluster", s)
+		return fmt.Sprintf("%q must be a fully qualified host name: a name without dots resolves inside the cluster", s)
 	}
 	return ""
 }
@@ -40,7 +40,7 @@ func CheckFullHost(s string) string {
 func CheckHostOrIP(s string) string {
 	if addr, err := netip.ParseAddr(s); err == nil {
 		if addr.Zone() != "" {
-			return fmt.Sprintf("%q has a zone: only addresses that mean the same everywhere can be used", s)
+			return fmt.Sprintf("%q has an IPv6 zone, which is meaningful on only one host: use an address without a zone", s)
 		}
 		return ""
 	}
@@ -62,7 +62,7 @@ func CheckAuthority(s string) string {
 	return CheckHostOrIP(host)
 }
 
-// CheckHTTPURL checks the URL of a web server.
+// CheckHTTPURL checks that s is an absolute http or https URL.
 func CheckHTTPURL(s string) string {
 	u, err := url.Parse(s)
 	if err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Host == "" {
@@ -71,18 +71,17 @@ func CheckHTTPURL(s string) string {
 	return ""
 }
 
-// CheckPath is the path of a URL that a proxy matches or writes.
+// CheckPath checks that s is a URL path that a proxy can match or rewrite.
 func CheckPath(s string) string {
 	if !strings.HasPrefix(s, "/") || strings.ContainsAny(s, "?# ") {
-		return fmt.Sprintf("%q must be a path: start with /, and hold no space, query or fragment", Clip(s))
+		return fmt.Sprintf("%q must be a path that starts with / and has no spaces, query or fragment", Clip(s))
 	}
 	return ""
 }
 
-// NormalizeAuthority reduces a host, host:port or [v6]:port to the bare host in
-// lower case or the IP address. Connections and clusters' records name
-// authorities in any of these forms. It returns anything else almost unchanged,
-// so that validation can refuse it.
+// NormalizeAuthority reduces host, host:port or [v6]:port to a lowercase host name or a bare IP address.
+// Connections and cluster records may use any of these forms. Other input is returned almost unchanged, so that
+// validation can reject it.
 func NormalizeAuthority(s string) string {
 	host := trimHost(strings.ToLower(s))
 	if rest, ok := strings.CutPrefix(host, "["); ok {
@@ -101,8 +100,7 @@ func NormalizeAuthority(s string) string {
 	return host
 }
 
-// trimHost removes the space around a host name, and the final dot that stands
-// for the DNS root.
+// trimHost removes surrounding whitespace and the trailing root dot from a host name.
 func trimHost(s string) string {
 	return strings.TrimRightFunc(strings.TrimSpace(s), func(r rune) bool { return r == '.' || unicode.IsSpace(r) })
 }

@@ -8,19 +8,19 @@ import (
 
 var dnsLabelRE = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`)
 
-// maxName is the length of a DNS label.
+// maxName is the maximum length of a DNS label.
 const maxName = 63
 
-// CheckName returns the violation in the name of a project, composite app,
-// cluster or intent, or "" if it is legal.
+// CheckName checks the name of a project, composite app, cluster or intent. It returns a violation message, or
+// "" if the name is valid.
 func CheckName(name string) string {
 	switch {
 	case name == "":
 		return "must not be empty"
 	case len(name) > maxName:
-		return fmt.Sprintf("must be at most %d characters, has %d", maxName, len(name))
+		return fmt.Sprintf("must be at most %d characters, but has %d", maxName, len(name))
 	case !isName(name):
-		return fmt.Sprintf("%q must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'", name)
+		return fmt.Sprintf("%q must start and end with a letter or digit and contain only letters, digits, '-', '_' and '.'", name)
 	}
 	return ""
 }
@@ -40,35 +40,35 @@ func isName(s string) bool {
 	return s != ""
 }
 
-// CheckClusterName checks the name of a cluster with that of its provider.
+// CheckClusterName checks that s has the form provider/cluster.
 func CheckClusterName(s string) string {
 	provider, cluster, ok := strings.Cut(s, "/")
 	if !ok || CheckName(provider) != "" || CheckName(cluster) != "" {
-		return fmt.Sprintf("%q must be written provider/cluster", Clip(s))
+		return fmt.Sprintf("%q must have the form provider/cluster", Clip(s))
 	}
 	return ""
 }
 
-// CheckDNSLabel is RFC 1123, section 2.1, as Kubernetes narrows it.
+// CheckDNSLabel checks that s is a DNS label (RFC 1123, section 2.1), with Kubernetes' additional restrictions.
 func CheckDNSLabel(s string) string {
 	switch {
 	case s == "":
 		return "must not be empty"
 	case len(s) > 63:
-		return fmt.Sprintf("must be at most 63 characters, has %d", len(s))
+		return fmt.Sprintf("must be at most 63 characters, but has %d", len(s))
 	case !dnsLabelRE.MatchString(s):
 		return fmt.Sprintf("%q must be a DNS-1123 label: lower-case letters, digits and '-', starting and ending with a letter or digit", s)
 	}
 	return ""
 }
 
-// CheckDNSName is a Kubernetes object name: DNS labels joined by dots.
+// CheckDNSName checks that s is a valid Kubernetes object name: DNS labels joined by dots.
 func CheckDNSName(s string) string {
 	if s == "" {
 		return "must not be empty"
 	}
 	if len(s) > 253 {
-		return fmt.Sprintf("must be at most 253 characters, has %d", len(s))
+		return fmt.Sprintf("must be at most 253 characters, but has %d", len(s))
 	}
 	for label := range strings.SplitSeq(s, ".") {
 		if CheckDNSLabel(label) != "" {
@@ -78,11 +78,11 @@ func CheckDNSName(s string) string {
 	return ""
 }
 
-// CheckAppLabel checks a label that is written key=value.
+// CheckAppLabel checks that s is a label in the form key=value.
 func CheckAppLabel(s string) string {
 	key, value, ok := strings.Cut(s, "=")
 	if !ok {
-		return fmt.Sprintf("%q must be a label as key=value", Clip(s))
+		return fmt.Sprintf("%q must be a label in the form key=value", Clip(s))
 	}
 	if msg := CheckLabelKey(key); msg != "" {
 		return msg
@@ -93,7 +93,7 @@ func CheckAppLabel(s string) string {
 	return CheckLabelValue(value)
 }
 
-// CheckLabelKey is a Kubernetes label key: an optional DNS prefix and a name.
+// CheckLabelKey checks that key is a Kubernetes label key: a name with an optional DNS prefix.
 func CheckLabelKey(key string) string {
 	name := key
 	if prefix, rest, ok := strings.Cut(key, "/"); ok {

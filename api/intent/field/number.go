@@ -5,26 +5,27 @@ import (
 	"time"
 )
 
-// CheckPort checks the number of a port.
+// CheckPort checks that p is a port number from 1 to 65535.
 func CheckPort(p int) string { return CheckRange(p, 1, 65535) }
 
-// CheckRange requires that a number is within a range.
+// CheckRange checks that n is from least to most, inclusive.
 func CheckRange(n, least, most int) string {
 	if n < least || n > most {
-		return fmt.Sprintf("must be from %d to %d, is %d", least, most, n)
+		return fmt.Sprintf("must be from %d to %d, but is %d", least, most, n)
 	}
 	return ""
 }
 
-// CheckPercent requires that a number is from 0 to 100.
+// CheckPercent checks that p is from 0 to 100, inclusive.
 func CheckPercent(p float64) string {
-	if !(p >= 0 && p <= 100) { // this form also refuses NaN
-		return fmt.Sprintf("must be from 0 to 100, is %v", p)
+	if !(p >= 0 && p <= 100) { // this form also rejects NaN
+		return fmt.Sprintf("must be from 0 to 100, but is %v", p)
 	}
 	return ""
 }
 
-// CheckDuration checks a duration such as 1.5s. None is legal.
+// CheckDuration checks that s is a Go duration, such as 1.5s, from 1ms to 24h in whole milliseconds. An empty s
+// is valid.
 func CheckDuration(s string) string {
 	if s == "" {
 		return ""
@@ -34,7 +35,7 @@ func CheckDuration(s string) string {
 		return fmt.Sprintf("%q is not a duration such as 1.5s or 2m", Clip(s))
 	}
 	if d < time.Millisecond || d > 24*time.Hour || d%time.Millisecond != 0 {
-		return fmt.Sprintf("must be from 1ms to 24h in whole milliseconds, is %s", d)
+		return fmt.Sprintf("must be from 1ms to 24h in whole milliseconds, but is %s", d)
 	}
 	return ""
 }

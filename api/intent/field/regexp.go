@@ -8,19 +8,19 @@ import (
 	"unicode"
 )
 
-// maxProgram limits the size of a compiled regular expression. If one is too
-// large, Envoy refuses it together with all other routes, even those of other
-// tenants. Istio's proxies accept up to 32768 instructions.
+// maxProgram limits the number of instructions in a compiled regular expression. If an expression is too large,
+// Envoy rejects the whole route configuration, including other tenants' routes. Istio's proxies accept up to
+// 32768 instructions.
 const maxProgram = 16384
 
-// CheckRegexp checks a regular expression that a proxy matches texts with.
+// CheckRegexp checks that expression is an RE2 regular expression that proxies can compile.
 func CheckRegexp(expression string) string {
 	size, err := programSize(expression)
 	switch {
 	case err != nil:
 		return "is not a regular expression (RE2): " + Clip(err.Error())
 	case size > maxProgram:
-		return "is too large for proxies: repeat less, or name fewer characters"
+		return "is too large for proxies: use smaller repetition counts or character classes"
 	}
 	for _, token := range regexpTokenRE.FindAllString(expression, -1) {
 		if !isPortable(token) {
@@ -30,7 +30,7 @@ func CheckRegexp(expression string) string {
 	return ""
 }
 
-// regexpTokenRE finds the escapes of a regular expression, and its characters outside ASCII.
+// regexpTokenRE matches the escape sequences and non-ASCII characters in a regular expression.
 var regexpTokenRE = regexp.MustCompile(`\\[pPx]\{[^}]*\}|\\[pP].|\\[4-7][0-7]{2}|\\[[:ascii:]]|[[:^ascii:]]`)
 
 // isPortable reports whether Envoy's RE2 supports a match of regexpTokenRE. Go also accepts
@@ -55,7 +55,7 @@ func CheckRegexpTotal(expressions []string) string {
 			total += size
 		}
 		if total > 2*maxProgram {
-			return "its regular expressions together are too large for proxies: use fewer, or repeat less"
+			return "the combined size of the regular expressions is too large for proxies: use fewer expressions or smaller repetition counts"
 		}
 	}
 	return ""

@@ -7,8 +7,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// TestCheckRegexp checks that ordinary regular expressions are accepted, and
-// that short ones which compile to very large programs are refused.
+// TestCheckRegexp checks that ordinary regular expressions are accepted, and that short expressions that
+// compile to very large programs are rejected.
 func TestCheckRegexp(t *testing.T) {
 	for expression, want := range map[string]bool{
 		`/items/[0-9]+(/.*)?`:             true,

@@ -8,28 +8,27 @@ import (
 	"sync"
 )
 
-// The default limits of one intent. Everything in it goes to the proxies of each
-// cluster that it concerns, some of it many times, so it must not grow without limit.
-// Nobody writes this much by hand.
+// The default size limits for the fields of an intent. An intent's contents are sent to the proxies of every
+// affected cluster, sometimes many times over, so their size must be bounded. The limits are well above
+// anything that is written by hand.
 const (
-	MaxEntries = 256  // of a list or map
-	MaxText    = 1024 // bytes of a text
+	MaxEntries = 256  // entries in a list or map
+	MaxText    = 1024 // bytes in a string
 )
 
-// CheckSizes refuses lists, maps and texts that are too long. It runs before
-// all other checks, some of which compare each entry with all others. The spec
-// of an Istio resource is limited only by the size of the request's body.
+// CheckSizes adds a violation for each list, map or string in spec that is too long. It runs before all other
+// checks, some of which take quadratic time. An Istio resource's spec is limited only by the size of the
+// request body.
 //
-// A field that needs another limit than the default has it in its tag, as in max:"1000".
-// That holds for the entries of a list or map, and for the bytes of each text.
+// A field can override the default limit with a tag, as in max:"1000". The tag limits the entries of a list or
+// map, and the bytes of a string.
 func CheckSizes(v *Violations, spec any) {
 	s := sizeChecker{v: v}
 	s.check(reflect.ValueOf(spec), MaxEntries, MaxText)
 }
 
-// sizeChecker walks through a spec. It keeps the path to the current field and
-// names the place only if something is wrong there, because it visits every
-// field of every write.
+// sizeChecker walks a spec. Because it visits every field of every write, it only tracks the path to the
+// current field, and builds a JSON pointer only when it finds a violation.
 type sizeChecker struct {
 	v    *Violations
 	path []string
@@ -64,7 +63,7 @@ func (s *sizeChecker) check(value reflect.Value, entries, text int) {
 			return
 		}
 		if value.Len() > entries {
-			s.add("must have at most %d entries, has %d", entries, value.Len())
+			s.add("must have at most %d entries, but has %d", entries, value.Len())
 			return
 		}
 		for i := range value.Len() {
@@ -72,7 +71,7 @@ func (s *sizeChecker) check(value reflect.Value, entries, text int) {
 		}
 	case reflect.Map:
 		if value.Len() > entries {
-			s.add("must have at most %d entries, has %d", entries, value.Len())
+			s.add("must have at most %d entries, but has %d", entries, value.Len())
 			return
 		}
 		for _, key := range slices.SortedFunc(slices.Values(value.MapKeys()), compareText) {
@@ -81,7 +80,7 @@ func (s *sizeChecker) check(value reflect.Value, entries, text int) {
 		}
 	case reflect.String:
 		if value.Len() > text {
-			s.add("must be at most %d bytes, has %d", text, value.Len())
+			s.add("must be at most %d bytes, but is %d", text, value.Len())
 		}
 	}
 }

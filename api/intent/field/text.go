@@ -8,7 +8,7 @@ import (
 
 var tokenRE = regexp.MustCompile("^[!#$%&'*+.^_`|~0-9A-Za-z-]+$")
 
-// CheckNotEmpty refuses an empty text.
+// CheckNotEmpty rejects an empty string.
 func CheckNotEmpty(s string) string {
 	if s == "" {
 		return "must not be empty"
@@ -16,8 +16,8 @@ func CheckNotEmpty(s string) string {
 	return ""
 }
 
-// CheckRequired refuses a list that is missing or null. The author has to write
-// an empty one.
+// CheckRequired rejects a list that is missing or null, but accepts an empty list. The message suggests example
+// as a value.
 func CheckRequired(list []string, example string) string {
 	if list == nil {
 		return "is required: write " + example
@@ -25,12 +25,11 @@ func CheckRequired(list []string, example string) string {
 	return ""
 }
 
-// Emptied is the message for an empty list or map where a missing one means
-// that there is no limit.
-const Emptied = "must not be empty: leave it out if there is no limit"
+// Emptied is the message for an empty list or map in a field whose absence means "no restriction".
+const Emptied = "must not be empty: omit this field for no restriction"
 
-// CheckNotEmptied refuses an empty list where a missing one means "no limit".
-// Its author may have meant that nothing is allowed.
+// CheckNotEmptied rejects an empty, non-nil list in a field whose absence means "no restriction". The author
+// may have intended the empty list to allow nothing.
 func CheckNotEmptied[E any](list []E) string {
 	if list != nil && len(list) == 0 {
 		return Emptied
@@ -38,15 +37,15 @@ func CheckNotEmptied[E any](list []E) string {
 	return ""
 }
 
-// CheckText refuses control characters, which can't be in a header.
+// CheckText rejects control characters, which are not allowed in HTTP headers.
 func CheckText(s string) string {
 	if strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r == 0x7f }) {
-		return fmt.Sprintf("%q holds a control character", Clip(s))
+		return fmt.Sprintf("%q contains a control character", Clip(s))
 	}
 	return ""
 }
 
-// CheckToken is a token of RFC 9110, section 5.6.2: a header's or method's name.
+// CheckToken checks that s is a token as defined in RFC 9110, section 5.6.2, such as a header or method name.
 func CheckToken(s string) string {
 	if !tokenRE.MatchString(s) {
 		return fmt.Sprintf("%q must be a token: letters, digits and !#$%%&'*+-.^_`|~", Clip(s))
@@ -54,10 +53,10 @@ func CheckToken(s string) string {
 	return ""
 }
 
-// Clip shortens input that an error message repeats.
+// Clip truncates s to 200 bytes, for quoting user input in an error message.
 func Clip(s string) string {
 	if len(s) > 200 {
-		return s[:200] + "…"
+		return strings.ToValidUTF8(s[:200], "") + "…"
 	}
 	return s
 }

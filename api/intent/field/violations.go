@@ -1,7 +1,7 @@
-// Package field checks the values of fields, and collects the violations.
+// Package field validates field values and collects the violations.
 //
-// Each Check function returns the violation in a value, or "" if it is legal. None of
-// them repeats a secret.
+// Each Check function returns a message that describes the violation, or "" if the value is valid. The messages
+// never contain secrets.
 package field
 
 import (
@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// Violation is one thing that is wrong with one field.
+// Violation describes one problem with one field.
 type Violation struct {
 	// Field is a JSON pointer into the body (RFC 6901). For a document it is a field path, such as spec.clients[0].allow.
 	Field   string `json:"field"`
@@ -22,8 +22,8 @@ type Violation struct {
 	Mentions []Mention `json:"-"` // the objects that Message names
 }
 
-// Mention is an argument of a message that names an object. Violations and errors record their
-// mentions, so that a message can be withheld from a caller who may not read those objects.
+// Mention is a message argument that names an object. Violations and errors record their mentions, so that a
+// message can be withheld from a caller who may not read those objects.
 type Mention struct{ Path, Name string }
 
 // String returns the name of the object.
@@ -45,7 +45,7 @@ func (v Violation) String() string {
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ": ")
 }
 
-// Position is a place in a stream of documents. It is zero for other input.
+// Position is a location in a stream of documents. It is zero for other input.
 type Position struct {
 	File     string `json:"file,omitempty"`
 	Line     int    `json:"line,omitempty"`     // counted from 1
@@ -63,10 +63,9 @@ func (p Position) String() string {
 	return fmt.Sprintf("%s:%d (document %d)", p.File, p.Line, p.Document)
 }
 
-// Violations collects the violations of a body. Each value stands for a place
-// in the body and adds to the collection of the root, which is the zero value.
-// Most bodies are legal, so the JSON pointer of a place is computed only when a
-// violation is added.
+// Violations collects the violations in a request body. Each value represents one location in the body, and
+// adds its violations to the root. The zero value is a root. Because most bodies are valid, a location's JSON
+// pointer is computed only when a violation is added.
 type Violations struct {
 	above  *Violations // nil for the root
 	member string
@@ -75,10 +74,10 @@ type Violations struct {
 
 var pointerEscape = strings.NewReplacer("~", "~0", "/", "~1")
 
-// In returns the place of a member of v.
+// In returns the location of the named member of v.
 func (v *Violations) In(member string) *Violations { return &Violations{above: v, member: member} }
 
-// At returns the place of the i-th element of v.
+// At returns the location of the i-th element of v.
 func (v *Violations) At(i int) *Violations { return v.In(strconv.Itoa(i)) }
 
 // Add adds a violation at v.
@@ -112,7 +111,7 @@ func (v *Violations) All() []Violation { return v.found }
 // maxLabels bounds the labels of one object.
 const maxLabels = 64
 
-// EachNotEmpty refuses empty texts in a list.
+// EachNotEmpty adds a violation for each empty string in list.
 func (v *Violations) EachNotEmpty(list []string) {
 	for i, s := range list {
 		v.At(i).Check(CheckNotEmpty(s))
@@ -122,7 +121,7 @@ func (v *Violations) EachNotEmpty(list []string) {
 // CheckLabels checks the labels of a Kubernetes object.
 func (v *Violations) CheckLabels(labels map[string]string) {
 	if len(labels) > maxLabels {
-		v.Add("must have at most %d labels, has %d", maxLabels, len(labels))
+		v.Add("must have at most %d labels, but has %d", maxLabels, len(labels))
 	}
 	for _, k := range slices.Sorted(maps.Keys(labels)) {
 		v.In(k).Check(CheckLabelKey(k))

@@ -1,5 +1,4 @@
-// Package routing defines how calls find their way: the parts of a routing rule, and the
-// traffic policy of a service.
+// Package routing defines the parts of a route and a service's traffic policy.
 package routing
 
 import (
@@ -17,19 +16,19 @@ type StringMatch struct {
 	Regex  string `json:"regex,omitempty"` // RE2
 }
 
-// Match has conditions that must all be met.
+// Match is a set of conditions that a request must all meet.
 type Match struct {
 	Path        *StringMatch           `json:"path,omitempty"`
 	Headers     map[string]StringMatch `json:"headers,omitempty"`
 	QueryParams map[string]StringMatch `json:"queryParams,omitempty"`
 	Methods     []string               `json:"methods,omitempty"`
-	Clients     []string               `json:"clients,omitempty"` // names of clients of the service
+	Clients     []string               `json:"clients,omitempty"` // names of the service's clients
 }
 
-// Validate adds everything that is wrong with it.
+// Validate adds the violations in m to v.
 func (m *Match) Validate(v *field.Violations) {
 	if m.Path == nil && len(m.Headers)+len(m.QueryParams)+len(m.Methods)+len(m.Clients) == 0 {
-		v.Add("has no condition: leave match out to match every call")
+		v.Add("has no conditions: omit match to match every call")
 	}
 	if p := m.Path; p != nil {
 		at := v.In("path")
@@ -48,7 +47,7 @@ func (m *Match) Validate(v *field.Violations) {
 	for _, name := range slices.Sorted(maps.Keys(m.QueryParams)) {
 		at := v.In("queryParams").In(name)
 		if name == "" {
-			at.Add("a query parameter needs a name")
+			at.Add("the query parameter name must not be empty")
 		}
 		m.QueryParams[name].Validate(at)
 	}
@@ -60,7 +59,7 @@ func (m *Match) Validate(v *field.Violations) {
 	}
 }
 
-// Validate adds everything that is wrong with it.
+// Validate adds the violations in m to v.
 func (m StringMatch) Validate(v *field.Violations) {
 	set := 0
 	for _, s := range []string{m.Exact, m.Prefix, m.Regex} {
@@ -69,7 +68,7 @@ func (m StringMatch) Validate(v *field.Violations) {
 		}
 	}
 	if set != 1 {
-		v.Add("give exactly one of exact, prefix, regex")
+		v.Add("specify exactly one of exact, prefix, regex")
 	}
 	for _, f := range []struct{ field, value string }{{"exact", m.Exact}, {"prefix", m.Prefix}} {
 		v.In(f.field).Check(field.CheckText(f.value))
@@ -82,10 +81,10 @@ const maxMethodLength = 32
 
 func checkMethod(s string) string {
 	if s == "*" {
-		return "leave methods out to match every method"
+		return "omit methods to match every method"
 	}
 	if len(s) > maxMethodLength {
-		return fmt.Sprintf("must be at most %d characters, has %d", maxMethodLength, len(s))
+		return fmt.Sprintf("must be at most %d characters, but has %d", maxMethodLength, len(s))
 	}
 	return field.CheckToken(s)
 }

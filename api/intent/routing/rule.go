@@ -22,7 +22,7 @@ type Version struct {
 	Labels map[string]string `json:"labels"`
 }
 
-// Retries tells when a call is retried.
+// Retries configures when a call is retried.
 type Retries struct {
 	Attempts      int    `json:"attempts"`
 	PerTryTimeout string `json:"perTryTimeout,omitempty"`
@@ -35,13 +35,13 @@ type Fault struct {
 	Abort *Abort `json:"abort,omitempty"`
 }
 
-// Delay delays a share of the calls.
+// Delay delays a percentage of the calls.
 type Delay struct {
 	Percent  float64 `json:"percent"`
 	Duration string  `json:"duration"`
 }
 
-// Abort answers a share of the calls with an HTTP status.
+// Abort fails a percentage of the calls with an HTTP status.
 type Abort struct {
 	Percent float64 `json:"percent"`
 	Status  int     `json:"status"`
@@ -100,7 +100,8 @@ var retryConditions = map[string]bool{
 	"cancelled": true, "deadline-exceeded": true, "internal": true, "resource-exhausted": true, "unavailable": true,
 }
 
-// ValidateSplit adds everything that is wrong with the destinations of a rule.
+// ValidateSplit adds the violations in a route's destinations to v. Each weight is a percentage, and the
+// weights must sum to 100.
 func ValidateSplit(v *field.Violations, split []Split) {
 	sum := 0
 	for i, s := range split {
@@ -108,7 +109,7 @@ func ValidateSplit(v *field.Violations, split []Split) {
 		at.In("weight").Check(field.CheckRange(s.Weight, 1, 100))
 		sum += s.Weight
 		if s.Version == nil && s.Cluster == "" {
-			at.Add("names no destination: give version, cluster or both")
+			at.Add("has no destination: specify version, cluster or both")
 		}
 		s.Version.Validate(at.In("version"))
 		if s.Cluster != "" {
@@ -116,22 +117,22 @@ func ValidateSplit(v *field.Violations, split []Split) {
 		}
 	}
 	if len(split) > 0 && sum != 100 {
-		v.Add("weights must sum to 100, sum to %d", sum)
+		v.Add("weights must sum to 100, but sum to %d", sum)
 	}
 }
 
-// Validate adds everything that is wrong with it.
+// Validate adds the violations in r to v. r may be nil.
 func (r *Version) Validate(v *field.Violations) {
 	if r == nil {
 		return
 	}
 	if len(r.Labels) == 0 {
-		v.In("labels").Add("must hold at least one label")
+		v.In("labels").Add("must contain at least one label")
 	}
 	v.In("labels").CheckLabels(r.Labels)
 }
 
-// Validate adds everything that is wrong with it.
+// Validate adds the violations in r to v.
 func (r *Retries) Validate(v *field.Violations) {
 	v.In("attempts").Check(field.CheckRange(r.Attempts, 0, 10))
 	v.In("perTryTimeout").Check(field.CheckDuration(r.PerTryTimeout))
@@ -149,10 +150,10 @@ func (r *Retries) Validate(v *field.Violations) {
 	}
 }
 
-// Validate adds everything that is wrong with it.
+// Validate adds the violations in f to v.
 func (f *Fault) Validate(v *field.Violations) {
 	if f.Delay == nil && f.Abort == nil {
-		v.Add("give delay, abort or both")
+		v.Add("specify delay, abort or both")
 	}
 	if d := f.Delay; d != nil {
 		v.In("delay").In("percent").Check(field.CheckPercent(d.Percent))
@@ -165,10 +166,10 @@ func (f *Fault) Validate(v *field.Violations) {
 	}
 }
 
-// Validate adds everything that is wrong with it.
+// Validate adds the violations in m to v.
 func (m *Mirror) Validate(v *field.Violations) {
 	if (m.Version == nil) == (m.Inbound == "") {
-		v.Add("give exactly one of version and inbound")
+		v.Add("specify exactly one of version and inbound")
 	}
 	m.Version.Validate(v.In("version"))
 	if m.Inbound != "" {
@@ -177,10 +178,10 @@ func (m *Mirror) Validate(v *field.Violations) {
 	v.In("percent").Check(field.CheckPercent(m.Percent))
 }
 
-// Validate adds everything that is wrong with it.
+// Validate adds the violations in r to v.
 func (r *Rewrite) Validate(v *field.Violations) {
 	if r.URI == "" && r.Authority == "" {
-		v.Add("give uri, authority or both")
+		v.Add("specify uri, authority or both")
 	}
 	validateTarget(v, r.URI, r.Authority)
 }
@@ -196,21 +197,21 @@ func validateTarget(v *field.Violations, uri, authority string) {
 	}
 }
 
-// Validate adds everything that is wrong with it.
+// Validate adds the violations in r to v.
 func (r *Redirect) Validate(v *field.Violations) {
 	if r.URI == "" && r.Authority == "" && r.Scheme == "" {
-		v.Add("give uri, authority or scheme: a call can't be redirected to itself")
+		v.Add("specify uri, authority or scheme: a call can't be redirected to itself")
 	}
 	validateTarget(v, r.URI, r.Authority)
 	v.In("scheme").OneOf(r.Scheme, "", "http", "https")
 	switch r.Status {
 	case 0, 301, 302, 303, 307, 308:
 	default:
-		v.In("status").Add("%d is none of 301, 302, 303, 307, 308", r.Status)
+		v.In("status").Add("%d is not one of 301, 302, 303, 307, 308", r.Status)
 	}
 }
 
-// Validate adds everything that is wrong with it.
+// Validate adds the violations in h to v. h may be nil.
 func (h *HeaderChange) Validate(v *field.Violations) {
 	if h == nil {
 		return
@@ -241,7 +242,7 @@ func checkHeaderValue(name, value string) string {
 	return field.CheckText(value)
 }
 
-// Validate adds everything that is wrong with it.
+// Validate adds the violations in c to v.
 func (c *CORS) Validate(v *field.Violations) {
 	for i, o := range c.AllowOrigins {
 		o.Validate(v.In("allowOrigins").At(i))
@@ -256,6 +257,6 @@ func (c *CORS) Validate(v *field.Violations) {
 	}
 	v.In("maxAge").Check(field.CheckDuration(c.MaxAge))
 	if d, err := time.ParseDuration(c.MaxAge); err == nil && d%time.Second != 0 {
-		v.In("maxAge").Add("must be whole seconds, is %s", d)
+		v.In("maxAge").Add("must be a whole number of seconds, but is %s", d)
 	}
 }

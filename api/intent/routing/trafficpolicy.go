@@ -9,8 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// TrafficPolicy tells how clients distribute their calls among the instances of
-// a service.
+// TrafficPolicy configures how clients distribute their calls among a service's instances.
 type TrafficPolicy struct {
 	LoadBalancing   *LoadBalancing   `json:"loadBalancing,omitempty"`
 	CircuitBreaking *CircuitBreaking `json:"circuitBreaking,omitempty"`
@@ -19,10 +18,10 @@ type TrafficPolicy struct {
 	IdleTimeout     string           `json:"idleTimeout,omitempty"` // duration; Istio's default is one hour
 }
 
-// TCPKeepalive tells how proxies probe a silent connection. They close it when they have
-// heard nothing for Time plus Probes times Interval.
+// TCPKeepalive configures how proxies probe an idle connection. They close the connection if nothing is
+// received for Time + Probes*Interval.
 type TCPKeepalive struct {
-	Time     string `json:"time,omitempty"`     // duration of silence before the first probe
+	Time     string `json:"time,omitempty"`     // idle duration before the first probe
 	Interval string `json:"interval,omitempty"` // duration between probes
 	Probes   int    `json:"probes,omitempty"`
 }
@@ -34,7 +33,7 @@ type LoadBalancing struct {
 	WarmupSeconds  int             `json:"warmupSeconds,omitempty"`
 }
 
-// ConsistentHash tells which part of a request determines the instance.
+// ConsistentHash specifies which part of a request is hashed to select an instance.
 type ConsistentHash struct {
 	HTTPHeader         string      `json:"httpHeader,omitempty"`
 	HTTPCookie         *HTTPCookie `json:"httpCookie,omitempty"`
@@ -51,7 +50,7 @@ const maxRingSize = 16384
 type HTTPCookie struct {
 	Name string `json:"name"`
 	Path string `json:"path,omitempty"`
-	TTL  string `json:"ttl,omitempty"` // duration; without one it is a session cookie
+	TTL  string `json:"ttl,omitempty"` // duration; if empty, the cookie is a session cookie
 }
 
 // CircuitBreaking limits the connections of each client and ejects failing
@@ -68,20 +67,20 @@ type CircuitBreaking struct {
 	MaxEjectionPercent       int    `json:"maxEjectionPercent,omitempty"`
 }
 
-// Locality tells how calls are distributed among the clusters that serve.
+// Locality configures how calls are distributed among the clusters that run a service.
 type Locality struct {
 	Mode     string         `json:"mode,omitempty"` // local-first, weighted, none
 	Failover []Failover     `json:"failover,omitempty"`
-	Weights  map[string]int `json:"weights,omitempty" max:"1000"` // by "provider/cluster"
+	Weights  map[string]int `json:"weights,omitempty" max:"1000"` // percentages, keyed by provider/cluster
 }
 
-// Failover names the region that takes the calls when another one fails.
+// Failover sends calls to the region To when the region From fails.
 type Failover struct {
 	From string `json:"from"`
 	To   string `json:"to"`
 }
 
-// Normalize replaces alternative spellings.
+// Normalize converts values to their canonical form. t may be nil.
 func (t *TrafficPolicy) Normalize() {
 	if t == nil || t.LoadBalancing == nil {
 		return
@@ -93,7 +92,7 @@ func (t *TrafficPolicy) Normalize() {
 	}
 }
 
-// Validate adds everything that is wrong with it.
+// Validate adds the violations in t to v. t may be nil.
 func (t *TrafficPolicy) Validate(v *field.Violations) {
 	if t == nil {
 		return
@@ -113,26 +112,31 @@ func (t *TrafficPolicy) Validate(v *field.Violations) {
 	v.In("idleTimeout").Check(field.CheckDuration(t.IdleTimeout))
 }
 
-// Validate adds everything that is wrong with it. Linux refuses other values, and each
-// connection would fail.
+// Validate adds the violations in k to v. The ranges are restricted because Linux rejects out-of-range values,
+// which would make every connection fail.
 func (k *TCPKeepalive) Validate(v *field.Violations) {
 	for _, f := range []struct{ name, value string }{{"time", k.Time}, {"interval", k.Interval}} {
-		if d, err := time.ParseDuration(f.value); f.value != "" && (err != nil || d < time.Second || d > time.Hour || d%time.Second != 0) {
-			v.In(f.name).Add("must be from 1s to 1h in whole seconds, is %q", field.Clip(f.value))
+		if f.value == "" {
+			continue
+		}
+		d, err := time.ParseDuration(f.value)
+		isInRange := time.Second <= d && d <= time.Hour
+		if err != nil || !isInRange || d%time.Second != 0 {
+			v.In(f.name).Add("must be from 1s to 1h in whole seconds, but is %q", field.Clip(f.value))
 		}
 	}
 	v.In("probes").Check(field.CheckRange(k.Probes, 0, 127))
 }
 
-// Validate adds everything that is wrong with it.
+// Validate adds the violations in l to v.
 func (l *LoadBalancing) Validate(v *field.Violations) {
 	v.In("type").OneOf(l.Type, "", "ROUND_ROBIN", "LEAST_REQUEST", "RANDOM", "PASSTHROUGH")
 	if l.Type != "" && l.ConsistentHash != nil {
-		v.Add("give either type or consistentHash, not both")
+		v.Add("specify either type or consistentHash, not both")
 	}
 	v.In("warmupSeconds").Check(field.CheckRange(l.WarmupSeconds, 0, 86400))
 	if l.WarmupSeconds > 0 && l.Type != "ROUND_ROBIN" && l.Type != "LEAST_REQUEST" {
-		v.In("warmupSeconds").Add("needs type ROUND_ROBIN or LEAST_REQUEST")
+		v.In("warmupSeconds").Add("requires type ROUND_ROBIN or LEAST_REQUEST")
 	}
 	h := l.ConsistentHash
 	if h == nil {
@@ -145,7 +149,7 @@ func (l *LoadBalancing) Validate(v *field.Violations) {
 		}
 	}
 	if set != 1 {
-		at.Add("give exactly one of httpHeader, httpCookie, httpQueryParameter, useSourceIp")
+		at.Add("specify exactly one of httpHeader, httpCookie, httpQueryParameter, useSourceIp")
 	}
 	if h.HTTPHeader != "" {
 		at.In("httpHeader").Check(field.CheckToken(h.HTTPHeader))
@@ -164,7 +168,7 @@ func (l *LoadBalancing) Validate(v *field.Violations) {
 	}
 }
 
-// Validate adds everything that is wrong with it.
+// Validate adds the violations in c to v.
 func (c *CircuitBreaking) Validate(v *field.Violations) {
 	v.In("maxConnections").Check(field.CheckRange(c.MaxConnections, 0, 1<<31-1))
 	v.In("http1MaxPendingRequests").Check(field.CheckRange(c.HTTP1MaxPendingRequests, 0, 1<<31-1))
@@ -177,12 +181,12 @@ func (c *CircuitBreaking) Validate(v *field.Violations) {
 	v.In("connectTimeout").Check(field.CheckDuration(c.ConnectTimeout))
 	v.In("interval").Check(field.CheckDuration(c.Interval))
 	if d, _ := time.ParseDuration(c.Interval); time.Millisecond <= d && d < time.Second {
-		v.In("interval").Add("must be at least 1s, because every proxy of a cluster runs this timer")
+		v.In("interval").Add("must be at least 1s, because every proxy in a cluster runs this timer")
 	}
 	v.In("baseEjectionTime").Check(field.CheckDuration(c.BaseEjectionTime))
 }
 
-// Validate adds everything that is wrong with it.
+// Validate adds the violations in l to v.
 func (l *Locality) Validate(v *field.Violations) {
 	v.In("mode").OneOf(l.Mode, "", "local-first", "weighted", "none")
 	for i, f := range l.Failover {
@@ -194,11 +198,11 @@ func (l *Locality) Validate(v *field.Violations) {
 			at.In(s.field).Check(field.CheckLabelValue(s.value))
 		}
 		if f.From != "" && f.From == f.To {
-			at.Add("a region can't take over from itself")
+			at.Add("a region can't fail over to itself")
 		}
 	}
 	if len(l.Weights) > 0 && l.Mode != "weighted" {
-		v.In("weights").Add("need mode weighted")
+		v.In("weights").Add("requires mode weighted")
 	}
 	if len(l.Weights) == 0 && l.Mode == "weighted" {
 		v.In("weights").Add("must name the clusters when mode is weighted")
@@ -207,12 +211,12 @@ func (l *Locality) Validate(v *field.Violations) {
 	for _, name := range slices.Sorted(maps.Keys(l.Weights)) {
 		at := v.In("weights").In(name)
 		if field.CheckClusterName(name) != "" {
-			at.Add("must be keyed provider/cluster")
+			at.Add("the key must have the form provider/cluster")
 		}
 		at.Check(field.CheckRange(l.Weights[name], 0, 100))
 		sum += l.Weights[name]
 	}
 	if len(l.Weights) > 0 && sum != 100 {
-		v.In("weights").Add("must sum to 100, sum to %d", sum)
+		v.In("weights").Add("must sum to 100, but sum to %d", sum)
 	}
 }

@@ -9,7 +9,7 @@
 //	           Paused ◀────────┘
 //
 //	abort, in any of these three ─▶ RollingBack, last step first ─▶ RolledBack
-//	a write that contradicts the change, in any of these four ────▶ Superseded
+//	a conflicting write, in any of these four ─▶ Superseded
 //
 // Package intent applies the change, and package rollout plans the steps and decides when to
 // take the next one.

@@ -10,32 +10,32 @@ import (
 // Phase is the state of a rollout.
 type Phase string
 
-// The phases.
+// Valid values of [Phase].
 const (
-	Progressing Phase = "Progressing" // the clusters of the current step have to confirm the change
-	Soaking     Phase = "Soaking"     // a wave has confirmed it, and is watched
-	Paused      Phase = "Paused"      // nothing happens until somebody resumes or aborts
-	RollingBack Phase = "RollingBack" // the clusters of the current step have to confirm that they lost it
+	Progressing Phase = "Progressing" // waiting for the current step's clusters to acknowledge the change
+	Soaking     Phase = "Soaking"     // a wave has acknowledged the change and is being monitored
+	Paused      Phase = "Paused"      // waiting for someone to resume or abort the rollout
+	RollingBack Phase = "RollingBack" // waiting for the current step's clusters to acknowledge the rollback
 	Succeeded   Phase = "Succeeded"   // the change is stored like any other write
-	RolledBack  Phase = "RolledBack"  // no cluster gets the change
-	Superseded  Phase = "Superseded"  // no cluster gets it, because a later write contradicted it
+	RolledBack  Phase = "RolledBack"  // the change was withdrawn from all clusters
+	Superseded  Phase = "Superseded"  // the change was withdrawn because a later write conflicted with it
 )
 
 // IsFinal reports whether the rollout has ended.
 func (p Phase) IsFinal() bool { return p == Succeeded || p == RolledBack || p == Superseded }
 
-// Step is clusters that get the change at the same revision. A wave has several steps if some
-// of its clusters depend on others.
+// Step is a set of clusters that receive the change at the same revision. A wave has several steps if some of
+// its clusters depend on others.
 type Step struct {
 	Wave     int      `json:"wave"`     // counts from 1
 	Clusters []string `json:"clusters"` // provider/cluster, sorted
 
-	// Required has the clusters of the step that serve clients of other steps, by the phase in
-	// which these need them. In that phase a rollout never goes on without them.
+	// Required lists the step's clusters that serve clients in other steps, keyed by the phase in which those
+	// clients need them. In that phase, the rollout never proceeds without these clusters.
 	Required map[Phase][]string `json:"required,omitempty"`
 
-	StartRevision    uint64 `json:"startRevision,omitempty"`    // from which its clusters get the change
-	RollbackRevision uint64 `json:"rollbackRevision,omitempty"` // from which they no longer do
+	StartRevision    uint64 `json:"startRevision,omitempty"`    // the first revision at which the step's clusters have the change
+	RollbackRevision uint64 `json:"rollbackRevision,omitempty"` // the first revision at which they no longer have it
 }
 
 // Has reports whether a cluster is in the step.
@@ -44,26 +44,26 @@ func (s *Step) Has(cluster string) bool {
 	return found
 }
 
-// Requires reports whether a rollout never goes on without a cluster of the step in a phase.
+// Requires reports whether the rollout must wait for cluster in the given phase.
 func (s *Step) Requires(phase Phase, cluster string) bool {
 	_, found := slices.BinarySearch(s.Required[phase], cluster)
 	return found
 }
 
-// Progress says how far a rollout is. It is a value: [Progress.After] returns the next one.
+// Progress records how far a rollout has advanced. It is immutable: [Progress.After] returns a new value.
 type Progress struct {
 	Phase   Phase     `json:"phase"`
-	Since   time.Time `json:"since"`            // of the last event
-	Reason  string    `json:"reason,omitempty"` // why it is paused, rolled back or superseded
+	Since   time.Time `json:"since"`            // time of the last event
+	Reason  string    `json:"reason,omitempty"` // why the rollout was paused, rolled back or superseded
 	Steps   []Step    `json:"steps"`
-	Reached int       `json:"reached"` // how many of the steps get the change
-	Events  []Event   `json:"events"`  // the latest ones, oldest first
+	Reached int       `json:"reached"` // number of steps that currently receive the change
+	Events  []Event   `json:"events"`  // the most recent events, oldest first
 }
 
 // Action moves a rollout to another phase or step.
 type Action string
 
-// The actions.
+// Valid values of [Action].
 const (
 	Start     Action = "start"
 	Promote   Action = "promote" // ends the wait for the current step, or the soak
@@ -71,7 +71,7 @@ const (
 	Resume    Action = "resume"
 	Abort     Action = "abort"
 	Supersede Action = "supersede"
-	Amend     Action = "amend" // a write has taken objects out of it; a soak begins again
+	Amend     Action = "amend" // a write removed objects from the rollout; any soak restarts
 )
 
 // Event is an action that was taken.
@@ -96,10 +96,11 @@ var legalPhases = map[Action][]Phase{
 	Amend:     {Progressing, Soaking, Paused, RollingBack},
 }
 
-// After returns the progress after an event, or an error if its action is not legal now.
+// After returns the progress after the event e under the strategy s. It returns an error if e's action is not
+// allowed in the current phase.
 func (p Progress) After(e Event, s *Strategy) (Progress, error) {
 	if !slices.Contains(legalPhases[e.Action], p.Phase) {
-		return p, fmt.Errorf("its phase is %s, and %s needs one of %v", p.Phase, e.Action, legalPhases[e.Action])
+		return p, fmt.Errorf("its phase is %s, but %s requires one of %v", p.Phase, e.Action, legalPhases[e.Action])
 	}
 	p.Steps, p.Since = slices.Clone(p.Steps), e.At
 	p.Events = append(slices.Clone(p.Events[max(0, len(p.Events)+1-maxEvents):]), e)
@@ -110,11 +111,11 @@ func (p Progress) After(e Event, s *Strategy) (Progress, error) {
 		p.promote(e.Revision, s)
 	case Pause:
 		p.Phase, p.Reason = Paused, e.Reason
-	case Resume: // nobody has watched the wave meanwhile, so it confirms and soaks again
+	case Resume: // the wave was not monitored while paused, so it must acknowledge and soak again
 		p.Phase, p.Reason = Progressing, ""
 	case Abort:
 		p.rollBackStep(e.Revision)
-		p.Reason = cmp.Or(e.Reason, cmp.Or(e.By, "somebody")+" aborted it")
+		p.Reason = cmp.Or(e.Reason, cmp.Or(e.By, "a user")+" aborted it")
 	case Supersede:
 		for p.Reached > 0 {
 			p.rollBackStep(e.Revision)
@@ -124,8 +125,8 @@ func (p Progress) After(e Event, s *Strategy) (Progress, error) {
 	return p, nil
 }
 
-// Committed returns the progress with the revision and the time of a commit. They replace the provisional
-// revision and the time of the events that were added before the commit.
+// Committed returns a copy of p in which the provisional revision is replaced with the commit's revision.
+// Events that had the provisional revision also take the commit's time, at.
 func (p Progress) Committed(provisional, revision uint64, at time.Time) Progress {
 	p.Steps, p.Events = slices.Clone(p.Steps), slices.Clone(p.Events)
 	for i, step := range p.Steps {
@@ -169,7 +170,7 @@ func (p *Progress) rollBackStep(revision uint64) {
 	p.Phase, p.Steps[p.Reached].RollbackRevision = RollingBack, revision
 }
 
-// CurrentStep returns the step whose clusters got or lost the change last. The rollout must not
+// CurrentStep returns the step that most recently received the change or was rolled back. The rollout must not
 // have ended.
 func (p *Progress) CurrentStep() *Step {
 	if p.Phase == RollingBack {
@@ -183,7 +184,7 @@ func (p *Progress) IsAtEndOfWave() bool {
 	return p.Reached == len(p.Steps) || p.Steps[p.Reached].Wave != p.CurrentStep().Wave
 }
 
-// HasReached reports whether a cluster is in one of the steps that get the change.
+// HasReached reports whether cluster is in a step that currently receives the change.
 func (p *Progress) HasReached(cluster string) bool {
 	return slices.ContainsFunc(p.Steps[:p.Reached], func(s Step) bool { return s.Has(cluster) })
 }

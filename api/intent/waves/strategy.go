@@ -7,46 +7,46 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Strategy has the waves in which clusters get a change, and the conditions for the next wave.
-// Durations are written as in Go, such as 90s.
+// Strategy defines the waves in which clusters receive a change, and the conditions for starting the next wave.
+// Durations use Go syntax, such as 90s.
 type Strategy struct {
 	Description string  `json:"description,omitempty"`
-	Waves       []Wave  `json:"waves" max:"32"`        // the clusters that none of them chooses form a last wave
-	Soak        string  `json:"soak,omitempty"`        // how long a wave is watched after it has confirmed
-	Timeout     string  `json:"timeout,omitempty"`     // for a connected cluster to confirm; default 10m
-	MaxFailures int     `json:"maxFailures,omitempty"` // clusters that may fail without a rollback
+	Waves       []Wave  `json:"waves" max:"32"`        // clusters that no wave selects form a final wave
+	Soak        string  `json:"soak,omitempty"`        // how long a wave is monitored after it acknowledges the change
+	Timeout     string  `json:"timeout,omitempty"`     // how long a connected cluster may take to acknowledge; default 10m
+	MaxFailures int     `json:"maxFailures,omitempty"` // number of clusters that may fail without triggering a rollback
 	Absent      Absence `json:"absent"`
 	Metric      *Metric `json:"metric,omitempty"`
 }
 
-// Wave chooses clusters among those that the change affects and no earlier wave has.
+// Wave selects clusters from those that the change affects and that are not in an earlier wave.
 type Wave struct {
 	Clusters    []string          `json:"clusters,omitempty" max:"2000"` // provider/cluster
 	MatchLabels map[string]string `json:"matchLabels,omitempty"`
-	Percent     int               `json:"percent,omitempty"` // of the affected clusters that have the change after this wave
+	Percent     int               `json:"percent,omitempty"` // cumulative percentage of affected clusters that have the change after this wave
 }
 
-// Absence says how a wave treats clusters that are not connected.
+// Absence specifies how a wave treats clusters that are not connected.
 type Absence struct {
 	Policy  AbsencePolicy `json:"policy,omitempty"`  // default Wait
-	WaitFor int           `json:"waitFor,omitempty"` // with Wait: how many clusters of a wave must confirm; default all
+	WaitFor int           `json:"waitFor,omitempty"` // with Wait: how many of a wave's clusters must acknowledge; default all
 	After   string        `json:"after,omitempty"`   // how long a cluster may take to reconnect before it is absent; default 2m
 }
 
-// AbsencePolicy says how long a wave waits for an absent cluster. With each policy the cluster
-// gets the configuration of its wave when it returns.
+// AbsencePolicy specifies how long a wave waits for an absent cluster. Under every policy, the cluster receives
+// its wave's configuration when it reconnects.
 type AbsencePolicy string
 
-// The policies.
+// Valid values of [AbsencePolicy].
 const (
-	Wait AbsencePolicy = "wait" // without a limit
-	Skip AbsencePolicy = "skip" // not at all
-	Late AbsencePolicy = "late" // until the timeout; then it has failed, like a connected cluster that is late
+	Wait AbsencePolicy = "wait" // wait indefinitely
+	Skip AbsencePolicy = "skip" // do not wait
+	Late AbsencePolicy = "late" // wait until the timeout, then count the cluster as failed, like a late connected cluster
 )
 
 // Metric is a Prometheus query whose values must stay in a range while a wave soaks.
 type Metric struct {
-	Query string   `json:"query"` // $clusters in it stands for a regular expression of the clusters that have the change
+	Query string   `json:"query"` // $clusters is replaced with a regular expression that matches the clusters that have the change
 	Min   *float64 `json:"min,omitempty"`
 	Max   *float64 `json:"max,omitempty"`
 }
@@ -58,7 +58,7 @@ func (s *Strategy) Normalize() {
 	s.Absent.Policy, s.Absent.After = cmp.Or(s.Absent.Policy, Wait), cmp.Or(s.Absent.After, "2m")
 }
 
-// Validate adds all that is wrong with a normalized strategy.
+// Validate adds the violations in s to v. Call [Strategy.Normalize] first.
 func (s *Strategy) Validate(v *field.Violations) {
 	field.CheckSizes(v, s)
 	if len(s.Waves) == 0 {
@@ -87,9 +87,9 @@ func (w *Wave) validate(v *field.Violations, percentBefore int) {
 	v.In("matchLabels").CheckLabels(w.MatchLabels)
 	switch isByName := len(w.Clusters)+len(w.MatchLabels) > 0; {
 	case isByName == (w.Percent != 0):
-		v.Add("must choose its clusters either by percent, or by clusters and matchLabels")
+		v.Add("must select its clusters either by percent, or by clusters and matchLabels")
 	case !isByName && (w.Percent <= percentBefore || w.Percent > 100):
-		v.In("percent").Add("must be more than %d and at most 100: it includes the waves before", percentBefore)
+		v.In("percent").Add("must be more than %d and at most 100: the percentage includes earlier waves", percentBefore)
 	}
 }
 
@@ -97,7 +97,7 @@ func (a *Absence) validate(v *field.Violations) {
 	v.In("policy").OneOf(string(a.Policy), string(Wait), string(Skip), string(Late))
 	v.In("after").Check(field.CheckDuration(a.After))
 	if a.WaitFor < 0 || a.WaitFor > 0 && a.Policy != Wait {
-		v.In("waitFor").Add("must be a positive number, and needs the policy %s", Wait)
+		v.In("waitFor").Add("must be a positive number, and requires the policy %s", Wait)
 	}
 }
 
@@ -105,13 +105,13 @@ func (m *Metric) validate(v *field.Violations) {
 	v.In("query").Check(field.CheckNotEmpty(m.Query))
 	switch {
 	case m.Min == nil && m.Max == nil:
-		v.Add("needs min, max or both")
+		v.Add("must specify min, max or both")
 	case m.Min != nil && m.Max != nil && *m.Min > *m.Max:
 		v.In("min").Add("must not be more than max")
 	}
 }
 
-// Duration returns a duration of a valid strategy, or 0 for "".
+// Duration parses a duration from a validated strategy. It returns 0 for "".
 func Duration(text string) time.Duration {
 	d, _ := time.ParseDuration(text)
 	return d

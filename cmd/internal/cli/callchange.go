@@ -6,20 +6,22 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// trafficSigns mark the effects on calls.
+// trafficSigns maps each effect on a call to the symbol that is printed before it.
 var trafficSigns = map[response.CallEffect]string{
 	response.BecomesPossible: "+", response.BecomesImpossible: "-", response.CallsDiffer: "~", response.StaysPossible: "=", response.NotEvaluated: "?",
 }
 
-// maxCallLines is the number of changes up to which each has a line. maxExamples is the number of calls that a
-// shared line names.
+// maxCallLines is the maximum number of changes that are printed without grouping. maxExamples is the number of
+// example calls listed for a group of changes.
 const maxCallLines, maxExamples = 20, 3
 
-// PrintCallChanges prints the changes of calls. In a long list, the calls of declared clients share a line if
-// they change alike. Other callers keep their lines, because these are the ones that a reviewer must not miss.
+// PrintCallChanges prints how calls change. In a long list, calls from declared clients that change in the same
+// way are summarized in one entry. Calls from other callers are always printed individually, because a reviewer
+// must not miss them.
 func PrintCallChanges(out io.Writer, changes []response.CallChange) {
 	effects, byEffect := make([]string, len(changes)), map[string][]*response.CallChange{}
 	for i := range changes {
@@ -41,17 +43,18 @@ func PrintCallChanges(out io.Writer, changes []response.CallChange) {
 	}
 }
 
-// sharedEffect describes a change without its caller and service. It returns "" if the change needs a line of its own.
+// sharedEffect describes a change without naming its caller and service, so that equal changes can be grouped.
+// It returns "" if the change must be printed on its own line.
 func sharedEffect(c *response.CallChange) string {
 	if c.From.Kind != response.NodeApp || len(c.Clusters) == 0 || slices.Contains(c.Clusters, "") {
 		return ""
 	}
-	from, now, before := "from "+strings.Join(c.Clusters, ", "), strings.Join(c.Now, "; "), strings.Join(c.Before, "; ")
+	from, now, before := "from "+intent.FormatClusters(c.Clusters...), strings.Join(c.Now, "; "), strings.Join(c.Before, "; ")
 	switch c.Effect {
 	case response.BecomesPossible:
 		return from + " become possible: " + now
 	case response.BecomesImpossible:
-		if strings.Contains(c.Text, " loses its route to ") { // no policy refuses them
+		if strings.Contains(c.Text, " loses its route to ") { // no policy denies these calls
 			return from + " lose their routes: " + before
 		}
 		return from + " become impossible: " + before

@@ -26,15 +26,16 @@ var effectNames = map[intent.Effect]string{
 	intent.Deleted:   "deleted",
 }
 
-// EffectName is how the command line names an effect.
+// EffectName returns the word that the command line uses for an effect.
 func EffectName(e intent.Effect) string { return effectNames[e] }
 
-// IsDelivered reports whether clusters get objects of a kind, so that its objects have a delivery status.
+// IsDelivered reports whether objects of the kind produce configuration for clusters, and so have a delivery status.
 func IsDelivered(kind intent.Kind) bool {
-	return kind != intent.KindCluster && kind != intent.KindProject && kind != intent.KindRoleBinding && kind != intent.KindLogicalCloud
+	return !slices.Contains([]intent.Kind{intent.KindCluster, intent.KindProject, intent.KindRoleBinding, intent.KindLogicalCloud}, kind)
 }
 
-// PrintResult prints the preview of a dry run, or the effects of a write and the rollouts that it starts or repeats.
+// PrintResult prints the result of a write: the preview for a dry run, and otherwise the changed objects and the rollouts
+// that deliver the changes.
 func PrintResult(cmd *cobra.Command, f Format, result client.WriteResult) error {
 	if result.Preview != nil {
 		return PrintPreview(cmd.OutOrStdout(), cmd.ErrOrStderr(), f, result.Preview)
@@ -53,12 +54,14 @@ func PrintResult(cmd *cobra.Command, f Format, result client.WriteResult) error 
 	defer PrintWarnings(cmd.ErrOrStderr(), result.Warnings)
 	return PrintValue(cmd.OutOrStdout(), f, changes, func(w io.Writer) {
 		for _, c := range changes {
-			fmt.Fprintf(w, "%-9s %s\n", c.Effect, document.Name(c.Path))
+			if len(changes) == 1 || !document.IsImplicit(c.Path) {
+				fmt.Fprintf(w, "%-9s %s\n", c.Effect, document.Name(c.Path))
+			}
 		}
 	})
 }
 
-// PointToDeletionStatus says how to see that the deleted intents are gone from the clusters.
+// PointToDeletionStatus prints the command that waits until the deleted intents are removed from all clusters.
 func PointToDeletionStatus(stderr io.Writer, results []response.OperationResult) {
 	var tops []intent.Path
 	for _, c := range slices.Backward(results) { // parents are deleted last
@@ -73,5 +76,5 @@ func PointToDeletionStatus(stderr io.Writer, results []response.OperationResult)
 	if len(tops) == 1 {
 		name = document.Name(tops[0])
 	}
-	fmt.Fprintf(stderr, "A deleted intent stays in force until each cluster has confirmed the deletion. To wait for that:\n  meshwright wait --for=deleted %s\n", name)
+	fmt.Fprintf(stderr, "A deleted intent stays in effect until each cluster has acknowledged the deletion. To wait for that:\n  meshwright wait --for=deleted %s\n", name)
 }

@@ -7,9 +7,10 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// PrintGroupHint says how to list the members of an answer's groups of clusters, if it has any.
+// PrintGroupHint prints how to list the members of the cluster groups in a response. It prints nothing if
+// groups is empty.
 func PrintGroupHint(out io.Writer, groups []response.ClusterGroup) {
 	if len(groups) > 0 {
-		fmt.Fprintln(out, "With -o yaml, clusterGroups lists the clusters of each group.")
+		fmt.Fprintln(out, "To list the clusters in each group, use -o yaml and see clusterGroups.")
 	}
 }

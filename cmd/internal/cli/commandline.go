@@ -7,8 +7,9 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// ExplainCommandLine returns the usage error for a command line that cobra has refused at cmd. Cobra takes any stray
-// argument for a command, and reports the flags of an unknown command instead of its name.
+// ExplainCommandLine returns the usage error for a command line that cobra rejected at cmd. It corrects cobra's
+// message, because cobra treats any stray argument as a command name, and reports an unknown command's flags
+// instead of its name.
 func ExplainCommandLine(cmd *cobra.Command, err error) error {
 	switch stray := cmd.Flags().Arg(0); {
 	case stray == "":
@@ -19,7 +20,7 @@ func ExplainCommandLine(cmd *cobra.Command, err error) error {
 			err = fmt.Errorf("%w: did you mean %s?", err, strings.Join(similar, " or "))
 		}
 	case cmd.Flags().Lookup("filename") != nil && strings.HasPrefix(err.Error(), "unknown command"):
-		err = fmt.Errorf("%s takes no arguments: to name a file, write -f %s", cmd.Name(), stray)
+		err = fmt.Errorf("%s takes no arguments; to specify a file, use -f %s", cmd.Name(), stray)
 	}
 	return Usagef("%w\nSee `%s --help`.", err, cmd.CommandPath())
 }

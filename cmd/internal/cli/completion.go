@@ -18,13 +18,13 @@ import (
 // completionDirective keeps the shell from offering files, and from sorting shop-100 before shop-2.
 const completionDirective = cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
 
-// maxCompletions limits the names that a shell offers.
+// maxCompletions is the maximum number of names offered for shell completion.
 const maxCompletions = 200
 
 // completionTimeout bounds how long a shell waits for names.
 const completionTimeout = 2 * time.Second
 
-// Complete completes KIND NAME and KIND/NAME, and the name of a cluster if no kind begins like it.
+// Complete provides shell completion for KIND NAME and KIND/NAME arguments. It also completes cluster names.
 func (r *Resolver) Complete(cmd *cobra.Command, args []string, typed string) (words []string, _ cobra.ShellCompDirective) {
 	if len(args) > 0 {
 		if noun, err := document.ParseNoun(args[0]); err == nil {
@@ -53,14 +53,15 @@ func (r *Resolver) Complete(cmd *cobra.Command, args []string, typed string) (wo
 	return words, completionDirective
 }
 
-// CompleteNames completes the names of the objects of a kind.
+// CompleteNames returns a function that completes the names of objects of the given kind.
 func (r *Resolver) CompleteNames(kind intent.Kind) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
 		return r.listNames(cmd.Context(), r.Reference(kind, typed)), completionDirective
 	}
 }
 
-// completeProjects also offers the projects of groups, because a project needs no object.
+// completeProjects completes project names. It includes the projects of existing groups, because a project can
+// exist without a Project object.
 func (r *Resolver) completeProjects(cmd *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
 	var names []string
 	for _, kind := range []intent.Kind{intent.KindProject, intent.KindGroup} {
@@ -74,8 +75,8 @@ func (r *Resolver) completeProjects(cmd *cobra.Command, _ []string, typed string
 	return slices.Compact(names), completionDirective
 }
 
-// listNames returns a name that begins like the reference for each object that has one. It prefers a name
-// that no other of them has.
+// listNames returns one name for each object that matches prefix. If several of an object's names match, it
+// prefers a name that is unique among the matching objects.
 func (r *Resolver) listNames(ctx context.Context, prefix document.Reference) (names []string) {
 	paths, uses := r.listPaths(ctx, prefix), map[string]int{}
 	for _, p := range paths {
@@ -93,7 +94,8 @@ func (r *Resolver) listNames(ctx context.Context, prefix document.Reference) (na
 	return slices.Compact(names)
 }
 
-// listPaths returns the first objects that have a name with a prefix, or none if the server does not tell them.
+// listPaths returns the paths of up to maxCompletions objects whose names start with prefix. It returns nil if
+// the request fails.
 func (r *Resolver) listPaths(ctx context.Context, prefix document.Reference) (paths []intent.Path) {
 	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
 	defer cancel()
@@ -102,7 +104,7 @@ func (r *Resolver) listPaths(ctx context.Context, prefix document.Reference) (pa
 		return nil
 	}
 	defer c.Close()
-	found, _ := c.Search(ctx, prefix, client.SearchOptions{Match: "prefix", IncludesAbsent: r.Deleted == response.WithDeleted, Limit: maxCompletions}) // a shell has no place for an error
+	found, _ := c.Search(ctx, prefix, client.SearchOptions{Match: "prefix", IncludesAbsent: r.Deleted == response.WithDeleted, Limit: maxCompletions}) // shell completion can't display errors
 	for _, o := range found {
 		paths = append(paths, o.Path)
 	}

@@ -2,7 +2,7 @@ package cli
 
 import "github.com/meshwright/meshwright/api/response"
 
-// ConditionMessage joins the messages of both conditions for one cell. It doesn't explain an unknown
+// ConditionMessage joins the sync and health messages for one table cell. It omits the message for unknown
 // health, because every cluster without an agent would repeat the same text.
 func ConditionMessage(sync, health response.Condition) string {
 	switch {

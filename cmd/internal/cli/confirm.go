@@ -8,13 +8,14 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// AddConfirmFlag gives a command that writes the flag --confirm.
+// AddConfirmFlag adds the --confirm flag to a command that writes to the store.
 func AddConfirmFlag(flags *pflag.FlagSet, confirm *string) {
-	flags.Var((*consentValue)(confirm), "confirm", "Write even if that takes protection or routes from a cluster. --confirm=KIND/NAME,... accepts this only for the named objects.")
+	flags.Var((*consentValue)(confirm), "confirm", "Apply the change even if it removes authorization policies or routes from a cluster. Use --confirm=KIND/NAME,... to confirm this only for the listed objects.")
 	flags.Lookup("confirm").NoOptDefVal = "true"
 }
 
-// consentValue joins the names of repeated --confirm flags. A boolean replaces the earlier flags.
+// consentValue is the value of --confirm. It accumulates the object names of repeated flags. A boolean value
+// replaces all earlier values.
 type consentValue string
 
 func (v *consentValue) String() string { return string(*v) }
@@ -28,7 +29,7 @@ func (v *consentValue) Set(value string) error {
 	return nil
 }
 
-// PrintLosses prints the effects for which a write needs --confirm, if it has any.
+// PrintLosses prints the effects of a write that require --confirm, if there are any.
 func PrintLosses(w io.Writer, losses []string) {
 	if len(losses) > 0 {
 		fmt.Fprintln(w, "needs --confirm")

@@ -17,7 +17,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-// Connection holds the flags that say how a command reaches the server.
+// Connection holds the flags that configure a command's connection to the hub.
 type Connection struct {
 	flags  *pflag.FlagSet
 	env    Environment
@@ -26,38 +26,37 @@ type Connection struct {
 
 	context      string // the value of --context
 	contextsFile string
-	fromVariable map[string]bool // the flags that the environment has set
+	fromVariable map[string]bool // the flags that were set from environment variables
 }
 
-// connectionAnnotation marks these flags. Help describes them apart from a command's
-// own flags.
+// connectionAnnotation marks the connection flags, which help lists separately from a command's own flags.
 const connectionAnnotation = "connection"
 
-// NewConnection makes the flags. env has the variables that can set them.
+// NewConnection creates the connection flags. env contains the environment variables that can set them.
 func NewConnection(env Environment) *Connection {
 	c := &Connection{env: env, stderr: io.Discard, fromVariable: map[string]bool{}, flags: pflag.NewFlagSet("connection", pflag.ContinueOnError)}
-	c.flags.StringVar(&c.context, "context", "", "The `name` of the context that has the server and the credentials. The default is the current context.")
-	c.flags.StringVar(&c.contextsFile, contextsFileFlag, "", "The `file` of the contexts. The default is meshwright/contexts.yaml in your configuration directory.")
-	c.flags.StringVar(&c.config.Server, "server", "http://127.0.0.1:9018", "`URL` of the server's REST address. It overrides the context's.")
-	c.flags.StringVar(&c.config.CAFile, "ca-file", "", "PEM `file` of the authorities that may have issued the server's certificate. The default is the system's authorities.")
-	c.flags.StringVar(&c.config.CertFile, "cert-file", "", "PEM `file` of the client certificate, for a server that asks for one.")
-	c.flags.StringVar(&c.config.KeyFile, "key-file", "", "PEM `file` of the key of --cert-file.")
-	c.flags.StringVar(&c.config.Token, "token", "", "The `token` that says who you are. Other users of this machine can read command lines, so prefer the variable or --token-file.")
-	c.flags.StringVar(&c.config.TokenFile, "token-file", "", "The `file` that holds the token.")
-	c.flags.DurationVar(&c.config.Timeout, "timeout", 30*time.Second, "How long to wait for an answer.")
+	c.flags.StringVar(&c.context, "context", "", "The `name` of the context that provides the hub's URL and the credentials. Defaults to the current context.")
+	c.flags.StringVar(&c.contextsFile, contextsFileFlag, "", "The `file` that stores the contexts. Defaults to meshwright/contexts.yaml in your configuration directory.")
+	c.flags.StringVar(&c.config.Server, "server", "http://127.0.0.1:9018", "The `URL` of the hub's REST API. Overrides the URL in the context.")
+	c.flags.StringVar(&c.config.CAFile, "ca-file", "", "PEM `file` with the CA certificates used to verify the hub's certificate. Defaults to the system's CAs.")
+	c.flags.StringVar(&c.config.CertFile, "cert-file", "", "PEM `file` with the client certificate, if the hub requires one.")
+	c.flags.StringVar(&c.config.KeyFile, "key-file", "", "PEM `file` with the private key for --cert-file.")
+	c.flags.StringVar(&c.config.Token, "token", "", "The `token` to authenticate with. Other users of this machine can read command lines, so prefer the environment variable or --token-file.")
+	c.flags.StringVar(&c.config.TokenFile, "token-file", "", "The `file` that contains the token.")
+	c.flags.DurationVar(&c.config.Timeout, "timeout", 30*time.Second, "How long to wait for a response.")
 	AddVariables(c.flags)
 	c.flags.VisitAll(func(f *pflag.Flag) { f.Annotations[connectionAnnotation] = nil })
 	return c
 }
 
-// AddTo gives a command the connection's flags.
+// AddTo adds the connection flags to cmd and returns cmd.
 func (c *Connection) AddTo(cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().AddFlagSet(c.flags)
 	_ = cmd.RegisterFlagCompletionFunc("context", c.CompleteContext) // Commands share the flag, so only the first call succeeds.
 	return cmd
 }
 
-// ReadVariables sets the flags that the command line left out from the environment.
+// ReadVariables sets each flag that was not specified on the command line from its environment variable.
 func (c *Connection) ReadVariables(flags *pflag.FlagSet) error {
 	flags.VisitAll(func(f *pflag.Flag) {
 		if _, isSet := c.env[VariableName(f.Name)]; isSet && !f.Changed {
@@ -67,10 +66,10 @@ func (c *Connection) ReadVariables(flags *pflag.FlagSet) error {
 	return fillFlags(flags, c.env, settingsFile{})
 }
 
-// Variable returns an environment variable, "" if it is not set.
+// Variable returns the value of the named environment variable, or "" if it is not set.
 func (c *Connection) Variable(name string) string { return c.env[name] }
 
-// SetStderr sets the writer for the line that names the server of a write.
+// SetStderr sets the writer for the notice that names the hub before a write.
 func (c *Connection) SetStderr(w io.Writer) { c.stderr = w }
 
 // Config returns the client configuration from the flags, the environment and the context.
@@ -90,9 +89,9 @@ func (c *Connection) Config() (client.Config, error) {
 	return config, nil
 }
 
-// checkCredentialVariables refuses to use a credential from the environment with any server other than
-// MESHWRIGHT_SERVER, or the default server if that variable is not set. Ignoring the credential instead
-// could run the command under an identity that the user did not intend.
+// checkCredentialVariables returns an error if a credential from the environment would be sent to a URL other
+// than MESHWRIGHT_SERVER, or the default URL if that variable is not set. Ignoring the credential instead could
+// run the command under an identity that the user did not intend.
 func (c *Connection) checkCredentialVariables(server string) error {
 	owner := contexts.Context{Server: cmp.Or(strings.TrimSpace(c.env[VariableName("server")]), c.flags.Lookup("server").DefValue)}
 	if owner.IsFor(server) {
@@ -107,11 +106,12 @@ func (c *Connection) checkCredentialVariables(server string) error {
 	return nil
 }
 
-// announceWrite names the server of a write, unless the user has named it and it is on this machine.
+// announceWrite prints which hub a write is sent to. It prints nothing if no context is used and the hub is on
+// this machine.
 func (c *Connection) announceWrite(server, contextName string) {
 	u, err := url.Parse(server)
 	switch {
-	case err != nil: // no client exists for such a server
+	case err != nil: // a client can't be created for an invalid URL
 	case contextName != "":
 		fmt.Fprintf(c.stderr, "Writing to %s (context %s)\n", u.Redacted(), contextName)
 	case !access.IsLocalHost(u.Hostname()):
@@ -119,7 +119,7 @@ func (c *Connection) announceWrite(server, contextName string) {
 	}
 }
 
-// Run returns the RunE of a command that begins by opening the client.
+// Run returns a RunE function that opens a client and passes it to run.
 func (c *Connection) Run(run func(*cobra.Command, *client.Client, []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		opened, err := c.Open()
@@ -130,8 +130,7 @@ func (c *Connection) Run(run func(*cobra.Command, *client.Client, []string) erro
 	}
 }
 
-// Open makes the client that the flags and the environment describe. It sends
-// nothing yet.
+// Open creates a client from the flags and the environment. It does not send a request.
 func (c *Connection) Open() (*client.Client, error) {
 	config, err := c.Config()
 	if err != nil {

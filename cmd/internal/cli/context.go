@@ -11,13 +11,13 @@ import (
 
 const contextsFileFlag = "contexts-file"
 
-// AddContextsFileTo gives a command the flag --contexts-file alone.
+// AddContextsFileTo adds only the --contexts-file flag to cmd.
 func (c *Connection) AddContextsFileTo(cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().AddFlag(c.flags.Lookup(contextsFileFlag))
 	return cmd
 }
 
-// ContextsFile returns the file of the contexts. An empty --contexts-file turns contexts off.
+// ContextsFile returns the file that stores the contexts. An empty --contexts-file disables contexts.
 func (c *Connection) ContextsFile() (contexts.File, error) {
 	if err := c.ReadVariables(c.flags); err != nil {
 		return "", err
@@ -28,9 +28,9 @@ func (c *Connection) ContextsFile() (contexts.File, error) {
 	return contexts.DefaultFile(c.env), nil
 }
 
-// Context returns the context that applies: the one that --context names, or else the current
-// one. Its name is "" if there is none, or if --server names another server. So no part of a
-// context ever reaches another server than its own.
+// Context returns the context selected by --context, or else the current context. The name is "" if no context
+// is selected, or if --server differs from the context's URL. This ensures that a context's credentials are
+// never sent to a different hub.
 func (c *Connection) Context() (name string, selected contexts.Context, err error) {
 	file, err := c.ContextsFile()
 	if err != nil {
@@ -40,7 +40,7 @@ func (c *Connection) Context() (name string, selected contexts.Context, err erro
 	set, err := file.Read()
 	switch {
 	case err != nil && hasServer && c.context == "":
-		return "", selected, nil // A service that is told its server may have no access to a home directory.
+		return "", selected, nil // A service that runs with --server may have no access to a home directory.
 	case err != nil:
 		return "", selected, Usagef("%w", err)
 	}
@@ -54,14 +54,15 @@ func (c *Connection) Context() (name string, selected contexts.Context, err erro
 	case !hasServer || selected.IsFor(c.config.Server):
 		return name, selected, nil
 	case c.context != "" && !c.fromVariable["context"] && c.fromVariable["server"]:
-		// A forgotten variable must not redirect a command that names its context.
-		return "", contexts.Context{}, Usagef("the context %s is for %s, but %s is %s: unset the variable", name, selected.Server, VariableName("server"), c.config.Server)
+		// A forgotten environment variable must not redirect a command that specifies --context.
+		return "", contexts.Context{}, Usagef("context %s uses %s, but %s is set to %s; unset the environment variable", name, selected.Server, VariableName("server"), c.config.Server)
 	}
 	return "", contexts.Context{}, nil
 }
 
-// applyContext returns the configuration of the flags, completed by a context. A credential in a
-// flag replaces all of the context's, because the server would prefer a token to a certificate.
+// applyContext returns the configuration from the flags, with missing values filled in from the selected
+// context. If a flag specifies any credential, all of the context's credentials are ignored, because the hub
+// would prefer a token to a certificate.
 func (c *Connection) applyContext(name string, selected contexts.Context) client.Config {
 	config := c.config
 	config.Server, config.CAFile = selected.Server, cmp.Or(config.CAFile, selected.CAFile)
@@ -70,14 +71,14 @@ func (c *Connection) applyContext(name string, selected contexts.Context) client
 	}
 	config.CertFile, config.KeyFile, config.TokenFile = selected.CertFile, selected.KeyFile, selected.TokenFile
 	if selected.Session != nil {
-		file, _ := c.ContextsFile() // The variables were read before.
+		file, _ := c.ContextsFile() // The environment variables have already been read, so this can't fail.
 		config.TokenSource = file.TokenSource(name, selected, config.Timeout)
 	}
 	return config
 }
 
-// Flags returns the connection's flags and variables without the settings of a context, and the
-// value of --context. The server is "" unless the user has named one.
+// Flags returns the configuration from the flags and environment variables, without applying a context, and the
+// value of --context. config.Server is "" unless the user specified it.
 func (c *Connection) Flags() (config client.Config, contextName string, err error) {
 	if err := c.ReadVariables(c.flags); err != nil {
 		return config, "", err
@@ -90,7 +91,7 @@ func (c *Connection) Flags() (config client.Config, contextName string, err erro
 
 // CompleteContext completes the name of a context.
 func (c *Connection) CompleteContext(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	file, _ := c.ContextsFile() // After an error it has no contexts.
+	file, _ := c.ContextsFile() // After an error, file contains no contexts.
 	set, err := file.Read()
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp

@@ -14,24 +14,24 @@ import (
 	"github.com/meshwright/meshwright/internal/atomicfile"
 )
 
-// Directory holds files that a command writes, and maybe files of others.
+// Directory is a directory that a command writes files to. It may also contain unrelated files.
 type Directory struct {
 	Path    string
 	Mark    string // the first line of each file that the command writes
-	Command string // as messages name it
+	Command string // the command, as shown in messages
 }
 
 // File is a file that a command writes into a directory.
 type File struct {
 	Name    string
 	Content []byte
-	Warning string // is printed when the file is written; then only its owner may read it
+	Warning string // printed when the file is written; if set, only the file's owner can read the file
 }
 
-const partialFile = ".meshwright.partial" // becomes another file once it is complete
+const partialFile = ".meshwright.partial" // temporary file that is renamed once it is complete
 
-// Written creates the directory if there is none, and returns the YAML files that earlier
-// runs of the command have written.
+// Written returns the YAML files that earlier runs of the command wrote. It creates the directory if it does
+// not exist.
 func (d Directory) Written() (map[string][]byte, error) {
 	if err := os.MkdirAll(d.Path, 0o755); err != nil {
 		return nil, err
@@ -56,13 +56,13 @@ func (d Directory) Written() (map[string][]byte, error) {
 	return files, nil
 }
 
-// Replace puts files, in their order, in the place of those that the command has written, and
-// prints the changes. Each file is replaced atomically. It refuses to
-// overwrite the files of others, and leaves them alone.
+// Replace replaces the previously written files with files, in order, and prints the changes. Each file is
+// replaced atomically. Files that the command did not write are left alone, and Replace returns an error rather
+// than overwrite one.
 func (d Directory) Replace(written map[string][]byte, files []File, stdout, stderr io.Writer) error {
 	for _, f := range files {
 		if _, err := os.Lstat(filepath.Join(d.Path, f.Name)); err == nil && written[f.Name] == nil {
-			return Usagef("%s is not from an earlier `%s`: move it away, or choose another directory", filepath.Join(d.Path, f.Name), d.Command)
+			return Usagef("%s was not written by `%s`; move the file or choose another directory", filepath.Join(d.Path, f.Name), d.Command)
 		}
 	}
 	left := maps.Clone(written)
@@ -93,7 +93,7 @@ func (d Directory) Replace(written map[string][]byte, files []File, stdout, stde
 	return nil
 }
 
-// write replaces a file at once.
+// write replaces a file atomically.
 func (d Directory) write(f File) error {
 	mode := fs.FileMode(0o644)
 	if f.Warning != "" {

@@ -1,5 +1,5 @@
-// Package cli holds the shared parts of the commands of meshwright: the flags that name a server
-// (connection.go, context.go), flags from variables (environment.go) and from a file (settings.go), the objects that
-// arguments name (resolver.go), formats and tables (output.go), the effects of a write (changes.go,
-// preview.go), help, and exit codes.
+// Package cli contains the code that meshwright's commands share: connection flags (connection.go, context.go),
+// reading flags from environment variables (environment.go) and from a file (settings.go), resolving arguments
+// to objects (resolver.go), output formats and tables (output.go), printing the effects of a write
+// (callchange.go, preview.go), help, and exit codes.
 package cli

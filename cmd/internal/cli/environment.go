@@ -10,10 +10,10 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Environment holds environment variables by their names.
+// Environment maps environment variable names to their values.
 type Environment map[string]string
 
-// NewEnvironment reads pairs as os.Environ returns them.
+// NewEnvironment parses KEY=VALUE pairs in the format of os.Environ.
 func NewEnvironment(pairs []string) Environment {
 	env := Environment{}
 	for _, pair := range pairs {
@@ -25,8 +25,8 @@ func NewEnvironment(pairs []string) Environment {
 
 const envPrefix = "MESHWRIGHT_"
 
-// VariableName is the environment variable that stands for a flag: MESHWRIGHT_DATA_DIR
-// for --data-dir.
+// VariableName returns the name of the environment variable for a flag, such as MESHWRIGHT_DATA_DIR for
+// --data-dir.
 func VariableName(flag string) string {
 	return envPrefix + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }
@@ -34,8 +34,8 @@ func VariableName(flag string) string {
 // variableAnnotation holds the environment variable that can set a flag.
 const variableAnnotation = "variable"
 
-// AddVariables makes an environment variable of each flag, which help names. White space
-// around a value does not count, wherever the value comes from.
+// AddVariables associates an environment variable with each flag, and adds the variable's name to the flag's
+// help. White space around a value is ignored, regardless of where the value comes from.
 func AddVariables(flags *pflag.FlagSet) {
 	flags.VisitAll(func(f *pflag.Flag) {
 		f.Usage += " [" + VariableName(f.Name) + "]"
@@ -59,15 +59,15 @@ func (v trimmedValue) Set(text string) error {
 	return v.Value.Set(strings.TrimSpace(text))
 }
 
-// ReadsVariables reports whether environment variables can set flags of a command.
+// ReadsVariables reports whether any of cmd's flags can be set by an environment variable.
 func ReadsVariables(cmd *cobra.Command) bool {
 	reads := false
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { reads = reads || len(f.Annotations[variableAnnotation]) > 0 })
 	return reads
 }
 
-// CheckVariables refuses environment variables that look like settings and are
-// none: a node with a misspelled variable would run with a default.
+// CheckVariables returns an error for an unknown MESHWRIGHT_ environment variable. Otherwise a node with a
+// misspelled variable would silently run with the default.
 func CheckVariables(root *cobra.Command, env Environment) error {
 	known := map[string]bool{}
 	for _, cmd := range root.Commands() {
@@ -85,14 +85,14 @@ func CheckVariables(root *cobra.Command, env Environment) error {
 		if similar := findSimilar(name, slices.Sorted(maps.Keys(known))); len(similar) > 0 {
 			remedy = "did you mean " + strings.Join(similar, " or ") + "?"
 		}
-		return Usagef("the environment variable %s is unknown: %s", name, remedy)
+		return Usagef("unknown environment variable %s: %s", name, remedy)
 	}
 	return nil
 }
 
-// isOfKubernetes reports whether Kubernetes has set a variable for a Service. For one
-// that is called meshwright-xds it sets MESHWRIGHT_XDS_SERVICE_HOST,
-// MESHWRIGHT_XDS_SERVICE_PORT, MESHWRIGHT_XDS_PORT and others that begin like these.
+// isOfKubernetes reports whether name is a variable that Kubernetes sets for a Service. For a Service named
+// meshwright-xds, Kubernetes sets MESHWRIGHT_XDS_SERVICE_HOST, MESHWRIGHT_XDS_SERVICE_PORT,
+// MESHWRIGHT_XDS_PORT, and other variables with these prefixes.
 func (env Environment) isOfKubernetes(name string) bool {
 	for other := range env {
 		service, ok := strings.CutSuffix(other, "_SERVICE_HOST")
@@ -103,12 +103,12 @@ func (env Environment) isOfKubernetes(name string) bool {
 	return false
 }
 
-// maxMisspelling is how many letters a name may differ from the one that was meant.
+// maxMisspelling is the maximum edit distance between a misspelled name and a suggestion.
 const maxMisspelling = 3
 
-// findSimilar returns the known names that differ least from a misspelled one.
+// findSimilar returns the entries of known that are closest to the misspelled name.
 func findSimilar(name string, known []string) []string {
-	names := cobra.Command{} // knows how to compare the names of commands
+	names := cobra.Command{} // reuse cobra's suggestions for command names
 	for _, k := range known {
 		names.AddCommand(&cobra.Command{Use: k, Run: func(*cobra.Command, []string) {}})
 	}

@@ -11,13 +11,13 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-// The exit codes, which help explains.
+// Exit codes. exitHelp describes them.
 const (
 	ExitOK          = 0
 	ExitRefused     = 1
 	ExitUsage       = 2
 	ExitUnreachable = 3
-	ExitFindings    = 79 // istioctl's
+	ExitFindings    = 79 // same as istioctl
 	ExitCallRefused = 80
 	ExitCallUnknown = 81
 )
@@ -25,29 +25,29 @@ const (
 // exitHelp is shown with the root command. Scripts rely on these codes.
 const exitHelp = `Exit codes:
   0  The command succeeded.
-  1  The server refused the request, or the work failed.
+  1  The hub rejected the request, or the operation failed.
   2  The command line or a file is malformed. Nothing was changed.
-  3  No server answered, or it can't serve the request now. Try again.
-  79 analyze or doctor has found errors.
-  80 why has found that the call is refused.
-  81 why can't tell whether the call is allowed.`
+  3  The hub is unreachable or temporarily unavailable. Try again.
+  79 The analyze or doctor command found errors.
+  80 The why command found that the call is refused.
+  81 The why command could not determine whether the call is allowed.`
 
-// usageError is a mistake in the command line or in a file. Nothing was sent.
+// usageError is an error in the command line or in an input file. No request was sent.
 type usageError struct{ err error }
 
 func (e *usageError) Error() string { return e.err.Error() }
 func (e *usageError) Unwrap() error { return e.err }
 
-// Usagef returns an error about the command line or a file. Nothing was sent.
+// Usagef returns an error about the command line or an input file. Use it when no request was sent.
 func Usagef(format string, args ...any) error {
 	return &usageError{fmt.Errorf(format, args...)}
 }
 
-// ErrDifferent reports that a comparison has found differences. The command has printed the rest.
-var ErrDifferent = errors.New("there are differences")
+// ErrDifferent reports that a comparison found differences. The command has already printed them.
+var ErrDifferent = errors.New("differences found")
 
-// FailedComparison returns the error of a comparison that failed: its exit code must not be
-// the one for differences.
+// FailedComparison wraps the error of a comparison that could not be completed, so that its exit code is not
+// the one that means "differences found".
 func FailedComparison(err error) error {
 	if ExitCode(err) == ExitRefused {
 		return Usagef("%w", err)
@@ -55,17 +55,18 @@ func FailedComparison(err error) error {
 	return err
 }
 
-// FindingsError says that analyze or doctor has done its work, and has found errors.
+// FindingsError reports that analyze or doctor completed and found errors.
 type FindingsError struct{ Message string }
 
 func (e *FindingsError) Error() string { return e.Message }
 
-// CallError reports that a call is not known to be allowed. The command has printed the rest.
+// CallError reports that a call is refused or that its verdict is unknown. The command has already printed the
+// details.
 type CallError struct{ verdict response.Verdict }
 
 func (e *CallError) Error() string { return "the verdict on the call is " + string(e.verdict) }
 
-// VerdictError returns nil for an allowed call, and else a *[CallError].
+// VerdictError returns nil if v allows the call, and a *[CallError] otherwise.
 func VerdictError(v response.Verdict) error {
 	if v == response.VerdictAllowed {
 		return nil
@@ -73,7 +74,7 @@ func VerdictError(v response.Verdict) error {
 	return &CallError{v}
 }
 
-// ExitCode is the exit code for the error that a command returned.
+// ExitCode returns the exit code for the error that a command returned.
 func ExitCode(err error) int {
 	var refused *client.Problem
 	var call *CallError

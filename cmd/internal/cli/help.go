@@ -12,10 +12,10 @@ import (
 // helpWidth is the column at which descriptions of flags are wrapped.
 const helpWidth = 110
 
-// ShowHelp runs a command that does nothing without a subcommand.
+// ShowHelp prints cmd's help. It is the RunE of commands that only group subcommands.
 func ShowHelp(cmd *cobra.Command, _ []string) error { return cmd.Help() }
 
-// PrintUsage prints the part of --help that follows the description of a command.
+// PrintUsage prints the part of --help that follows the command's description.
 func PrintUsage(cmd *cobra.Command) error {
 	w := cmd.OutOrStderr()
 	fmt.Fprintln(w, "Usage:")
@@ -33,7 +33,7 @@ func PrintUsage(cmd *cobra.Command) error {
 	}
 	if cmd.HasAvailableSubCommands() {
 		printCommands(w, cmd, "Other commands:", "")
-		fmt.Fprintf(w, "\n`%s COMMAND --help` describes a command.\n", cmd.CommandPath())
+		fmt.Fprintf(w, "\nUse `%s COMMAND --help` for more information about a command.\n", cmd.CommandPath())
 	}
 	if !cmd.HasParent() {
 		fmt.Fprintf(w, "\n%s\n", exitHelp)
@@ -42,7 +42,7 @@ func PrintUsage(cmd *cobra.Command) error {
 	return nil
 }
 
-// printCommands lists the subcommands of a group, "" for those that have none.
+// printCommands lists cmd's subcommands in the given group. An empty group selects the ungrouped subcommands.
 func printCommands(w io.Writer, cmd *cobra.Command, title, group string) {
 	for _, sub := range cmd.Commands() {
 		if sub.GroupID != group || !sub.IsAvailableCommand() {
@@ -56,8 +56,7 @@ func printCommands(w io.Writer, cmd *cobra.Command, title, group string) {
 	}
 }
 
-// printFlags describes a command's own flags, and separately those that name the
-// server.
+// printFlags prints cmd's own flags and the connection flags in separate sections.
 func printFlags(w io.Writer, cmd *cobra.Command) {
 	own, connection := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
 	own.SortFlags = cmd.Flags().SortFlags
@@ -72,6 +71,6 @@ func printFlags(w io.Writer, cmd *cobra.Command) {
 		fmt.Fprintf(w, "\nFlags:\n%s\n", strings.TrimRight(own.FlagUsagesWrapped(helpWidth), "\n"))
 	}
 	if connection.HasAvailableFlags() {
-		fmt.Fprintf(w, "\nFlags for the connection to the server:\n%s\n", strings.TrimRight(connection.FlagUsagesWrapped(helpWidth), "\n"))
+		fmt.Fprintf(w, "\nConnection flags:\n%s\n", strings.TrimRight(connection.FlagUsagesWrapped(helpWidth), "\n"))
 	}
 }

@@ -9,13 +9,13 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/input"
 )
 
-// AddInputFlags gives a command the flags -f and -R.
+// AddInputFlags adds the -f and -R flags to cmd.
 func AddInputFlags(cmd *cobra.Command, in *input.Input) {
-	cmd.Flags().StringArrayVarP(&in.Names, "filename", "f", nil, "A `file`, a directory with *.yaml, *.yml and *.json files, or - for standard input. Repeat it for several.")
-	cmd.Flags().BoolVarP(&in.IsRecursive, "recursive", "R", false, "Also read the subdirectories of the directories that -f names, except for hidden ones.")
+	cmd.Flags().StringArrayVarP(&in.Names, "filename", "f", nil, "A `file`, a directory with *.yaml, *.yml and *.json files, or - for standard input. Can be repeated.")
+	cmd.Flags().BoolVarP(&in.IsRecursive, "recursive", "R", false, "Read the directories given with -f recursively. Hidden directories are skipped.")
 }
 
-// PrintOmissions names the files and directories that a command has not read.
+// PrintOmissions prints the files and directories that a command skipped.
 func PrintOmissions(stderr io.Writer, omissions []input.Omission) {
 	for _, o := range omissions {
 		fmt.Fprintf(stderr, "skipped %s: %s\n", o.Path, o.Reason)

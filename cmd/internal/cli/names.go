@@ -12,7 +12,8 @@ import (
 	"github.com/meshwright/meshwright/intentapi/documents"
 )
 
-// AllowKind lets the arguments of a command that takes names of one kind begin with that kind, as printed names do.
+// AllowKind lets a command that takes names of one kind accept that kind as an optional first argument, so that
+// users can paste names as they are printed.
 func AllowKind(cmd *cobra.Command, kind intent.Kind) *cobra.Command {
 	withoutKind := func(args []string) []string {
 		args = strings.Fields(strings.Join(args, " "))
@@ -29,13 +30,15 @@ func AllowKind(cmd *cobra.Command, kind intent.Kind) *cobra.Command {
 	return cmd
 }
 
-// TakeCluster gives a command whose arguments begin with a cluster the connection's flags, and the completion of clusters.
+// TakeCluster adds the connection flags and cluster name completion to a command whose first argument is a
+// cluster.
 func TakeCluster(conn *Connection, cmd *cobra.Command) *cobra.Command {
 	cmd.ValidArgsFunction = NewResolver(conn, response.WithoutDeleted).CompleteNames(intent.KindCluster)
 	return conn.AddTo(AllowKind(cmd, intent.KindCluster))
 }
 
-// ParseCluster returns the path of the cluster that an argument names: shop-1, acme/shop-1, cluster/shop-1 or its REST path.
+// ParseCluster returns the path of the cluster that arg names. It accepts shop-1, acme/shop-1, cluster/shop-1,
+// or a REST path.
 func ParseCluster(arg string) (intent.Path, error) {
 	name := arg
 	if rest, ok := strings.CutPrefix(arg, "cluster/"); ok {
@@ -45,18 +48,19 @@ func ParseCluster(arg string) (intent.Path, error) {
 	}
 	p, err := document.Reference{Kind: intent.KindCluster, Name: name}.Path()
 	if err != nil {
-		return "", Usagef("%q is no cluster: give a name such as shop-1, or with its provider acme/shop-1", arg)
+		return "", Usagef("invalid cluster name %q: specify a name such as shop-1, or acme/shop-1 to include the provider", arg)
 	}
 	return p, nil
 }
 
-// AddClusterFlag gives a command the flag --cluster. *name gets the cluster as the REST API takes it, with its provider.
+// AddClusterFlag adds the --cluster flag to cmd. The flag sets *name to the cluster's name with its provider,
+// which is the form that the REST API expects.
 func AddClusterFlag(cmd *cobra.Command, conn *Connection, name *string, usage string) {
 	cmd.Flags().Func("cluster", usage, func(arg string) error {
 		p, err := ParseCluster(arg)
 		*name = p.ClusterName()
 		return err
 	})
-	// The only error is that the flag does not exist.
+	// This fails only if the flag does not exist.
 	_ = cmd.RegisterFlagCompletionFunc("cluster", NewResolver(conn, response.WithoutDeleted).CompleteNames(intent.KindCluster))
 }

@@ -21,26 +21,26 @@ import (
 // Format is the value of -o.
 type Format string
 
-// These are the formats.
+// Supported output formats.
 const (
 	FormatYAML  Format = "yaml"
 	FormatJSON  Format = "json"
 	FormatTable Format = "table"
 )
 
-// formatFlag is the flag -o of one command.
+// formatFlag implements a command's -o flag.
 type formatFlag struct {
 	format *Format
 	names  []string
 }
 
-// String is the flag's value.
+// String returns the flag's value.
 func (f formatFlag) String() string { return string(*f.format) }
 
-// Type is the name of the value in help.
+// Type returns the value's placeholder in help.
 func (f formatFlag) Type() string { return strings.Join(f.names, "|") }
 
-// Set takes one of the formats.
+// Set sets the format. It returns an error if the command does not support s.
 func (f formatFlag) Set(s string) error {
 	if last := len(f.names) - 1; !slices.Contains(f.names, s) {
 		return fmt.Errorf("must be %s or %s", strings.Join(f.names[:last], ", "), f.names[last])
@@ -49,24 +49,25 @@ func (f formatFlag) Set(s string) error {
 	return nil
 }
 
-// AddOutputFlag gives a command -o with the usual formats, and with some more. *f holds the default.
+// AddOutputFlag adds the -o flag to cmd, with the formats yaml, json and table plus those in more. *f holds the
+// default.
 func AddOutputFlag(cmd *cobra.Command, f *Format, usage string, more ...Format) {
 	AddFormatFlag(cmd, f, usage, append([]Format{FormatYAML, FormatJSON, FormatTable}, more...)...)
 }
 
-// AddFormatFlag gives a command -o with exactly these formats. *f holds the default.
+// AddFormatFlag adds the -o flag to cmd, with only the given formats. *f holds the default.
 func AddFormatFlag(cmd *cobra.Command, f *Format, usage string, formats ...Format) {
 	flag := formatFlag{format: f}
 	for _, format := range formats {
 		flag.names = append(flag.names, string(format))
 	}
 	cmd.Flags().VarP(flag, "output", "o", usage)
-	// The only error is that the flag does not exist.
+	// This fails only if the flag does not exist.
 	_ = cmd.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(flag.names, cobra.ShellCompDirectiveNoFileComp))
 }
 
-// PrintValue prints a value in a format. A list becomes a stream of YAML documents.
-// writeRows writes the rows of the table, with [WriteRow].
+// PrintValue prints value in format f. In YAML, a list is printed as a stream of documents. For a table,
+// PrintValue calls writeRows, which should use [WriteRow].
 func PrintValue(w io.Writer, f Format, value any, writeRows func(w io.Writer)) error {
 	switch f {
 	case FormatTable:
@@ -77,7 +78,7 @@ func PrintValue(w io.Writer, f Format, value any, writeRows func(w io.Writer)) e
 		encoder.SetEscapeHTML(false)
 		encoder.SetIndent("", "  ")
 		if err := encoder.Encode(value); err != nil {
-			return fmt.Errorf("write the answer as JSON: %w", err)
+			return fmt.Errorf("encode the response as JSON: %w", err)
 		}
 		_, err := out.WriteTo(w)
 		return err
@@ -100,7 +101,7 @@ func PrintValue(w io.Writer, f Format, value any, writeRows func(w io.Writer)) e
 func printYAML(w io.Writer, value any) error {
 	out, err := yaml.Marshal(value)
 	if err != nil {
-		return fmt.Errorf("write the answer as YAML: %w", err)
+		return fmt.Errorf("encode the response as YAML: %w", err)
 	}
 	_, err = w.Write(out)
 	return err
@@ -112,9 +113,9 @@ func printTable(w io.Writer, writeRows func(w io.Writer)) error {
 	return table.Flush()
 }
 
-// WriteRow writes the cells of one row. An empty cell becomes "-", and an [intent.Path] the name of its object. Control
-// characters become spaces: a cell may hold text that others chose, such as an
-// istiod's name, and it must not command the terminal.
+// WriteRow writes one table row. An empty cell is printed as "-", and an [intent.Path] as the object's name.
+// Control characters are replaced with spaces, because a cell may contain untrusted text, such as an istiod's
+// name, that must not inject terminal escape sequences.
 func WriteRow(w io.Writer, cells ...any) {
 	texts := make([]string, len(cells))
 	for i, c := range cells {
@@ -139,7 +140,7 @@ func Printable(text string) string {
 	}, text)
 }
 
-// FormatTime is a time as a cell, "" for the zero time.
+// FormatTime formats t for a table cell. It returns "" for the zero time.
 func FormatTime(t time.Time) string {
 	if t.IsZero() {
 		return ""
@@ -147,14 +148,14 @@ func FormatTime(t time.Time) string {
 	return t.UTC().Format(time.RFC3339)
 }
 
-// PrintWarnings prints warnings of the server.
+// PrintWarnings prints the hub's warnings.
 func PrintWarnings(stderr io.Writer, warnings []string) {
 	for _, w := range warnings {
 		fmt.Fprintln(stderr, "warning:", w)
 	}
 }
 
-// Indent puts a text before each line.
+// Indent prefixes each line of text with by.
 func Indent(text, by string) string {
 	return by + strings.ReplaceAll(strings.TrimSuffix(text, "\n"), "\n", "\n"+by)
 }

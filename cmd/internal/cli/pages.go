@@ -8,15 +8,15 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-// AddLimitFlag gives a command that prints changes --limit.
+// AddLimitFlag adds the --limit flag to a command that prints changes.
 func AddLimitFlag(cmd *cobra.Command, limit *int) {
-	cmd.Flags().IntVar(limit, "limit", 50, "Print at most this `number` of changes.")
+	cmd.Flags().IntVar(limit, "limit", 50, "The maximum `number` of changes to print.")
 }
 
 // PrintChanges prints the changes that list returns. limit is the value of --limit.
 func PrintChanges[E any](cmd *cobra.Command, conn *Connection, limit int, f Format, list func(*client.Client) ([]E, error), writeRows func(io.Writer, []E)) error {
 	if limit < 1 {
-		return Usagef("--limit must be at least 1, is %d", limit)
+		return Usagef("--limit must be at least 1, got %d", limit)
 	}
 	c, err := conn.Open()
 	if err != nil {

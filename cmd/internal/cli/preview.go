@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// PrintPreview prints the server's answer to a dry run.
+// PrintPreview prints the hub's response to a dry run.
 func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
 	PrintRunning(stderr, p)
 	PrintWarnings(stderr, p.Warnings)
@@ -23,12 +23,13 @@ func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
 		return PrintValue(out, f, p, nil)
 	}
 	for _, o := range p.Objects {
-		if o.Effect == intent.Deleted {
+		isSideEffect := document.IsImplicit(o.Path) && len(p.Objects) > 1
+		if o.Effect == intent.Deleted && !isSideEffect {
 			fmt.Fprintf(out, "would delete %s\n", document.Name(o.Path))
 		}
 	}
 	for i, step := range p.Steps {
-		fmt.Fprintf(out, "wave %d, step %d: %s\n", step.Wave, i+1, strings.Join(step.Clusters, ", "))
+		fmt.Fprintf(out, "wave %d, step %d: %s\n", step.Wave, i+1, intent.FormatClusters(step.Clusters...))
 	}
 	err := PrintEffects(out, p)
 	PrintGroupHint(out, p.ClusterGroups)
@@ -43,20 +44,20 @@ func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
 // intentsAnnotation matches the line of a patch that names an intent. Any other path in a patch belongs to the user's API.
 var intentsAnnotation = regexp.MustCompile(`meshwright\.io/intents: .*`)
 
-// PrintRunning names the rollouts that a dry run repeats.
+// PrintRunning prints the running rollouts that already contain part of the previewed change.
 func PrintRunning(stderr io.Writer, p *response.Preview) {
 	for _, name := range p.Running {
-		fmt.Fprintf(stderr, "rollout %s is delivering a part of this, and goes on\n", name)
+		fmt.Fprintf(stderr, "rollout %s is already delivering part of this change and will continue\n", name)
 	}
 }
 
-// nameIntent returns a match of [intentsAnnotation] with the name of the intent as its value.
+// nameIntent replaces the path in a match of [intentsAnnotation] with the intent's name.
 func nameIntent(annotation string) string {
 	key, path, _ := strings.Cut(annotation, ": ")
 	return key + ": " + document.Name(intent.Path(path))
 }
 
-// PrintEffects prints the changes of calls and of the objects of each cluster.
+// PrintEffects prints how the calls and each cluster's objects change.
 func PrintEffects(out io.Writer, p *response.Preview) error {
 	if len(p.Traffic)+len(p.Drains)+len(p.Notes) > 0 {
 		fmt.Fprintln(out, "calls")
@@ -70,9 +71,9 @@ func PrintEffects(out io.Writer, p *response.Preview) error {
 	}
 	for _, c := range p.Clusters {
 		if slices.ContainsFunc(p.ClusterGroups, func(g response.ClusterGroup) bool { return g.Name == c.Cluster }) {
-			fmt.Fprintf(out, "each of %s\n", c.Cluster)
+			fmt.Fprintf(out, "each of %s\n", intent.FormatClusters(c.Cluster))
 		} else {
-			fmt.Fprintf(out, "cluster %s\n", c.Cluster)
+			fmt.Fprintf(out, "cluster %s\n", intent.FormatClusters(c.Cluster))
 		}
 		if c.Delivery.To != "" {
 			fmt.Fprintf(out, "  ~ delivery: %s, was %s\n", c.Delivery.To, c.Delivery.From)

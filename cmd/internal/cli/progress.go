@@ -10,7 +10,8 @@ import (
 	"golang.org/x/term"
 )
 
-// newProgressBar returns a bar on stderr, or nil if that is no terminal. A total of -1 is unknown.
+// newProgressBar returns a progress bar on stderr, or nil if stderr is not a terminal. A total of -1 means
+// unknown.
 func newProgressBar(stderr io.Writer, label string, total int64, unit progressbar.Option) (bar *progressbar.ProgressBar, finish func()) {
 	terminal, ok := stderr.(*os.File)
 	if !ok || !term.IsTerminal(int(terminal.Fd())) {
@@ -18,7 +19,7 @@ func newProgressBar(stderr io.Writer, label string, total int64, unit progressba
 	}
 	bar = progressbar.NewOptions64(total, progressbar.OptionSetWriter(stderr), progressbar.OptionSetDescription(label),
 		unit, progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionClearOnFinish())
-	return bar, sync.OnceFunc(func() { _ = bar.Finish() }) // a bar that can't be drawn is no failure
+	return bar, sync.OnceFunc(func() { _ = bar.Finish() }) // failing to draw the bar is not an error
 }
 
 // ReadWithProgress returns a reader that draws a progress bar on stderr, if that is a

@@ -17,30 +17,31 @@ import (
 	"github.com/meshwright/meshwright/intentapi/documents"
 )
 
-// NamesHelp is the paragraph of a command's help that says how to name objects.
-const NamesHelp = `Name an object by its kind and name, as in "service catalog", "client catalog/frontend" or "group prod". A name
-without a kind is that of a cluster. If several objects have the name, add --project or --group, or give the full name,
+// NamesHelp is the help paragraph that explains how to specify objects.
+const NamesHelp = `Specify an object by kind and name, as in "service catalog", "client catalog/frontend" or "group prod". A name
+without a kind refers to a cluster. If the name is ambiguous, add --project or --group, or use the full name,
 as in "service shop/prod/catalog".`
 
-// Resolver finds the objects that arguments name. These are KIND NAME..., or any number of KIND/NAME,
-// names of clusters, and REST paths. It asks the server only about a name that is not a full name, and never guesses.
+// Resolver resolves command-line arguments to object paths. The arguments are either KIND NAME..., or any mix
+// of KIND/NAME, cluster names and REST paths. Resolver queries the hub only for partial names, and never
+// guesses if a name is ambiguous.
 type Resolver struct {
-	Project, Group string // the flags
+	Project, Group string // the values of --project and --group
 	Deleted        response.DeletedObjects
 
 	conn *Connection
 }
 
-// NewResolver returns a resolver that asks the server of a connection.
+// NewResolver returns a resolver that queries the hub through conn.
 func NewResolver(conn *Connection, deleted response.DeletedObjects) *Resolver {
 	return &Resolver{conn: conn, Deleted: deleted}
 }
 
-// AddTo gives a command the flags --project and --group, those of the connection, and the completion of kinds and names.
+// AddTo adds --project, --group, the connection flags, and completion of kinds and names to cmd.
 func (r *Resolver) AddTo(cmd *cobra.Command) *cobra.Command {
-	cmd.Flags().StringVarP(&r.Project, "project", "p", "", "Look only in this `project`.")
-	cmd.Flags().StringVarP(&r.Group, "group", "g", "", "Look only in this `group`.")
-	// The only error is that the flag does not exist.
+	cmd.Flags().StringVarP(&r.Project, "project", "p", "", "Limit the search to this `project`.")
+	cmd.Flags().StringVarP(&r.Group, "group", "g", "", "Limit the search to this `group`.")
+	// This fails only if the flag does not exist.
 	_ = cmd.RegisterFlagCompletionFunc("project", r.completeProjects)
 	_ = cmd.RegisterFlagCompletionFunc("group", r.CompleteNames(intent.KindGroup))
 	if cmd.ValidArgsFunction == nil {
@@ -49,25 +50,26 @@ func (r *Resolver) AddTo(cmd *cobra.Command) *cobra.Command {
 	return r.conn.AddTo(cmd)
 }
 
-// Reference returns the reference to a name in the project and the group of the flags.
+// Reference returns a reference to name, restricted by --project and --group.
 func (r *Resolver) Reference(kind intent.Kind, name string) document.Reference {
 	return document.Reference{Kind: kind, Name: name, Project: r.Project, Group: r.Group}
 }
 
-// Resolve returns the path of the one object that arguments name. The object need not exist.
+// Resolve returns the path of the single object that args specify. The object need not exist.
 func (r *Resolver) Resolve(ctx context.Context, args []string) (intent.Path, error) {
 	references, err := r.Parse(args)
 	if err != nil {
 		return "", err
 	}
 	if len(references) != 1 {
-		return "", Usagef("give one object, such as `service catalog` or `shop-1`: the arguments name %d", len(references))
+		return "", Usagef("specify exactly one object, such as `service catalog` or `shop-1`; got %d", len(references))
 	}
 	return r.Find(ctx, references[0])
 }
 
-// ResolveScope is [Resolver.Resolve] for a command that covers an object and all below it. Without arguments that is the
-// group or the project of the flags, or else "" for everything. Any beginning of a REST path is a scope, too.
+// ResolveScope is like [Resolver.Resolve], for a command that covers an object and its descendants. Without
+// arguments, it returns the path for --group or --project, or "" (everything) if neither is set. Any prefix of
+// a REST path is also a valid scope.
 func (r *Resolver) ResolveScope(ctx context.Context, args []string) (intent.Path, error) {
 	switch {
 	case len(args) == 1 && isRESTPath(args[0]):
@@ -82,8 +84,8 @@ func (r *Resolver) ResolveScope(ctx context.Context, args []string) (intent.Path
 	return "", nil
 }
 
-// CheckScope is for a command that has found nothing in a scope. It returns a 404 if that is
-// because no object has the scope's name.
+// CheckScope returns a 404 error if the object that scope names does not exist. Commands call it to explain an
+// empty result.
 func (r *Resolver) CheckScope(ctx context.Context, scope intent.Path) (err error) {
 	if _, kind, _ := intent.ParsePath(string(scope)); slices.Contains(intent.Kinds, kind) {
 		_, err = r.askServer(ctx, document.Reference{Kind: kind, Name: document.FullName(scope)})
@@ -91,10 +93,10 @@ func (r *Resolver) CheckScope(ctx context.Context, scope intent.Path) (err error
 	return err
 }
 
-// Parse returns the references that arguments have. It asks no server.
+// Parse parses args into references. It does not contact the hub.
 func (r *Resolver) Parse(args []string) (references []document.Reference, err error) {
 	args = strings.Fields(strings.Join(args, " ")) // a script may pass a printed name as one argument
-	var kind intent.Kind                           // of the names that follow
+	var kind intent.Kind                           // the kind of the names that follow
 	for i, arg := range args {
 		word, name, hasSlash := strings.Cut(arg, "/")
 		noun, nounErr := document.ParseNoun(word)
@@ -110,7 +112,7 @@ func (r *Resolver) Parse(args []string) (references []document.Reference, err er
 		case nounErr == nil && (hasSlash || noun.Kind == intent.KindAgentCA):
 			references = append(references, r.Reference(noun.Kind, name))
 		case nounErr == nil && i == len(args)-1:
-			return nil, Usagef("the name of the %s is missing: `meshwright get %s` lists them", noun.Singular, noun.Plural)
+			return nil, Usagef("missing %s name; run `meshwright get %s` to list the names", noun.Singular, noun.Plural)
 		case nounErr == nil:
 			kind = noun.Kind
 		case strings.Contains(name, "/"), !hasSlash && len(args) > 1:
@@ -128,7 +130,8 @@ func isRESTPath(arg string) bool {
 	return hasSlash && (top == "" || top == "projects" || top == "cluster-providers" || documents.IsObject(documents.RESTPath(arg)))
 }
 
-// Find returns the path of the object that a reference means. If it searches in vain, the error has the status 404.
+// Find returns the path of the object that reference identifies. If a search finds no match, the error has
+// status 404.
 func (r *Resolver) Find(ctx context.Context, reference document.Reference) (intent.Path, error) {
 	if p, err := reference.Path(); err != nil {
 		return "", Usagef("%w", err)
@@ -136,7 +139,7 @@ func (r *Resolver) Find(ctx context.Context, reference document.Reference) (inte
 		return p, nil
 	}
 	if !slices.Contains(intent.Kinds, reference.Kind) {
-		return "", Usagef("give the full name of the %s", reference)
+		return "", Usagef("specify the full name of the %s", reference)
 	}
 	_, selected, err := r.conn.Context()
 	if err != nil {
@@ -156,7 +159,7 @@ func (r *Resolver) askServer(ctx context.Context, reference document.Reference) 
 	if client.HasStatus(err, http.StatusConflict) {
 		err = Usagef("%w", err)
 	} else if client.IsNotFound(err) {
-		err = fmt.Errorf("%w\n`meshwright get %s` lists the names", err, document.NounOf(reference.Kind).Plural)
+		err = fmt.Errorf("%w\nRun `meshwright get %s` to list the names", err, document.NounOf(reference.Kind).Plural)
 	}
 	return p, err
 }

@@ -10,16 +10,16 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// ConfigFlag makes the flag that names the file of settings.
+// ConfigFlag creates the --config flag, which names the settings file.
 func ConfigFlag(file *string) *pflag.FlagSet {
 	flags := pflag.NewFlagSet("file", pflag.ContinueOnError)
-	flags.StringVar(file, "config", "", "YAML `file` of settings. Its keys are the names of these flags.")
+	flags.StringVar(file, "config", "", "YAML `file` with settings. Its keys are the names of this command's flags.")
 	AddVariables(flags)
 	return flags
 }
 
-// ReadSettings sets the flags that the command line left out. It looks first
-// for the file of settings, and then for the rest in the environment and the file.
+// ReadSettings sets the flags that were not specified on the command line. It first determines the settings
+// file, and then fills in the other flags from the environment and that file.
 func ReadSettings(flags, fileFlag *pflag.FlagSet, env Environment, file *string) error {
 	if err := fillFlags(fileFlag, env, settingsFile{}); err != nil {
 		return err
@@ -34,8 +34,8 @@ func ReadSettings(flags, fileFlag *pflag.FlagSet, env Environment, file *string)
 	return fillFlags(flags, env, settings)
 }
 
-// fillFlags sets each flag that the command line left out from the environment, or
-// else from the file. The error names where a bad value is.
+// fillFlags sets each flag that was not specified on the command line from env, or else from file. If a value
+// is invalid, the error names its source.
 func fillFlags(flags *pflag.FlagSet, env Environment, file settingsFile) error {
 	var err error
 	flags.VisitAll(func(f *pflag.Flag) {
@@ -58,15 +58,14 @@ func fillFlags(flags *pflag.FlagSet, env Environment, file settingsFile) error {
 	return err
 }
 
-// settingsFile holds the values of a file of settings by the names of flags.
-// The zero value is no file.
+// settingsFile holds the values in a settings file, keyed by flag name. The zero value represents no file.
 type settingsFile struct {
 	path   string
 	values map[string]string
 }
 
-// readSettingsFile reads a YAML file whose keys are the names of flags. It refuses any
-// other key, and lists those that exist.
+// readSettingsFile reads a YAML file whose keys are flag names. If the file has an unknown key, the error lists
+// the valid keys.
 func readSettingsFile(path string, flags *pflag.FlagSet) (settingsFile, error) {
 	data, err := os.ReadFile(path)
 	if err != nil {
@@ -89,13 +88,13 @@ func readSettingsFile(path string, flags *pflag.FlagSet) (settingsFile, error) {
 	}
 	if len(unknown) > 0 {
 		slices.Sort(unknown)
-		return settingsFile{}, Usagef("%s: unknown setting %s; the settings are %s",
+		return settingsFile{}, Usagef("%s: unknown setting %s; valid settings are %s",
 			path, strings.Join(unknown, ", "), strings.Join(flagNames(flags), ", "))
 	}
 	return file, nil
 }
 
-// flagNames returns the names in order.
+// flagNames returns the sorted names of flags.
 func flagNames(flags *pflag.FlagSet) []string {
 	var names []string
 	flags.VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
@@ -103,8 +102,8 @@ func flagNames(flags *pflag.FlagSet) []string {
 	return names
 }
 
-// formatSetting returns a YAML value the way the command line has it. A scalar counts as it
-// is written: the flag decides whether 010, 1.10 or "no" is a number, a boolean or text.
+// formatSetting converts a YAML value to its command-line form. A scalar is passed on verbatim, so the flag
+// decides whether 010, 1.10 or "no" is a number, a boolean or a string.
 func formatSetting(value *yaml.Node) (string, error) {
 	switch {
 	case value.Kind == yaml.AliasNode:
@@ -117,5 +116,5 @@ func formatSetting(value *yaml.Node) (string, error) {
 			return strings.Join(items, ","), nil
 		}
 	}
-	return "", errors.New("must be text, a number, true, false, or a list of these")
+	return "", errors.New("must be a string, a number, a boolean, or a list of these")
 }

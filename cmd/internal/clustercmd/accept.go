@@ -11,25 +11,28 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const acceptLong = `Let the agents of some clusters take the configuration of this store, whatever they lose by it. An agent holds back
-the updates of another store than its last one, and of a restored or recovered store that lacks writes which the
-cluster has. ` + "`meshwright status CLUSTER`" + ` lists the objects that would change.
+const acceptLong = `Let the agents of the specified clusters resume updates and apply this hub's configuration, even if that deletes
+or reverts objects.
 
-The acceptance also counts for an agent that connects later. It does not cover a later restore or recovery, and it
-lapses if the agent gets an update from another store first.`
+An agent pauses updates when they come from a different store than before, or from a restored or recovered store
+that is missing writes that the cluster has already received.
+Run ` + "`meshwright status CLUSTER`" + ` to list the objects that would change.
+
+The acceptance also applies to an agent that connects later. It does not cover a later restore or recovery, and it
+expires if the agent first receives an update from another store.`
 
 func newAccept(conn *cli.Connection) *cobra.Command {
 	var choice client.AcceptOptions
 	cmd := &cobra.Command{
 		Use:   "accept [CLUSTER...]",
-		Short: "Let agents apply the updates that they hold back",
+		Short: "Let agents resume paused updates",
 		Long:  acceptLong,
 		Example: "  meshwright cluster accept shop-1\n" +
-			"  meshwright cluster accept --held\n" +
+			"  meshwright cluster accept --paused\n" +
 			"  meshwright cluster accept --selector tier=shop",
 		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
-			if isSelecting := choice.Selector != "" || choice.OnlyHeld; isSelecting == (len(args) > 0) {
-				return cli.Usagef("name the clusters, or else give --selector or --held")
+			if isSelecting := choice.Selector != "" || choice.OnlyPaused; isSelecting == (len(args) > 0) {
+				return cli.Usagef("specify either cluster names, or --selector or --paused")
 			}
 			for _, name := range args {
 				cluster, err := cli.ParseCluster(name)
@@ -43,21 +46,21 @@ func newAccept(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			if len(done.Clusters) == 0 {
-				fmt.Fprintln(cmd.OutOrStdout(), "No cluster matches.")
+				fmt.Fprintln(cmd.OutOrStdout(), "No matching clusters found.")
 			}
 			for _, name := range done.Clusters {
-				fmt.Fprintln(cmd.OutOrStdout(), "accepted", name)
+				fmt.Fprintln(cmd.OutOrStdout(), "accepted", intent.FormatClusters(name))
 			}
 			return nil
 		}),
 	}
-	cmd.Flags().BoolVar(&choice.OnlyHeld, "held", false, "Accept the clusters whose agents have reported a held update.")
-	cmd.Flags().StringVarP(&choice.Selector, "selector", "l", "", "Accept the clusters whose labels match this `selector`, also the disconnected ones.")
+	cmd.Flags().BoolVar(&choice.OnlyPaused, "paused", false, "Select the clusters whose agents have reported a paused update.")
+	cmd.Flags().StringVarP(&choice.Selector, "selector", "l", "", "Select the clusters whose labels match this `selector`, including disconnected clusters.")
 	return cli.TakeCluster(conn, cmd)
 }
 
-// writeHold lists the objects that a held update would change.
-func writeHold(w io.Writer, hold *intent.Hold) {
+// writePausedUpdate lists the objects that a paused update would change.
+func writePausedUpdate(w io.Writer, hold *intent.PausedUpdate) {
 	if hold == nil || len(hold.Objects) == 0 {
 		return
 	}

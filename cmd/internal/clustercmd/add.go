@@ -12,16 +12,16 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-const addLong = `Register a cluster, and print the shell script that joins it to the fleet. The script installs the agent with a new
-join token, istiod and the gateways. If the cluster already runs Istio, it installs only the agent.
-Its first lines say what it needs.
+const addLong = `Register a cluster and print a shell script that joins it to the fleet.
 
-The flags are the labels and the main fields of the record. For the others, apply the record first: without flags, a
-registered cluster keeps its record and gets the script for that.
+The script installs the agent with a new join token, istiod and the gateways. If the cluster already runs Istio, the
+script installs only the agent. The first lines of the script list its prerequisites. The script is written to
+standard output, and all other messages to standard error.
 
-A name such as shop-3 has the provider edge, and acme/shop-3 names another one.
+The flags set the labels and the main fields of the cluster record. To set other fields, apply the cluster record
+first and then run this command without those flags. The existing record is kept and used to generate the script.
 
-The script alone goes to standard output, and the rest to standard error.`
+A name such as shop-3 uses the default provider, edge. To use another provider, write the name as acme/shop-3.`
 
 // recordFlags are the flags that describe a cluster.
 type recordFlags struct {
@@ -30,7 +30,7 @@ type recordFlags struct {
 	gateway []string // the addresses of the east-west gateway
 }
 
-// record returns the cluster's record, or nil if no flag was given.
+// record returns the cluster record that the flags describe, or nil if no flag was specified.
 func (f recordFlags) record(name string) *intent.Object {
 	if reflect.ValueOf(f).IsZero() {
 		return nil
@@ -48,7 +48,7 @@ func newAdd(conn *cli.Connection) *cobra.Command {
 	var replace bool
 	cmd := &cobra.Command{
 		Use:   "add CLUSTER",
-		Short: "Register a cluster, and print the script for its site",
+		Short: "Register a cluster and print the script that joins it to the fleet",
 		Long:  addLong,
 		Example: "  meshwright cluster add shop-1 --label tier=shop > join.sh\n" +
 			"  meshwright cluster add depot --region eu-north --zone eu-north-1 --gateway-address 192.0.2.10 > join.sh",
@@ -62,29 +62,29 @@ func newAdd(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			outcome := "was registered already, and keeps its record"
+			outcome := "was already registered; its record is unchanged"
 			if token.Registered {
 				outcome = "is registered"
 			}
-			return printScript(cmd, token, fmt.Sprintf("Cluster %s %s. Run the script at the site before %s.", token.Cluster, outcome, cli.FormatTime(token.ExpiresAt)))
+			return printScript(cmd, token, fmt.Sprintf("Cluster %s %s. Run the script against the cluster before %s.", intent.FormatClusters(token.Cluster), outcome, cli.FormatTime(token.ExpiresAt)))
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringToStringVar(&f.labels, "label", nil, "The `KEY=VALUE` labels, by which apps are placed.")
-	flags.StringVar(&f.spec.Network, "network", "", "Istio's `network`. The default is the cluster's name.")
-	flags.StringVar(&f.spec.Region, "region", "", "The `region` of the nodes.")
-	flags.StringVar(&f.spec.Zone, "zone", "", "The `zone` of the nodes.")
-	flags.StringVar(&f.spec.TrustDomain, "trust-domain", "", "The trust `domain` of the pods. The default is one of the cluster's own, such as shop-1.mesh.internal.")
-	flags.StringVar((*string)(&f.spec.MeshCA), "mesh-ca", "", "The `source` of istiod's CA: hub or cluster. The default is hub if the hub has an issuing CA.")
-	flags.StringSliceVar(&f.gateway, "gateway-address", nil, "The `addresses` at which other clusters will reach the east-west gateway. By default there is no gateway.")
-	flags.BoolVar(&f.spec.Planned, "planned", false, "Send the cluster no calls from other clusters, until you remove the field planned from its record.")
-	flags.DurationVar(&validFor, "valid-for", time.Hour, "How long the token can be used, at most 168h.")
+	flags.StringToStringVar(&f.labels, "label", nil, "The cluster's `KEY=VALUE` labels, which placements use to select clusters.")
+	flags.StringVar(&f.spec.Network, "network", "", "The Istio `network`. Defaults to the cluster's name.")
+	flags.StringVar(&f.spec.Region, "region", "", "The `region` of the cluster's Kubernetes nodes.")
+	flags.StringVar(&f.spec.Zone, "zone", "", "The `zone` of the cluster's Kubernetes nodes.")
+	flags.StringVar(&f.spec.TrustDomain, "trust-domain", "", "The trust `domain` of the cluster's pods. Defaults to a domain unique to the cluster, such as shop-1.mesh.internal.")
+	flags.StringVar((*string)(&f.spec.MeshCA), "mesh-ca", "", "The `source` of istiod's CA: hub or cluster. Defaults to hub if the hub has an issuing CA.")
+	flags.StringSliceVar(&f.gateway, "gateway-address", nil, "The `addresses` at which other clusters reach the east-west gateway. By default, the cluster has no gateway.")
+	flags.BoolVar(&f.spec.Planned, "planned", false, "Mark the cluster as planned. It receives no calls from other clusters until you remove the planned field from its record.")
+	flags.DurationVar(&validFor, "valid-for", time.Hour, "How long the join token is valid, at most 168h.")
 	flags.BoolVar(&replace, "replace", false, replaceUsage)
 	cli.AddConfirmFlag(flags, &confirm)
 	return conn.AddTo(cli.AllowKind(cmd, intent.KindCluster))
 }
 
-// printScript prints the script of a token to standard output, and a note to standard error.
+// printScript prints token's script to standard output, and note to standard error.
 func printScript(cmd *cobra.Command, token response.JoinToken, note string) error {
 	cli.PrintWarnings(cmd.ErrOrStderr(), token.Warnings)
 	fmt.Fprintln(cmd.ErrOrStderr(), note)

@@ -3,7 +3,6 @@ package clustercmd
 import (
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -15,15 +14,18 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-const analyzeLong = `Print the findings of Istio's analyzers about Istio resources: on all clusters, on one cluster, or in files. These are
-the analyzers of istioctl analyze. They find conflicts between objects, such as two VirtualServices for one host,
-or a route to a host that is not there. https://istio.io/latest/docs/reference/config/analysis explains the codes.
-They look at the objects that a cluster should have, whether it has confirmed them or not.
+const analyzeLong = `Run Istio's analyzers on all clusters, on one cluster, or on files, and print the findings.
 
-Files hold Kubernetes objects, such as kubectl get -o yaml prints them, and no server is asked. Give the Services of
-the cluster as well, if you can: without them, nobody can say which of their hosts are missing.
+These are the same analyzers as in istioctl analyze. They find conflicts between objects, such as two VirtualServices
+for one host, or a route to a host that does not exist. For the meaning of each code, see
+https://istio.io/latest/docs/reference/config/analysis.
 
-If there are errors, and not only warnings, the exit code is 79, like that of istioctl.`
+For a cluster, the desired configuration is analyzed, whether or not the cluster has acknowledged it.
+
+With -f, the hub is not contacted. The files must contain Kubernetes objects, as printed by kubectl get -o yaml.
+Include the cluster's Services if you can. Without them, the analyzers can't detect references to missing Services.
+
+As in istioctl, the exit code is 79 if errors are found. Warnings don't affect the exit code.`
 
 func newAnalyze(conn *cli.Connection) *cobra.Command {
 	var files input.Input
@@ -41,7 +43,7 @@ func newAnalyze(conn *cli.Connection) *cobra.Command {
 			var err error
 			switch {
 			case len(files.Names) > 0 && len(args) > 0:
-				return cli.Usagef("give a cluster or files, not both: apply --dry-run analyzes new objects on a cluster")
+				return cli.Usagef("specify either a cluster or files, not both; to analyze new objects on a cluster, use apply --dry-run")
 			case len(files.Names) > 0:
 				found, err = analyzeFiles(cmd, files)
 			default:
@@ -61,7 +63,7 @@ func newAnalyze(conn *cli.Connection) *cobra.Command {
 	return cli.TakeCluster(conn, cmd)
 }
 
-// analyzeClusters asks the server about one cluster, or about all.
+// analyzeClusters requests the hub's analysis of the cluster in args, or of all clusters if args is empty.
 func analyzeClusters(cmd *cobra.Command, conn *cli.Connection, args []string) (found response.FindingList, err error) {
 	var cluster intent.Path
 	if len(args) > 0 {
@@ -91,7 +93,7 @@ func analyzeFiles(cmd *cobra.Command, files input.Input) (response.FindingList, 
 			return response.FindingList{}, cli.Usagef("%w", err)
 		}
 		if o == nil {
-			continue // of a kind that no analyzer reads
+			continue // no analyzer reads this kind
 		}
 		hasServices = hasServices || o.Type.ID == resource.Service
 		objects = append(objects, *o)
@@ -105,16 +107,16 @@ func analyzeFiles(cmd *cobra.Command, files input.Input) (response.FindingList, 
 
 func writeFindings(w io.Writer, f response.FindingList) {
 	if len(f.Findings) == 0 {
-		fmt.Fprintln(w, "Nothing was found.")
+		fmt.Fprintln(w, "No issues found.")
 	} else {
 		cli.WriteRow(w, "LEVEL", "CODE", "KIND", "NAMESPACE", "NAME", "CLUSTERS", "MESSAGE")
 	}
 	for _, found := range f.Findings {
-		cli.WriteRow(w, found.Level, found.Code, found.Kind, found.Namespace, found.Name, strings.Join(found.Clusters, ", "), found.Message)
+		cli.WriteRow(w, found.Level, found.Code, found.Kind, found.Namespace, found.Name, intent.FormatClusters(found.Clusters...), found.Message)
 	}
 	cli.PrintGroupHint(w, f.ClusterGroups)
 	if f.LeftOut > 0 {
-		fmt.Fprintf(w, "%d clusters were left out, because there are too many objects: name one to analyze it.\n", f.LeftOut)
+		fmt.Fprintf(w, "Clusters skipped because there are too many objects: %d. Specify a cluster to analyze it.\n", f.LeftOut)
 	}
 }
 
@@ -130,7 +132,7 @@ func checkFindings(f response.FindingList) error {
 	case 0:
 		return nil
 	case 1:
-		return &cli.FindingsError{Message: "Istio's analyzers have found an error"}
+		return &cli.FindingsError{Message: "Istio's analyzers found an error"}
 	}
-	return &cli.FindingsError{Message: fmt.Sprintf("Istio's analyzers have found %d errors", n)}
+	return &cli.FindingsError{Message: fmt.Sprintf("Istio's analyzers found %d errors", n)}
 }

@@ -19,18 +19,21 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const bundleLong = `Print every object that a cluster should have: as YAML for ` + "`kubectl apply -f -`" + `, as a JSON List, or as a table of names.
-A cluster that is behind has others: its status names the revision that it has confirmed, and --revision prints that.
+const bundleLong = `Print a cluster's bundle, which contains every object that the cluster should have.
 
-With --project, print only the objects of that project's intents, without Secrets. The project's viewers and editors
-may do this. The output is for reading: it is not signed, and kubectl can't apply it.
+The output is YAML for ` + "`kubectl apply -f -`" + `, a JSON List, or a table of names. A cluster that is behind still runs
+an older bundle. To print that bundle, pass the acknowledged revision from the cluster's status to --revision.
 
-With --out the objects go to a directory, for example of a Git repository: one file each, and a
-kustomization.yaml that lists them. The next run rewrites only the files that differ, and removes the files of
-objects that are gone. It leaves other files alone.
+With --project, only the objects generated from that project's intents are printed, without Secrets. The project's
+viewers and editors are allowed to do this. This output is only for reading: it is unsigned, and kubectl can't apply it.
 
-A server with a --signing-key-file signs the bundle. --verify-key refuses a bundle that it has not signed. --out writes
-the signature into the directory, for ` + "`meshwright bundle verify`" + `. --signature saves it to a file, for openssl.`
+With --out, the objects are written to a directory, for example in a Git repository. The directory contains one file
+per object and a kustomization.yaml that lists them. Later runs rewrite only the files that changed, and delete the
+files of removed objects. Unrelated files are left alone.
+
+If the hub runs with --signing-key-file, it signs the bundle. Use --verify-key to reject a bundle without a valid
+signature. --out saves the signature in the directory, where ` + "`meshwright bundle verify`" + ` can check it.
+--signature saves the signature to a file that you can check with openssl.`
 
 func newBundle(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatYAML
@@ -38,7 +41,7 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 	var revision uint64
 	cmd := &cobra.Command{
 		Use:   "bundle CLUSTER",
-		Short: "Print the Istio and Kubernetes objects of a cluster",
+		Short: "Print a cluster's Istio and Kubernetes objects",
 		Long:  bundleLong,
 		Example: "  meshwright bundle shop-2 -o table\n" +
 			"  meshwright bundle shop-2 | kubectl apply -f -\n" +
@@ -50,7 +53,7 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			if out != "" && cmd.Flags().Changed("output") {
-				return cli.Usagef("--out writes YAML files: leave out --output")
+				return cli.Usagef("--output cannot be used with --out, which always writes YAML files")
 			}
 			c, err := conn.Open()
 			if err != nil {
@@ -65,7 +68,7 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 			}
 			if cmd.Flags().Changed("project") {
 				if out != "" || verifyKey != "" || signature != "" {
-					return cli.Usagef("--project does not print a whole bundle: leave out --out, --verify-key and --signature")
+					return cli.Usagef("--out, --verify-key and --signature cannot be used with --project, which prints only part of a bundle")
 				}
 				r.Query.Set("project", project)
 				return printProjectObjects(cmd, c, r, f)
@@ -74,7 +77,7 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 				r.Accept = "application/yaml"
 			}
 			if out != "" && signature != "" {
-				return cli.Usagef("--out writes the signature into the directory: leave out --signature")
+				return cli.Usagef("--signature cannot be used with --out, which saves the signature in the directory")
 			}
 			body, signed, err := readSigned(cmd.Context(), c, r, verifyKey, cmd.ErrOrStderr())
 			if err != nil {
@@ -95,18 +98,18 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format.")
-	cmd.Flags().StringVarP(&project, "project", "p", "", "Print only the objects of this `project`, without Secrets.")
-	cmd.Flags().StringVar(&kinds, "kinds", "", "Print only objects of these `kinds`: ServiceEntry,... A minus leaves a kind out: -Namespace.")
-	cmd.Flags().Uint64Var(&revision, "revision", 0, "Print the bundle as it was at this `revision` of the store, without the Secrets that the cluster no longer gets.")
+	cmd.Flags().StringVarP(&project, "project", "p", "", "Print only this `project`'s objects, without Secrets.")
+	cmd.Flags().StringVar(&kinds, "kinds", "", "Print only objects of these `kinds`, such as ServiceEntry. Prefix a kind with a minus sign to exclude it, as in -Namespace.")
+	cmd.Flags().Uint64Var(&revision, "revision", 0, "Print the bundle as it was at this store `revision`. Secrets that the cluster no longer receives are omitted.")
 	cmd.Flags().StringVar(&out, "out", "", "Write the objects to files in this `directory`, with a kustomization.yaml.")
-	cmd.Flags().StringVar(&verifyKey, "verify-key", "", "PEM `file` of the public key. Refuse a bundle that was not signed with it.")
-	cmd.Flags().StringVar(&signature, "signature", "", "Write the signature of the bundle, 64 bytes, to this `file`.")
+	cmd.Flags().StringVar(&verifyKey, "verify-key", "", "PEM `file` with the hub's public signing key. A bundle without a valid signature is rejected.")
+	cmd.Flags().StringVar(&signature, "signature", "", "Write the bundle's 64-byte signature to this `file`.")
 	cmd.AddCommand(newBundleRevisions(conn), newBundleVerify())
 	return cli.TakeCluster(conn, cmd)
 }
 
-// readSigned reads a bundle and its signature, which is nil if there is none. With a key
-// file, it verifies the signature. It prints the server's warnings.
+// readSigned fetches a bundle and its signature, which is nil if the bundle is unsigned. If keyFile is set, it
+// verifies the signature. It prints the hub's warnings to stderr.
 func readSigned(ctx context.Context, c *client.Client, r client.Request, keyFile string, stderr io.Writer) (body, signature []byte, err error) {
 	resp, err := c.Send(ctx, r)
 	if err != nil {
@@ -124,8 +127,7 @@ func readSigned(ctx context.Context, c *client.Client, r client.Request, keyFile
 	return body, signature, err
 }
 
-// printBundle prints the server's answer, which is YAML for that format and a v1
-// List for the others.
+// printBundle prints the response body, which is YAML if f is FormatYAML, and a JSON v1 List otherwise.
 func printBundle(w io.Writer, f cli.Format, body []byte) error {
 	if f == cli.FormatYAML {
 		_, err := w.Write(body)

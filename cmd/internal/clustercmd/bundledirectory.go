@@ -10,6 +10,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/internal/manifest"
 )
@@ -19,18 +20,16 @@ const (
 	signatureFile     = "bundle.sig"
 )
 
-// markStart begins the first line of each file that this command writes, except for the
-// signature.
+// markStart is the prefix of the first line of each file that this command writes, except the signature file.
 const markStart = "# Written by meshwright bundle "
 
-// bundleDirectory returns a directory with the bundle of a cluster.
+// bundleDirectory returns the [cli.Directory] at path that stores cluster's bundle.
 func bundleDirectory(path, cluster string) cli.Directory {
-	return cli.Directory{Path: path, Mark: markStart + cluster + ", which overwrites changes.\n", Command: "meshwright bundle " + cluster + " --out"}
+	return cli.Directory{Path: path, Mark: markStart + cluster + ", which overwrites changes.\n", Command: "meshwright bundle " + intent.FormatClusters(cluster) + " --out"}
 }
 
-// exportBundle makes the files in a directory those of a bundle in YAML, and adds its
-// signature if there is one. It prints the changes. Even after an interruption,
-// each file is complete, and those that kustomization.yaml lists exist.
+// exportBundle writes a YAML bundle and its signature, if any, to the directory at path, and prints the
+// changes. Even if it is interrupted, each file is complete and every file listed in kustomization.yaml exists.
 func exportBundle(stdout, stderr io.Writer, path, cluster string, bundle, signature []byte) error {
 	d := bundleDirectory(path, cluster)
 	files, err := bundleFiles(d.Mark, bundle)
@@ -44,7 +43,7 @@ func exportBundle(stdout, stderr io.Writer, path, cluster string, bundle, signat
 	if err != nil {
 		return err
 	}
-	if written[kustomizationFile] != nil { // then the signature is this command's, too
+	if written[kustomizationFile] != nil { // this command also wrote the signature file
 		if signature, err := os.ReadFile(filepath.Join(path, signatureFile)); err == nil {
 			written[signatureFile] = signature
 		} else if !errors.Is(err, fs.ErrNotExist) {
@@ -54,9 +53,9 @@ func exportBundle(stdout, stderr io.Writer, path, cluster string, bundle, signat
 	return d.Replace(written, files, stdout, stderr)
 }
 
-// bundleFiles returns the files of a bundle in the order in which they have to be written:
-// kustomization.yaml is the last one. Without their first lines, the others are the
-// documents of the bundle, byte for byte, so that its signature is theirs.
+// bundleFiles returns the bundle's files in the order in which they must be written, with kustomization.yaml
+// last. Apart from their first lines, the other files match the bundle's documents byte for byte, so the
+// bundle's signature can be verified from them.
 func bundleFiles(mark string, bundle []byte) ([]cli.File, error) {
 	names, files := []string{}, []cli.File{}
 	for _, text := range manifest.SplitDocuments(bundle) {
@@ -66,7 +65,7 @@ func bundleFiles(mark string, bundle []byte) ([]cli.File, error) {
 		}
 		f := cli.File{Name: manifest.FileName(object), Content: append([]byte(mark), text...)}
 		if object["kind"] == "Secret" {
-			f.Warning = "has a private key in plain text: encrypt it before you commit it"
+			f.Warning = "contains a private key in plain text; encrypt it before you commit it"
 		}
 		names, files = append(names, f.Name), append(files, f)
 	}

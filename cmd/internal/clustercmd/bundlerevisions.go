@@ -10,16 +10,16 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const bundleRevisionsLong = `Print the revisions at which the bundle of a cluster changed, newest first, and how many objects it had then.
+const bundleRevisionsLong = `List the revisions at which a cluster's bundle changed, newest first, with the number of objects at each revision.
 
-` + "`meshwright bundle CLUSTER --revision N`" + ` prints the bundle of any revision N. The server knows earlier bundles
-as long as it keeps the changes since then.`
+To print the bundle at revision N, run ` + "`meshwright bundle CLUSTER --revision N`" + `. The hub can reconstruct an
+earlier bundle as long as it retains all changes since that revision.`
 
 func newBundleRevisions(conn *cli.Connection) *cobra.Command {
 	f, limit := cli.FormatTable, 0
 	cmd := &cobra.Command{
 		Use:     "revisions CLUSTER",
-		Short:   "Print when the bundle of a cluster changed",
+		Short:   "List the revisions at which a cluster's bundle changed",
 		Long:    bundleRevisionsLong,
 		Example: "  meshwright bundle revisions shop-2",
 		Args:    cobra.ExactArgs(1),

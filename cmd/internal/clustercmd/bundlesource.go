@@ -28,26 +28,26 @@ import (
 	"github.com/meshwright/meshwright/internal/timeline"
 )
 
-// bundleSource gets the bundles of a cluster from a server.
+// bundleSource fetches a cluster's bundles from the hub.
 type bundleSource struct {
 	config        client.Config
-	path          string // of the cluster
+	path          string // the cluster's REST path
 	query         url.Values
-	configuration string       // the file with the cluster's record, "" for none
-	verifyKey     string       // the file with the public key that bundles must be signed with, "" for none
-	confirm       bool         // send the record even if it takes protection from pods
-	warn          func(string) // gets the warnings about the record
+	configuration string       // the file with the cluster record, or ""
+	verifyKey     string       // the file with the public key that verifies bundles, or ""
+	confirm       bool         // send the record even if it leaves pods without an authorization policy
+	warn          func(string) // called with each warning about the record
 
 	client   atomic.Pointer[client.Client] // nil before the first request and after a failure
-	sent     string                        // the record that the server has
-	timeline string                        // of the last bundle
+	sent     string                        // the record that was last sent to the hub
+	timeline string                        // the timeline ID of the last bundle
 }
 
-// holdTime is a little longer than a server holds a request for a change.
+// holdTime is slightly longer than the hub keeps a watch request open.
 const holdTime = 90 * time.Second
 
 func newBundleSource(conn *cli.Connection, cluster string, o installOptions) (*bundleSource, error) {
-	if _, err := conn.Open(); err != nil { // checks the flags
+	if _, err := conn.Open(); err != nil { // validates the flags
 		return nil, err
 	}
 	config, err := conn.Config()
@@ -63,7 +63,7 @@ func newBundleSource(conn *cli.Connection, cluster string, o installOptions) (*b
 	}
 	s.config.Timeout += holdTime
 	if !o.once {
-		s.config.OnWrite = nil // All lines of a running installer's log are JSON.
+		s.config.OnWrite = nil // A continuously running installer must log only JSON lines.
 	}
 	if o.channel != "all" {
 		s.query.Set("channel", o.channel)
@@ -77,9 +77,9 @@ func newBundleSource(conn *cli.Connection, cluster string, o installOptions) (*b
 	return s, nil
 }
 
-// send sends a request. After a failure, the next one reads the files with the token and
-// the certificates again: they may have been renewed. If the server refuses a credential
-// that it took before, that happens at once.
+// send sends a request. After a failure, the next request rereads the token and certificate files, because they
+// may have been renewed. If the hub rejects a credential that it accepted before, send rereads the files and
+// retries immediately.
 func (s *bundleSource) send(ctx context.Context, r client.Request) (*http.Response, error) {
 	for c := s.client.Load(); ; c = nil {
 		isNew := c == nil
@@ -104,7 +104,7 @@ func (s *bundleSource) send(ctx context.Context, r client.Request) (*http.Respon
 	}
 }
 
-// Fetch implements [installer.Source]. It sends the cluster's record if that has changed.
+// Fetch implements [installer.Source]. It also sends the cluster record if the record has changed.
 func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundle, error) {
 	configuration, err := s.readConfiguration()
 	if err != nil {
@@ -123,7 +123,7 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 		r.Query.Set("watch", "true")
 	}
 	resp, err := s.send(ctx, r)
-	if client.HasStatus(err, http.StatusTooManyRequests) && r.Query.Has("watch") { // the server holds no more requests, but may answer this one at once
+	if client.HasStatus(err, http.StatusTooManyRequests) && r.Query.Has("watch") { // the hub has too many open watches, but may still answer a plain request
 		r.Query.Del("watch")
 		if now, nowErr := s.send(ctx, r); nowErr == nil {
 			resp, err = now, nil
@@ -133,7 +133,7 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 	case client.HasStatus(err, http.StatusNotModified):
 		return nil, nil
 	case client.IsNotFound(err):
-		s.sent = "" // the store may be a new one: register again, which the server refuses if the cluster was deleted
+		s.sent = "" // the store may be new, so register again; the hub rejects that if the cluster was deleted
 	}
 	if err != nil {
 		return nil, err
@@ -160,7 +160,7 @@ func warningsOf(resp *http.Response) (texts []string) {
 	return texts
 }
 
-// readConfiguration returns the cluster's record as JSON, or "" if there is no file.
+// readConfiguration returns the cluster record as JSON, or "" if no file is configured.
 func (s *bundleSource) readConfiguration() (string, error) {
 	if s.configuration == "" {
 		return "", nil
@@ -179,8 +179,8 @@ func (s *bundleSource) readConfiguration() (string, error) {
 	return string(record), nil
 }
 
-// readBundle reads a bundle. It rejects a response that may be a proxy's own. With a
-// key file, it accepts only a bundle signed with that key for the cluster.
+// readBundle reads a bundle from resp. It rejects a response that may have come from a proxy instead of the
+// hub. If verifyKey is set, it accepts only a bundle that was signed for cluster with that key.
 func readBundle(resp *http.Response, verifyKey, cluster string) (*installer.Bundle, error) {
 	text, err := io.ReadAll(resp.Body)
 	if err != nil {
@@ -201,7 +201,7 @@ func readBundle(resp *http.Response, verifyKey, cluster string) (*installer.Bund
 	b := &installer.Bundle{ETag: strings.Trim(strings.TrimPrefix(resp.Header.Get("ETag"), "W/"), `"`)}
 	b.Position, err = timeline.ParsePosition(resp.Header.Get("Meshwright-Position"))
 	if err != nil || list.Kind != "List" || b.ETag == "" {
-		return nil, errors.New("the answer is no List with the headers ETag and Meshwright-Position: does a proxy remove them?")
+		return nil, errors.New("the response is not a List with ETag and Meshwright-Position headers; check whether a proxy removes the headers")
 	}
 	for _, item := range list.Items {
 		b.Objects = append(b.Objects, &unstructured.Unstructured{Object: item})
@@ -209,8 +209,8 @@ func readBundle(resp *http.Response, verifyKey, cluster string) (*installer.Bund
 	return b, nil
 }
 
-// maxReported bounds the objects of one report, so that it is not too large for the
-// server. Those that failed come first.
+// maxReported limits the number of objects in one report, to stay within the hub's request size limit. Failed
+// objects are reported first.
 const maxReported = 2000
 
 // Report implements [installer.Source].

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestReadBundle checks that the installer takes only a complete bundle of a Meshwright
-// server for one.
+// TestReadBundle checks that the installer accepts a response only if it is a complete bundle from a Meshwright
+// hub.
 func TestReadBundle(t *testing.T) {
 	const list = `{"apiVersion":"v1","kind":"List","items":[{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"shop"}}]}`
 	complete := map[string]string{"ETag": `W/"9b74"`, "Meshwright-Position": `{"timeline":{"id":"0f1e"},"revision":7,"changed":5}`}

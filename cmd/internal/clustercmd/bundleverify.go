@@ -16,10 +16,10 @@ import (
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
-const bundleVerifyLong = `Verify that a directory has the objects that the server has signed, all of them and no others.
+const bundleVerifyLong = `Verify that a directory contains exactly the objects that the hub signed.
 
-` + "`meshwright bundle --out`" + ` writes the signature into the directory, as bundle.sig. It is for the objects as they were
-written: decrypt any file that you have encrypted since.`
+` + "`meshwright bundle --out`" + ` saves the signature in the directory as bundle.sig. The signature covers the files as they
+were written, so first decrypt any file that you have encrypted since then.`
 
 func newBundleVerify() *cobra.Command {
 	var verifyKey string
@@ -31,21 +31,21 @@ func newBundleVerify() *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if verifyKey == "" {
-				return cli.Usagef("--verify-key is missing: it names the file with the server's public key")
+				return cli.Usagef("--verify-key is required: specify the file with the hub's public key")
 			}
 			n, err := verifyDirectory(args[0], verifyKey)
 			if err == nil {
-				fmt.Fprintf(cmd.OutOrStdout(), "The %d objects in %s are as they were signed.\n", n, args[0])
+				fmt.Fprintf(cmd.OutOrStdout(), "The signature is valid for all objects (%d) in %s.\n", n, args[0])
 			}
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&verifyKey, "verify-key", "", "PEM `file` of the public key.")
+	cmd.Flags().StringVar(&verifyKey, "verify-key", "", "PEM `file` with the hub's public signing key.")
 	return cmd
 }
 
-// verifyDirectory returns the number of objects in a directory if they are those that were
-// signed, and kustomization.yaml does nothing but list them.
+// verifyDirectory checks that the objects in the directory at path match the signature, and that
+// kustomization.yaml only lists them. It returns the number of objects.
 func verifyDirectory(path, keyFile string) (int, error) {
 	list, err := os.ReadFile(filepath.Join(path, kustomizationFile))
 	if err != nil {
@@ -54,7 +54,7 @@ func verifyDirectory(path, keyFile string) (int, error) {
 	var kustomization struct{ Resources []string }
 	mark, _, _ := strings.Cut(string(list), "\n")
 	if err := yaml.Unmarshal(list, &kustomization); err != nil || !strings.HasPrefix(mark, markStart) {
-		return 0, fmt.Errorf("%s is not from `meshwright bundle --out`", filepath.Join(path, kustomizationFile))
+		return 0, fmt.Errorf("%s was not written by `meshwright bundle --out`", filepath.Join(path, kustomizationFile))
 	}
 	mark += "\n"
 	documents := [][]byte{}
@@ -67,7 +67,7 @@ func verifyDirectory(path, keyFile string) (int, error) {
 	}
 	signature, err := os.ReadFile(filepath.Join(path, signatureFile))
 	if errors.Is(err, fs.ErrNotExist) {
-		return 0, fmt.Errorf("%s has no signature: write it with a server that has a --signing-key-file", path)
+		return 0, fmt.Errorf("%s contains no signature; export the bundle from a hub that runs with --signing-key-file", path)
 	} else if err != nil {
 		return 0, err
 	}

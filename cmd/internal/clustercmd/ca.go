@@ -7,11 +7,11 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -19,18 +19,21 @@ import (
 	"github.com/meshwright/meshwright/internal/meshca"
 )
 
-const caLong = `Manage the CA with which the hub issues and renews the mesh CA of each cluster. Clusters need a common root to call
-each other. A root rotation has three steps: rotate, activate and finish.`
+const caLong = `Manage the issuing CA, which the hub uses to issue and renew each cluster's mesh CA.
+
+Clusters must share a root certificate to call each other. To rotate the root, run rotate, activate and finish, in
+that order.`
 
 const issuingCALong = `
 
-With --root, the command creates an issuing CA below the root in that file. If the file does not exist, it first creates
-a root there. The root's key is never sent to the hub. To use your company's PKI instead, pass --cert and --key.`
+With --root, the command creates an issuing CA that is signed by the root in that file. If the file does not exist, a
+new root is created in it first. The root's private key is never sent to the hub. To use your company's PKI instead,
+specify --cert and --key.`
 
 func newCA(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "ca",
-		Short:   "Create and rotate the CA of the mesh",
+		Short:   "Create and rotate the CA that issues mesh CAs",
 		Long:    caLong,
 		Example: "  meshwright ca init --root root.pem\n  meshwright ca status",
 		Args:    cobra.NoArgs,
@@ -39,38 +42,38 @@ func newCA(conn *cli.Connection) *cobra.Command {
 	cmd.AddCommand(
 		withIssuingCA(conn, "", &cobra.Command{
 			Use:     "init",
-			Short:   "Give the hub its first issuing CA",
-			Long:    "Give the hub its first issuing CA. Clusters that you register afterwards get their mesh CA from the hub." + issuingCALong,
+			Short:   "Set up the hub's first issuing CA",
+			Long:    "Set up the hub's first issuing CA. Clusters that you register afterward receive their mesh CA from the hub." + issuingCALong,
 			Example: "  meshwright ca init --root root.pem\n  meshwright ca init --cert chain.pem --key key.pem",
 		}),
 		withIssuingCA(conn, "rotate", &cobra.Command{
 			Use:     "rotate",
 			Short:   "Replace the issuing CA, or start a root rotation",
-			Long:    "Replace the issuing CA. A CA below the current root takes over at once. A new root is first distributed to all clusters." + issuingCALong,
+			Long:    "Replace the issuing CA. If the new CA is signed by the current root, it takes effect immediately. If it has a new\nroot, a root rotation starts, and the new root is first distributed to all clusters." + issuingCALong,
 			Example: "  meshwright ca rotate --root new-root.pem",
 		}),
 		withRotationStep(conn, &cobra.Command{
 			Use:     "activate",
-			Short:   "Issue the CAs of clusters below the new root",
-			Long:    "Issue the CAs of clusters below the new root. The command fails until every active cluster trusts that root.",
+			Short:   "Start issuing mesh CAs under the new root",
+			Long:    "Start issuing the clusters' mesh CAs under the new root. This is the second step of a root rotation.\n\nThe command fails until every active cluster trusts the new root.",
 			Example: "  meshwright ca activate\n  meshwright ca activate --leave-behind shop-2",
 		}),
 		withRotationStep(conn, &cobra.Command{
 			Use:     "finish",
 			Short:   "Stop trusting the old root",
-			Long:    "Stop trusting the old root. The command fails while pods may still have certificates below that root.",
+			Long:    "Stop trusting the old root. This is the last step of a root rotation.\n\nThe command fails while pods may still use certificates issued under the old root.",
 			Example: "  meshwright ca finish",
 		}),
 		newCAStatus(conn), newCARoots(conn))
 	return cmd
 }
 
-// withIssuingCA completes a command that sends an issuing CA to the hub.
+// withIssuingCA adds the flags and the RunE function to a command that sends an issuing CA to the hub.
 func withIssuingCA(conn *cli.Connection, action string, cmd *cobra.Command) *cobra.Command {
 	var rootFile, certFile, keyFile string
-	cmd.Flags().StringVar(&rootFile, "root", "", "The PEM `file` with the root's certificate and key. It is created if it does not exist.")
-	cmd.Flags().StringVar(&certFile, "cert", "", "The PEM `file` with the certificates from your issuing CA up to and including the root.")
-	cmd.Flags().StringVar(&keyFile, "key", "", "The PEM `file` with the key of your issuing CA.")
+	cmd.Flags().StringVar(&rootFile, "root", "", "PEM `file` with the root's certificate and private key. It is created if it does not exist.")
+	cmd.Flags().StringVar(&certFile, "cert", "", "PEM `file` with the certificate chain from your issuing CA up to and including the root.")
+	cmd.Flags().StringVar(&keyFile, "key", "", "PEM `file` with your issuing CA's private key.")
 	cmd.Args = cobra.NoArgs
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
 		var ca *meshca.CA
@@ -80,12 +83,12 @@ func withIssuingCA(conn *cli.Connection, action string, cmd *cobra.Command) *cob
 		case rootFile == "" && certFile != "" && keyFile != "":
 			ca, err = readCA(certFile, keyFile)
 		default:
-			err = cli.Usagef("pass either --root, or --cert and --key")
+			err = cli.Usagef("specify either --root, or both --cert and --key")
 		}
 		if err != nil {
 			return err
 		}
-		if err := ca.ValidateIssuingCA(time.Now()); err != nil { // a root's key must not even be sent
+		if err := ca.ValidateIssuingCA(time.Now()); err != nil { // check locally, so that a root's key is never sent
 			return fmt.Errorf("the issuing CA is invalid: %w", err)
 		}
 		encoded, err := ca.Encode()
@@ -113,7 +116,8 @@ func readCA(certFile, keyFile string) (*meshca.CA, error) {
 	return ca, nil
 }
 
-// newIssuingCA returns an issuing CA below the root in a file, which it creates if necessary.
+// newIssuingCA returns an issuing CA signed by the root in rootFile. It creates the root if the file does not
+// exist.
 func newIssuingCA(rootFile string, notes io.Writer) (*meshca.CA, error) {
 	if _, err := os.Stat(rootFile); errors.Is(err, fs.ErrNotExist) {
 		if err := createRoot(rootFile); err != nil {
@@ -140,11 +144,12 @@ func createRoot(file string) error {
 	return atomicfile.Write(file, []byte(encoded.Chain+encoded.PrivateKey))
 }
 
-// withRotationStep completes a command that takes the step of a root rotation with the command's name.
+// withRotationStep adds the flags and the RunE function to a command that performs a root rotation step. The
+// command's name is the name of the step.
 func withRotationStep(conn *cli.Connection, cmd *cobra.Command) *cobra.Command {
 	var step client.RotationStep
-	cmd.Flags().StringSliceVar(&step.LeaveBehind, "leave-behind", nil, "The `clusters` not to wait for. Calls to and from them fail until they catch up.")
-	cmd.Flags().BoolVar(&step.PodsRestarted, "pods-restarted", false, "Don't wait 24 hours for pods to renew their certificates, because you have restarted all of them.")
+	cmd.Flags().StringSliceVar(&step.LeaveBehind, "leave-behind", nil, "Don't wait for these `clusters`. Calls to and from them fail until they catch up.")
+	cmd.Flags().BoolVar(&step.PodsRestarted, "pods-restarted", false, "Skip the 24-hour wait for pods to renew their certificates. Use this only after you have restarted all pods.")
 	cmd.Args = cobra.NoArgs
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		for i, name := range step.LeaveBehind {
@@ -183,7 +188,7 @@ func newCAStatus(conn *cli.Connection) *cobra.Command {
 	format := cli.FormatTable
 	cmd := &cobra.Command{
 		Use:     "status",
-		Short:   "Show the roots, and the progress of a root rotation",
+		Short:   "Show the root certificates and the progress of a root rotation",
 		Long:    "Show the roots that clusters trust, and the clusters that the next step of a root rotation is waiting for.",
 		Example: "  meshwright ca status",
 		Args:    cobra.NoArgs,
@@ -202,7 +207,7 @@ func newCAStatus(conn *cli.Connection) *cobra.Command {
 func newCARoots(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(&cobra.Command{
 		Use:     "roots",
-		Short:   "Print the root certificates of the mesh",
+		Short:   "Print the mesh's root certificates",
 		Long:    "Print the root certificates that clusters trust, in PEM format. There are two during a root rotation.",
 		Example: "  meshwright ca roots > roots.pem",
 		Args:    cobra.NoArgs,
@@ -240,7 +245,7 @@ func printMeshCA(cmd *cobra.Command, format cli.Format, ca response.MeshCA) erro
 		}
 		fmt.Fprintf(w, "The next step, `meshwright ca %s`, is waiting for:\n", step)
 		for _, b := range ca.Blockers {
-			fmt.Fprintf(w, "  %s: %s\n", strings.Join(b.Clusters, ", "), b.Reason)
+			fmt.Fprintf(w, "  %s: %s\n", intent.FormatClusters(b.Clusters...), b.Reason)
 		}
 		cli.PrintGroupHint(w, ca.ClusterGroups)
 	})

@@ -11,20 +11,24 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const clusterLong = `Add clusters, print the values for their Istio, quarantine or retire them, and manage their agents: which may join,
-and whether they apply the updates that they hold back.`
+const clusterLong = `Manage clusters and their agents.
 
-const tokenLong = `Print a join token for an agent. The agent exchanges it for a certificate, which it renews by itself. A token is good
-for one agent. The server can't show it again.
+Use these commands to add a cluster, print its Helm values for Istio, quarantine or retire it, control which agents
+may join, and let agents resume paused updates.`
 
-The token alone goes to standard output, and the rest to standard error.`
+const tokenLong = `Create and print a join token for a cluster's agent.
 
-const replaceUsage = "Issue the token although an agent of the cluster is connected. That agent is revoked when the token is used."
+The agent exchanges the token for a certificate, which it then renews automatically. A token can be used by only one
+agent, and the hub can't show it again.
+
+The token is written to standard output, and all other messages to standard error.`
+
+const replaceUsage = "Issue the token even if the cluster has a connected agent. That agent's certificate is revoked when the token is used."
 
 func newCluster(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "cluster",
-		Short:   "Add clusters, and manage their agents",
+		Short:   "Add clusters and manage their agents",
 		Long:    clusterLong,
 		Example: "  meshwright cluster add shop-1 > join.sh\n  meshwright cluster requests",
 		Args:    cobra.NoArgs,
@@ -56,18 +60,18 @@ func newJoinToken(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			cli.PrintWarnings(cmd.ErrOrStderr(), token.Warnings)
-			fmt.Fprintf(cmd.ErrOrStderr(), "This token lets one agent of cluster %s join, until %s. Start the agent in the cluster:\n"+
-				"  meshwright agent --hub HOST:PORT --join-token-file FILE\nHOST:PORT is the server's --xds-tls-addr, as the cluster reaches it.\n", token.Cluster, cli.FormatTime(token.ExpiresAt))
+			fmt.Fprintf(cmd.ErrOrStderr(), "This token lets one agent join as cluster %s until %s. Start the agent in the cluster:\n"+
+				"  meshwright agent --hub HOST:PORT --join-token-file FILE\nHOST:PORT is the address at which the cluster reaches the hub's --xds-tls-addr.\n", intent.FormatClusters(token.Cluster), cli.FormatTime(token.ExpiresAt))
 			_, err = fmt.Fprintln(cmd.OutOrStdout(), token.Token)
 			return err
 		},
 	}
-	cmd.Flags().DurationVar(&validFor, "valid-for", time.Hour, "How long the token can be used, at most 168h.")
+	cmd.Flags().DurationVar(&validFor, "valid-for", time.Hour, "How long the join token is valid, at most 168h.")
 	cmd.Flags().BoolVar(&replace, "replace", false, replaceUsage)
 	return cli.TakeCluster(conn, cmd)
 }
 
-// openCluster returns a client, and the path of the cluster that an argument names.
+// openCluster returns a client and the path of the cluster that argument names.
 func openCluster(conn *cli.Connection, argument string) (*client.Client, intent.Path, error) {
 	path, err := cli.ParseCluster(argument)
 	if err != nil {

@@ -1,5 +1,5 @@
-// Package clustercmd has the commands about the configuration of clusters. Each is in the file of its
-// name.
+// Package clustercmd implements the commands that manage clusters and their configuration. Each command is in
+// the file with its name.
 package clustercmd
 
 import (

@@ -7,13 +7,16 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-const doctorLong = `Print what would make calls fail in a cluster, and how to fix it. The cluster's agent reports its facts: Istio's
-settings and root CA, the nodes, the gateways, and the pods, proxies and Services. The hub compares them with the
-cluster's record, the intents, and the clusters at the other end of its calls. With -o yaml, the facts are printed too.
+const doctorLong = `Diagnose problems that would make calls fail in a cluster, and print how to fix them.
+
+The cluster's agent reports facts about Istio's settings and root CA, and about the nodes, gateways, pods, proxies and
+Services. The hub compares these facts with the cluster record, the intents, and the clusters that this cluster calls
+or is called by. Use -o yaml to print the facts too.
 
 The exit code is 0 if the cluster is InSync and Healthy, 79 if it is Degraded, Rejected or Incomplete, and otherwise 1.`
 
@@ -21,7 +24,7 @@ func newDoctor(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable
 	cmd := &cobra.Command{
 		Use:     "doctor CLUSTER",
-		Short:   "Print what would make calls fail in a cluster",
+		Short:   "Diagnose problems that would make calls fail in a cluster",
 		Long:    doctorLong,
 		Example: "  meshwright doctor shop-1",
 		Args:    cobra.ExactArgs(1),
@@ -41,9 +44,9 @@ func newDoctor(conn *cli.Connection) *cobra.Command {
 			case d.Sync.State == response.StateInSync && d.Health.State == response.StateHealthy:
 				return nil
 			case d.Health.State == response.StateDegraded, d.Sync.State == response.StateRejected, d.Sync.State == response.StateIncomplete:
-				return &cli.FindingsError{Message: "cluster " + d.Cluster + " has errors"}
+				return &cli.FindingsError{Message: "cluster " + intent.FormatClusters(d.Cluster) + " has errors"}
 			}
-			return fmt.Errorf("cluster %s is not known to be in sync and healthy", d.Cluster)
+			return fmt.Errorf("cluster %s is not known to be in sync and healthy", intent.FormatClusters(d.Cluster))
 		},
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format.")
@@ -58,14 +61,14 @@ func writeDiagnosis(w io.Writer, d *response.Diagnosis) {
 		writeClusterFindings(w, d.Findings)
 	}
 	if d.Sync.State == response.StateIncomplete || d.Sync.State == response.StateRejected {
-		fmt.Fprintf(w, "\nRun `meshwright status %s` to see the affected objects.\n", d.Cluster)
+		fmt.Fprintf(w, "\nRun `meshwright status %s` to see the affected objects.\n", intent.FormatClusters(d.Cluster))
 	}
 	if d.Hidden > 0 {
-		fmt.Fprintf(w, "Findings about intents that you may not read: %d.\n", d.Hidden)
+		fmt.Fprintf(w, "Findings hidden because you lack permission to read their intents: %d.\n", d.Hidden)
 	}
 }
 
-// writeClusterFindings writes each finding with its fix in the next line.
+// writeClusterFindings writes each finding, with its fix on the next line.
 func writeClusterFindings(w io.Writer, findings []response.ClusterFinding) {
 	cli.WriteRow(w, "LEVEL", "CHECK", "FINDING")
 	for _, f := range findings {

@@ -12,15 +12,16 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-const handOverLong = `Delete the objects that were imported from the cluster's API server, once every istiod gets them from Meshwright. The
-objects go in small steps. After each step the command asks the istiods whether they still have the objects, and
-still give proxies the same configuration. It creates the objects again if not. You can stop it at any time and run
-it again. Objects that ztunnel or a controller reads from the API server stay there.
+const handOverLong = `Delete imported objects from the cluster's API server, once every istiod receives them from Meshwright.
 
-It first writes the objects to the file --backup, from which ` + "`meshwright import take-back`" + ` creates them again.
+The objects are deleted in small batches. After each batch, the command checks that every istiod still has the objects
+and still sends the same configuration to its proxies. If not, the command recreates the objects. You can interrupt
+the command at any time and run it again. Objects that ztunnel or a controller reads from the API server are kept.
 
-istiod 1.30 or later is needed. Its monitoring port shows its configuration to callers on its own host: forward the
-port of each pod with kubectl port-forward.`
+The objects are first saved to the --backup file. To restore them, run ` + "`meshwright import take-back`" + `.
+
+This command requires istiod 1.30 or later. By default, istiod's monitoring port serves its configuration only to
+local callers, so forward that port from each istiod pod with kubectl port-forward.`
 
 func newHandOver(conn *cli.Connection) *cobra.Command {
 	var kubernetes kubernetesFlags
@@ -31,7 +32,7 @@ func newHandOver(conn *cli.Connection) *cobra.Command {
 		Use:   "hand-over CLUSTER --istiod URL --backup FILE",
 		Short: "Delete the imported objects from the cluster's API server",
 		Long:  handOverLong,
-		Example: "  kubectl -n istio-system port-forward POD 15014 &   # for each pod of istiod\n" +
+		Example: "  kubectl -n istio-system port-forward POD 15014 &   # for each istiod pod\n" +
 			"  meshwright import hand-over shop-1 --istiod http://127.0.0.1:15014 --backup shop-1.yaml",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -59,7 +60,7 @@ func newHandOver(conn *cli.Connection) *cobra.Command {
 			}
 			taken, changed := i.movable()
 			if changed > 0 {
-				fmt.Fprintf(i.stderr, "%d objects stay: they are not imported, or have changed since. `meshwright import %s --dry-run` shows them.\n", changed, args[0])
+				fmt.Fprintf(i.stderr, "Objects kept because they were not imported or have changed since the import: %d. Run `meshwright import %s --dry-run` to list them.\n", changed, args[0])
 			}
 			if err := importer.SaveBackup(backup, importer.Objects(taken)); err != nil {
 				return fmt.Errorf("--backup: %w", err)
@@ -74,14 +75,14 @@ func newHandOver(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	kubernetes.addTo(cmd)
-	cmd.Flags().StringSliceVar(&istiods.URLs, "istiod", nil, "The `URLs` of all istiods' monitoring ports, separated by commas, such as http://127.0.0.1:15014.")
-	cmd.Flags().StringVar(&istiods.TokenFile, "istiod-token-file", "", "The `file` of a service account token, which istiod asks for unless it is called from its own host.")
-	cmd.Flags().StringVar(&backup, "backup", "", "The `file` to which the objects are added before they are deleted.")
+	cmd.Flags().StringSliceVar(&istiods.URLs, "istiod", nil, "Comma-separated `URLs` of the monitoring ports of all istiods, such as http://127.0.0.1:15014.")
+	cmd.Flags().StringVar(&istiods.TokenFile, "istiod-token-file", "", "The `file` with a service account token, which istiod requires from callers on other hosts.")
+	cmd.Flags().StringVar(&backup, "backup", "", "The `file` to save the objects to before they are deleted. Its existing objects are kept.")
 	return cli.TakeCluster(conn, cmd)
 }
 
-// movable returns the objects that the API server no longer has to have. changed counts those that
-// could be, if they were imported.
+// movable returns the imported objects that can be deleted from the API server. changed counts the objects that
+// could be deleted too if their current version were imported.
 func (i *importCommand) movable() (taken []importer.Item, changed int) {
 	for _, item := range i.plan {
 		switch {

@@ -20,11 +20,13 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const importLong = `Make Istio resources of the Istio objects that a cluster already has. They come from its API server, or from files
-such as ` + "`kubectl get -o yaml`" + ` writes. The cluster then gets the same objects from Meshwright, and its traffic stays as
-it is. Those in its API server stay too, until you hand them over.
+const importLong = `Import a cluster's existing Istio objects as IstioResources.
 
-An object that can't be taken is listed with the reason, and stays in the cluster.`
+The objects are read from the cluster's API server, or from files such as the output of ` + "`kubectl get -o yaml`" + `.
+After the import, the cluster receives the same objects from Meshwright, so its traffic does not change. The
+originals remain in the API server until you delete them with "meshwright import hand-over".
+
+An object that can't be imported is listed with the reason and remains in the cluster.`
 
 func newImport(conn *cli.Connection) *cobra.Command {
 	var files input.Input
@@ -32,7 +34,7 @@ func newImport(conn *cli.Connection) *cobra.Command {
 	i := importCommand{format: cli.FormatTable}
 	cmd := &cobra.Command{
 		Use:   "import CLUSTER",
-		Short: "Take over the Istio objects that a cluster already has",
+		Short: "Import a cluster's existing Istio objects",
 		Long:  importLong,
 		Example: "  meshwright import shop-1 --dry-run   # show the decision for each object\n" +
 			"  meshwright import shop-1\n" +
@@ -57,14 +59,14 @@ func newImport(conn *cli.Connection) *cobra.Command {
 	}
 	cli.AddInputFlags(cmd, &files)
 	kubernetes.addTo(cmd)
-	cmd.Flags().BoolVar(&i.dryRun, "dry-run", false, "Change nothing, and show the decision for each object.")
+	cmd.Flags().BoolVar(&i.dryRun, "dry-run", false, "Show the decision for each object without changing anything.")
 	cli.AddConfirmFlag(cmd.Flags(), &i.confirm)
 	cli.AddOutputFlag(cmd, &i.format, "The output format of the decisions.")
 	cmd.AddCommand(newHandOver(conn), newTakeBack(conn))
 	return cli.TakeCluster(conn, cmd)
 }
 
-// importCommand carries out one of the import commands.
+// importCommand holds the state of one run of import, hand-over or take-back.
 type importCommand struct {
 	client      *client.Client
 	out, stderr io.Writer
@@ -77,7 +79,7 @@ type importCommand struct {
 	plan    importer.Plan
 }
 
-// open reads the record and the bundle of the cluster, and makes the plan.
+// open fetches the cluster's record and bundle, and computes the import plan.
 func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster string) error {
 	c, path, err := openCluster(conn, cluster)
 	if err != nil {
@@ -101,7 +103,7 @@ func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster s
 	return nil
 }
 
-// run stores the objects that the plan takes, and prints the decision for each.
+// run stores the objects that the plan imports or updates, and prints the decision for each object.
 func (i *importCommand) run(ctx context.Context) error {
 	var items []*importer.Item
 	for n := range i.plan {
@@ -115,7 +117,8 @@ func (i *importCommand) run(ctx context.Context) error {
 	return i.print()
 }
 
-// store stores the items, and their group if it is absent. It leaves out each item that the server rejects.
+// store stores items, and creates their group if it does not exist. It retries without any items that the hub
+// rejects.
 func (i *importCommand) store(ctx context.Context, items []*importer.Item) error {
 	hasGroup, err := i.client.Exists(ctx, i.cluster.Group())
 	if err != nil {
@@ -149,7 +152,7 @@ func (i *importCommand) store(ctx context.Context, items []*importer.Item) error
 	return nil
 }
 
-// markRejected refuses the items whose documents an error names, and reports whether there are any.
+// markRejected marks the items whose documents err names as refused, and reports whether it marked any.
 func markRejected(items []*importer.Item, err error) bool {
 	rejection, ok := errors.AsType[*client.Problem](err)
 	if !ok || rejection.Status == http.StatusForbidden {
@@ -177,7 +180,7 @@ type importedObject struct {
 	Intent   intent.Path       `json:"intent,omitempty"`
 }
 
-// print prints the plan. The error says how many objects are refused.
+// print prints the plan. Except in a dry run, it returns an error if any object was rejected.
 func (i *importCommand) print() error {
 	counts, list := map[importer.Decision]int{}, []importedObject{}
 	for _, item := range i.plan {
@@ -194,7 +197,7 @@ func (i *importCommand) print() error {
 		}
 	})
 	if err == nil && counts[importer.Refuse] > 0 && !i.dryRun {
-		err = fmt.Errorf("%d objects are refused: correct them, and import them again", counts[importer.Refuse])
+		err = fmt.Errorf("could not import %d of the objects; fix the listed problems and run the import again", counts[importer.Refuse])
 	}
 	return err
 }

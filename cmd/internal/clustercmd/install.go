@@ -25,13 +25,15 @@ import (
 	"github.com/meshwright/meshwright/internal/logging"
 )
 
-const installLong = `Apply a cluster's bundle to its API server, and keep it reconciled. The command waits for changes, and
-reports the state of each object to the server. ` + "`meshwright status CLUSTER`" + ` shows that.
+const installLong = `Apply a cluster's bundle to its API server, and keep it reconciled.
 
-It repairs and deletes only objects that it has created. An object that was there before loses the fields that
-the command has set. The command changes nothing in a cluster whose agent applies the objects.`
+The command watches for changes and reports the state of each object to the hub. To see the latest report, run
+` + "`meshwright status CLUSTER`" + `.
 
-// installOptions are the flags of install.
+It repairs and deletes only the objects that it created. If an object existed before, the command removes only the
+fields that it set, instead of deleting the object. It changes nothing in a cluster whose agent applies the objects.`
+
+// installOptions holds the flags of the install command.
 type installOptions struct {
 	channel       string
 	configuration string // file
@@ -80,7 +82,7 @@ func newInstall(conn *cli.Connection) *cobra.Command {
 				return o.installOnce(cmd, config)
 			}
 			config.Logger = slog.New(logging.NewJSONHandler(cmd.OutOrStdout(), slog.LevelInfo)).With("component", "installer", "cluster", config.Cluster)
-			source.warn = func(text string) { config.Logger.Warn("the cluster's record differs from the file", "reason", text) }
+			source.warn = func(text string) { config.Logger.Warn("cluster record differs from the file", "reason", text) }
 			return o.run(cmd.Context(), config)
 		},
 	}
@@ -89,25 +91,25 @@ func newInstall(conn *cli.Connection) *cobra.Command {
 	return cli.TakeCluster(conn, cmd)
 }
 
-// flags makes the flags, each with an environment variable.
+// flags creates the flags, each of which can also be set by an environment variable.
 func (o *installOptions) flags() *pflag.FlagSet {
 	flags := pflag.NewFlagSet("install", pflag.ContinueOnError)
 	flags.SortFlags = false
-	flags.StringVar(&o.channel, "channel", "bundle-only", "Which objects to install: `bundle-only|all`. bundle-only leaves out those that the cluster's istiod gets over xDS.")
-	flags.StringVar(&o.configuration, "cluster-configuration", "", "YAML `file` of the cluster's record. It registers or updates the cluster, now and whenever the file changes. Fields that the role binding does not allow are ignored. A dry run does not send it.")
-	flags.StringVar(&o.verifyKey, "verify-key", "", "PEM `file` of a public key. Install only bundles that the server has signed with the private one.")
-	flags.StringVar(&o.kubeconfig, "kubeconfig", "", "The `file` that says how to reach the Kubernetes API server. The default is that of kubectl, or in a pod its service account.")
-	flags.StringVar(&o.context, "kube-context", "", "The `context` of the kubeconfig.")
-	flags.StringVar(&o.namespace, "namespace", "", "The `namespace` of the ConfigMap "+installer.RecordName+", which lists the installed objects. The default is that of the context or the pod.")
-	flags.DurationVar(&o.interval, "interval", installer.DefaultInterval, "How often to compare all objects, even if no watch has shown a change.")
-	flags.StringVar(&o.httpAddr, "http-addr", "", "The `address` of /healthz, /readyz and /metrics. By default there is none, and never with --once or --dry-run.")
-	flags.BoolVar(&o.once, "once", false, "Install the objects once, and print the changes. The exit code is 0 only if all of them are installed.")
-	flags.BoolVar(&o.dryRun, "dry-run", false, "Print the changes without making them. The API server checks each object.")
-	flags.DurationVar(&o.wait, "wait", 0, "With --once, how long to try again while a server can't be reached.")
-	flags.BoolVar(&o.forceConflicts, "force-conflicts", false, "Overrule other tools also in objects that were there before.")
-	flags.BoolVar(&o.acceptNewSource, "accept-new-source", false, "Install a bundle that is held back: that of another cluster or store, or of a store that has lost writes.")
-	flags.BoolVar(&o.takeOver, "take-over", false, "With --once or --dry-run, take the objects of an agent that no longer applies them, or of an installer with another --namespace.")
-	flags.BoolVar(&o.confirm, "confirm", false, "Send the cluster's record even if it takes protection from pods or empties the cluster.")
+	flags.StringVar(&o.channel, "channel", "bundle-only", "Which objects to install: `bundle-only|all`. bundle-only omits the objects that istiod receives over xDS.")
+	flags.StringVar(&o.configuration, "cluster-configuration", "", "YAML `file` with the cluster record. The cluster is registered or updated at startup and whenever the file changes. Fields that the role binding does not make writable are ignored. A dry run does not send the record.")
+	flags.StringVar(&o.verifyKey, "verify-key", "", "PEM `file` with the hub's public signing key. Only bundles with a valid signature are installed.")
+	flags.StringVar(&o.kubeconfig, "kubeconfig", "", "The kubeconfig `file` for the Kubernetes API server. Defaults to kubectl's configuration, or to the service account in a pod.")
+	flags.StringVar(&o.context, "kube-context", "", "The kubeconfig `context` to use.")
+	flags.StringVar(&o.namespace, "namespace", "", "The `namespace` of the ConfigMap "+installer.RecordName+", which lists the installed objects. Defaults to the namespace of the context or the pod.")
+	flags.DurationVar(&o.interval, "interval", installer.DefaultInterval, "How often to reconcile all objects, even if no watch has reported a change.")
+	flags.StringVar(&o.httpAddr, "http-addr", "", "The `address` on which to serve /healthz, /readyz and /metrics. Disabled by default, and ignored with --once or --dry-run.")
+	flags.BoolVar(&o.once, "once", false, "Install the objects once, print the changes, and exit. The exit code is 0 only if all objects are installed.")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "Print the changes without making them. The API server validates each object.")
+	flags.DurationVar(&o.wait, "wait", 0, "With --once, how long to retry while the hub or the API server is unreachable.")
+	flags.BoolVar(&o.forceConflicts, "force-conflicts", false, "Overwrite fields that other tools manage, even in objects that the installer did not create.")
+	flags.BoolVar(&o.acceptNewSource, "accept-new-source", false, "Install the bundle even if updates are paused because it comes from a different cluster or store, or from a store that has lost writes.")
+	flags.BoolVar(&o.takeOver, "take-over", false, "With --once or --dry-run, take over the objects of an agent that no longer applies them, or of an installer with a different --namespace.")
+	flags.BoolVar(&o.confirm, "confirm", false, "Send the cluster record even if the change leaves pods without an authorization policy or empties the cluster.")
 	cli.AddVariables(flags)
 	return flags
 }
@@ -122,17 +124,17 @@ func (o *installOptions) installerConfig(cluster string) (installer.Config, erro
 		return installer.Config{}, fmt.Errorf("--channel %q: must be bundle-only or all", o.channel)
 	}
 	if o.interval <= 0 {
-		return installer.Config{}, fmt.Errorf("--interval must be more than 0, is %s", o.interval)
+		return installer.Config{}, fmt.Errorf("--interval must be greater than 0, got %s", o.interval)
 	}
 	if o.takeOver && !o.once && !o.dryRun {
-		return installer.Config{}, errors.New("--take-over needs --once: an installer that keeps running would fight with the agent")
+		return installer.Config{}, errors.New("--take-over requires --once, because a continuously running installer would conflict with the agent")
 	}
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath = o.kubeconfig
 	kubernetes := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: o.context})
 	config, err := kubernetes.ClientConfig()
 	if err != nil {
-		return installer.Config{}, fmt.Errorf("--kubeconfig and --kube-context name no Kubernetes cluster: %w", err)
+		return installer.Config{}, fmt.Errorf("no Kubernetes cluster is configured; check --kubeconfig and --kube-context: %w", err)
 	}
 	namespace := o.namespace
 	if namespace == "" {
@@ -146,7 +148,7 @@ func (o *installOptions) installerConfig(cluster string) (installer.Config, erro
 	}, nil
 }
 
-// run keeps the bundle installed, and answers probes, until ctx ends.
+// run keeps the bundle installed and serves probes until ctx is done.
 func (o *installOptions) run(ctx context.Context, config installer.Config) error {
 	registry := prometheus.NewRegistry()
 	config.Metrics = installer.NewMetrics(registry, "installer")
@@ -200,7 +202,7 @@ func (o *installOptions) installOnce(cmd *cobra.Command, config installer.Config
 	return err
 }
 
-// retryWhileUnavailable calls act until it succeeds, fails for good, or the time is over.
+// retryWhileUnavailable calls act until it succeeds, returns a permanent error, or limit has elapsed.
 func retryWhileUnavailable(ctx context.Context, limit time.Duration, act func(context.Context) ([]installer.Result, error)) ([]installer.Result, error) {
 	end, pauses := time.Now().Add(limit), backoff.New(time.Second/2, time.Minute)
 	for {
@@ -215,8 +217,8 @@ func retryWhileUnavailable(ctx context.Context, limit time.Duration, act func(co
 	}
 }
 
-// printResults prints the changes, or those of a dry run. The error says how many objects
-// have failed.
+// printResults prints the changes that were made, or that a dry run would make. It returns an error if any
+// object failed or is pending.
 func printResults(w io.Writer, results []installer.Result, dryRun bool) error {
 	unchanged, failed, pending := 0, 0, 0
 	for _, r := range results {
@@ -241,9 +243,9 @@ func printResults(w io.Writer, results []installer.Result, dryRun bool) error {
 		fmt.Fprintf(w, "%s %s\n", cmp.Or(sign, "~"), r)
 		switch r.Effect {
 		case installer.Released:
-			fmt.Fprintln(w, "    stays, without the fields that were set here")
+			fmt.Fprintln(w, "    is kept, but the fields that the installer set are removed")
 		case installer.Replaced:
-			fmt.Fprintln(w, "    is deleted and created again, because a field changes that can't")
+			fmt.Fprintln(w, "    is deleted and recreated, because an immutable field changes")
 		}
 		if r.Patch != nil {
 			patch, err := yaml.JSONToYAML(r.Patch)
@@ -254,13 +256,13 @@ func printResults(w io.Writer, results []installer.Result, dryRun bool) error {
 		}
 	}
 	if unchanged > 0 || len(results) == 0 {
-		fmt.Fprintf(w, "%d objects are unchanged.\n", unchanged)
+		fmt.Fprintf(w, "Unchanged objects: %d\n", unchanged)
 	}
 	if failed > 0 {
-		return fmt.Errorf("%d of %d objects failed", failed, len(results))
+		return fmt.Errorf("failed to install %d of the objects (%d total)", failed, len(results))
 	}
 	if pending > 0 {
-		return fmt.Errorf("%d of %d objects wait for a waypoint: install again when it is ready", pending, len(results))
+		return fmt.Errorf("a waypoint must become ready before %d of the objects (%d total) can be installed; run install again when it is ready", pending, len(results))
 	}
 	return nil
 }

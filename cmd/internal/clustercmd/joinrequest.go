@@ -13,20 +13,26 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const requestsLong = `List the agents that wait for approval: new sites with a shared token, and agents whose certificate or join token is
-no longer good. KEY is the fingerprint of an agent's key, which its log shows too. Compare the two before you approve.`
+const requestsLong = `List the agents that are waiting for approval.
 
-const approveLong = `Approve the agent that has a key. It gets its certificate within half a minute. A new site is registered with the labels
-of its shared token. In a registered cluster, the certificates of all earlier agents are revoked.`
+These are the agents of new clusters that use a shared token, and agents whose certificate or join token is no longer
+valid. KEY is the fingerprint of the agent's key. Before you approve an agent, compare KEY with the fingerprint in
+the agent's log.`
 
-const denyLong = `Deny the agent that has a key. It stays in the list for up to a week.
-You can still approve it.`
+const approveLong = `Approve the waiting agent with the given key fingerprint. The agent receives its certificate within 30 seconds.
+
+A new cluster is registered with the labels of its shared token. If the cluster is already registered, the
+certificates of all its previous agents are revoked.`
+
+const denyLong = `Deny the waiting agent with the given key fingerprint.
+
+The request stays in the list for up to a week, and you can still approve it during that time.`
 
 func newRequests(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable
 	cmd := &cobra.Command{
 		Use:     "requests",
-		Short:   "List the agents that wait for approval",
+		Short:   "List the agents that are waiting for approval",
 		Long:    requestsLong,
 		Example: "  meshwright cluster requests",
 		Args:    cobra.NoArgs,
@@ -51,9 +57,9 @@ func writeJoinRequests(w io.Writer, requests []response.JoinRequest) {
 	cli.WriteRow(w, "REFUSED AGENT", "KEY", "STATE", "SINCE", "ADDRESS", "REASON")
 	for _, r := range requests {
 		if r.NameTaken {
-			r.Reason += ", and the cluster is registered already"
+			r.Reason += ", and the cluster is already registered"
 		}
-		cli.WriteRow(w, r.Cluster, r.Key, describeDecision(r.Denied), cli.FormatTime(r.Since), r.Address, r.Reason)
+		cli.WriteRow(w, intent.FormatClusters(r.Cluster), r.Key, describeDecision(r.Denied), cli.FormatTime(r.Since), r.Address, r.Reason)
 	}
 }
 
@@ -67,19 +73,19 @@ func describeDecision(isDenied bool) string {
 func newApprove(conn *cli.Connection) *cobra.Command {
 	var replace bool
 	var confirm string
-	cmd := newDecision(conn, "approve", "approved", "Approve an agent that waits", approveLong, func(c *client.Client, ctx context.Context, cluster intent.Path, key string) error {
+	cmd := newDecision(conn, "approve", "approved", "Approve an agent's join request", approveLong, func(c *client.Client, ctx context.Context, cluster intent.Path, key string) error {
 		return c.ApproveAgent(ctx, cluster, key, replace, confirm)
 	})
-	cmd.Flags().BoolVar(&replace, "replace", false, "Replace a connected agent, or let a site with a shared token take the name of a registered cluster, which keeps its record.")
+	cmd.Flags().BoolVar(&replace, "replace", false, "Replace a connected agent, or let an agent with a shared token use the name of a registered cluster. The cluster record is kept.")
 	cli.AddConfirmFlag(cmd.Flags(), &confirm)
 	return cmd
 }
 
 func newDeny(conn *cli.Connection) *cobra.Command {
-	return newDecision(conn, "deny", "denied", "Deny an agent that waits", denyLong, (*client.Client).DenyAgent)
+	return newDecision(conn, "deny", "denied", "Deny an agent's join request", denyLong, (*client.Client).DenyAgent)
 }
 
-// newDecision makes a command that decides on a join request.
+// newDecision returns a command that approves or denies a join request.
 func newDecision(conn *cli.Connection, name, outcome, short, long string, decide func(*client.Client, context.Context, intent.Path, string) error) *cobra.Command {
 	return cli.TakeCluster(conn, &cobra.Command{
 		Use:     name + " CLUSTER KEY",
@@ -95,7 +101,7 @@ func newDecision(conn *cli.Connection, name, outcome, short, long string, decide
 			if err := decide(c, cmd.Context(), cluster, args[1]); err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: %s the agent with the key %s\n", cluster.ClusterName(), outcome, args[1])
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: %s the agent with key %s\n", cluster.ShortClusterName(), outcome, args[1])
 			return err
 		},
 	})

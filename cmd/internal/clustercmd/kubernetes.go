@@ -17,12 +17,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// kubernetesFlags say how to reach the API server of a cluster.
+// kubernetesFlags holds the flags that select a cluster's API server.
 type kubernetesFlags struct{ kubeconfig, context string }
 
 func (k *kubernetesFlags) addTo(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&k.kubeconfig, "kubeconfig", "", "The `file` that says how to reach the cluster's API server. The default is that of kubectl.")
-	cmd.Flags().StringVar(&k.context, "kube-context", "", "The `context` of the kubeconfig.")
+	cmd.Flags().StringVar(&k.kubeconfig, "kubeconfig", "", "The kubeconfig `file` for the cluster's API server. Defaults to kubectl's configuration.")
+	cmd.Flags().StringVar(&k.context, "kube-context", "", "The kubeconfig `context` to use.")
 }
 
 func (k *kubernetesFlags) open() (*installer.APIServer, error) {
@@ -30,7 +30,7 @@ func (k *kubernetesFlags) open() (*installer.APIServer, error) {
 	rules.ExplicitPath = k.kubeconfig
 	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: k.context}).ClientConfig()
 	if err != nil {
-		return nil, cli.Usagef("--kubeconfig and --kube-context name no Kubernetes cluster: %w", err)
+		return nil, cli.Usagef("no Kubernetes cluster is configured; check --kubeconfig and --kube-context: %w", err)
 	}
 	return installer.NewAPIServer(config)
 }
@@ -56,13 +56,13 @@ func (i *importCommand) readCluster(ctx context.Context, server *installer.APISe
 	return i.readWorkloads(ctx, server)
 }
 
-// isAmbient reports whether a namespace or a pod asks for ambient mode.
+// isAmbient reports whether a namespace or pod is labeled for ambient mode.
 func isAmbient(o unstructured.Unstructured) bool {
 	return o.GetLabels()["istio.io/dataplane-mode"] == "ambient"
 }
 
-// readWorkloads reads the Services, and the labels of the pods and of the machines outside the
-// cluster. Without permission to list them, the plan does not say which objects have no effect.
+// readWorkloads reads the Services, and the labels of the pods and WorkloadEntries. If listing them is
+// forbidden, the plan does not report which objects have no effect.
 func (i *importCommand) readWorkloads(ctx context.Context, server *installer.APIServer) error {
 	services, err := server.ListAll(ctx, schema.GroupVersionKind{Version: "v1", Kind: "Service"})
 	if err != nil && !apierrors.IsForbidden(err) {

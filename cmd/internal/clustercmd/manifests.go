@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/input"
 )
 
-// readManifests reads Kubernetes objects, and says on stderr which files are skipped.
+// readManifests reads Kubernetes objects from in, and prints the skipped files to stderr.
 func readManifests(cmd *cobra.Command, in input.Input) ([]unstructured.Unstructured, error) {
 	in.Stdin = cmd.InOrStdin()
 	objects, omissions, err := input.ReadManifests(in, "default")

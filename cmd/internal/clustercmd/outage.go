@@ -6,18 +6,21 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-const outageLong = `Print the impact of losing a cluster on the others: which services still run elsewhere, and which calls fail
-over or fail. Nothing is changed.`
+const outageLong = `Show how the loss of a cluster would affect the other clusters.
+
+The output lists which services still run elsewhere, which calls fail over, and which calls fail. This is only a
+simulation, so nothing is changed.`
 
 func newOutage(conn *cli.Connection) *cobra.Command {
 	format := cli.FormatTable
 	cmd := &cobra.Command{
 		Use:     "outage CLUSTER",
-		Short:   "Print the impact of losing a cluster",
+		Short:   "Show the impact of losing a cluster",
 		Long:    outageLong,
 		Example: "  meshwright outage shop-1",
 		Args:    cobra.ExactArgs(1),
@@ -39,7 +42,7 @@ func newOutage(conn *cli.Connection) *cobra.Command {
 
 func writeOutage(w io.Writer, outage *response.Outage) {
 	if len(outage.Services)+len(outage.Calls) == 0 {
-		fmt.Fprintf(w, "No service runs on %s.\n", outage.Cluster)
+		fmt.Fprintf(w, "No service runs on %s.\n", intent.FormatClusters(outage.Cluster))
 	}
 	for _, s := range outage.Services {
 		fmt.Fprintln(w, s.Text)

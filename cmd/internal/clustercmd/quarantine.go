@@ -3,36 +3,43 @@ package clustercmd
 import (
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-const quarantineLong = `Shut out a cluster that was stolen or broken into, in one write. Its certificates, join tokens and roles stop counting,
-and its connections close. The other clusters no longer call it, or admit its trust domain. No rollout waits for it.
-The cluster keeps the configuration that it has.
+const quarantineLong = `Quarantine a cluster that was stolen or compromised.
 
-The command lists the clusters that must enforce the quarantine and have not confirmed it yet. It also lists the private
-keys that the cluster has had: replace them. Run the command again to see what remains.`
+In a single write, the hub stops accepting the cluster's certificates, join tokens and roles, and closes its
+connections. Other clusters stop calling it and refuse calls from its trust domain. Rollouts don't wait for it.
+The cluster keeps its current configuration.
 
-const retireLong = `Retire a cluster that has closed. The other clusters no longer call it or admit it as a client, its credentials are
-revoked, and it no longer needs attention. The cluster keeps the configuration that it has.
-You can then delete its record.`
+The command lists the clusters that must enforce the quarantine but have not acknowledged it yet. It also lists the
+private keys that were delivered to the cluster, which you should replace. Run the command again to see what remains.`
 
-const releaseLong = `End the quarantine or the retirement of a cluster. Its apps are placed there again, and its role bindings count again.
-The certificates and join tokens of its agent stay revoked.
+const retireLong = `Retire a cluster that has been permanently shut down.
 
-By default the cluster keeps its trust domain, so its old mesh CA is admitted again. If the machine was stolen,
-use --new-trust-domain.`
+Other clusters stop calling it and refuse its calls. Its credentials are revoked, and it is no longer listed as
+needing attention. The cluster keeps its current configuration.
+
+After you retire a cluster, you can delete its record.`
+
+const releaseLong = `Return a quarantined or retired cluster to service.
+
+Its apps are placed on it again, and its role bindings take effect again. Its agent's certificates and join tokens
+remain revoked.
+
+By default the cluster keeps its trust domain, so certificates from its old mesh CA are accepted again. If the machine
+was stolen, use --new-trust-domain.`
 
 func newQuarantine(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable
 	cmd := &cobra.Command{
 		Use:     "quarantine CLUSTER",
-		Short:   "Shut out a stolen cluster, and list the keys that it had",
+		Short:   "Quarantine a compromised cluster and list the private keys that it received",
 		Long:    quarantineLong,
 		Example: "  meshwright cluster quarantine shop-1",
 		Args:    cobra.ExactArgs(1),
@@ -54,19 +61,19 @@ func newQuarantine(conn *cli.Connection) *cobra.Command {
 }
 
 func writeQuarantine(w io.Writer, q response.Quarantine) {
-	fmt.Fprintf(w, "%s is quarantined since %s.\n", q.Cluster, cli.FormatTime(q.Since))
-	if len(q.Unconfirmed) > 0 {
-		fmt.Fprintf(w, "Not confirmed yet by %s. Run this command again to check.\n", strings.Join(q.Unconfirmed, ", "))
+	fmt.Fprintf(w, "%s has been quarantined since %s.\n", intent.FormatClusters(q.Cluster), cli.FormatTime(q.Since))
+	if len(q.Unacknowledged) > 0 {
+		fmt.Fprintf(w, "Not yet acknowledged by %s. Run this command again to check.\n", intent.FormatClusters(q.Unacknowledged...))
 		cli.PrintGroupHint(w, q.ClusterGroups)
 	} else {
-		fmt.Fprintln(w, "Every cluster that must enforce the quarantine has confirmed it.")
+		fmt.Fprintln(w, "Every cluster that must enforce the quarantine has acknowledged it.")
 	}
 	switch {
 	case len(q.Keys) > 0:
-		fmt.Fprintln(w, "Revoke the certificates of these private keys, and replace those that are still in use:")
+		fmt.Fprintln(w, "Revoke the certificates for these private keys, and replace the keys that are still in use:")
 		cli.WriteRow(w, "KEY", "INTENT", "STILL USED BY")
 	case q.HasAllKeys:
-		fmt.Fprintln(w, "It has had no private key of an intent.")
+		fmt.Fprintln(w, "The cluster has never received a private key from an intent.")
 	}
 	for _, key := range q.Keys {
 		if len(key.UsedBy) == 0 {
@@ -82,7 +89,7 @@ func newRetire(conn *cli.Connection) *cobra.Command {
 	var force bool
 	cmd := &cobra.Command{
 		Use:     "retire CLUSTER",
-		Short:   "Retire a cluster that has closed",
+		Short:   "Retire a cluster that has been permanently shut down",
 		Long:    retireLong,
 		Example: "  meshwright cluster retire shop-1",
 		Args:    cobra.ExactArgs(1),
@@ -96,11 +103,11 @@ func newRetire(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			cli.PrintWarnings(cmd.ErrOrStderr(), done.Warnings)
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is retired.\n", done.Cluster)
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is retired.\n", intent.FormatClusters(done.Cluster))
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&force, "force", false, "Retire the cluster although its agent is connected.")
+	cmd.Flags().BoolVar(&force, "force", false, "Retire the cluster even if its agent is connected.")
 	return cli.TakeCluster(conn, cmd)
 }
 
@@ -108,7 +115,7 @@ func newRelease(conn *cli.Connection) *cobra.Command {
 	var needsNewTrustDomain bool
 	cmd := &cobra.Command{
 		Use:     "release CLUSTER",
-		Short:   "End the quarantine or the retirement of a cluster",
+		Short:   "Return a quarantined or retired cluster to service",
 		Long:    releaseLong,
 		Example: "  meshwright cluster release shop-1",
 		Args:    cobra.ExactArgs(1),
@@ -122,14 +129,14 @@ func newRelease(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			cli.PrintWarnings(cmd.ErrOrStderr(), done.Warnings)
-			next := "Its old certificates stay revoked: approve its agent, or give that a new join token."
+			next := "Its old certificates remain revoked. Approve its agent, or give the agent a new join token."
 			if done.NewTrustDomain != "" {
-				next = "Its new trust domain is " + done.NewTrustDomain + ". Run `meshwright cluster add " + done.Cluster + "` for the new machine."
+				next = "Its new trust domain is " + done.NewTrustDomain + ". Run `meshwright cluster add " + intent.FormatClusters(done.Cluster) + "` for the new machine."
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is released. %s\n", done.Cluster, next)
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is released. %s\n", intent.FormatClusters(done.Cluster), next)
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&needsNewTrustDomain, "new-trust-domain", false, "Give the cluster a new trust domain, and keep refusing the old one.")
+	cmd.Flags().BoolVar(&needsNewTrustDomain, "new-trust-domain", false, "Assign a new trust domain to the cluster. Calls from the old trust domain are still refused.")
 	return cli.TakeCluster(conn, cmd)
 }

@@ -12,19 +12,23 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const sharedTokensLong = `List the join tokens that are good for many sites. A site that has one chooses its name, and gets nothing until an admin
-approves it. It is then registered with the labels of the token.`
+const sharedTokensLong = `List shared tokens, which are join tokens that many clusters can use.
 
-const createSharedTokenLong = `Make a join token for many sites of a provider, and print the shell script that each site runs with its name in the
-variable CLUSTER. The network of each site is its name.
+A cluster that joins with a shared token chooses its own name, and receives no configuration until an admin approves
+it. It is then registered with the token's labels.`
 
-The script alone goes to standard output, and the rest to standard error.`
+const createSharedTokenLong = `Create a join token that many clusters of a provider can use, and print a shell script that joins a cluster.
+
+Run the script for each cluster, with the environment variable CLUSTER set to the cluster's name. That name is also
+used as the cluster's Istio network.
+
+The script is written to standard output, and all other messages to standard error.`
 
 func newSharedTokens(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable
 	cmd := &cobra.Command{
 		Use:     "shared-tokens",
-		Short:   "List, create and revoke join tokens for many sites",
+		Short:   "List, create and revoke join tokens that many clusters can use",
 		Long:    sharedTokensLong,
 		Example: "  meshwright cluster shared-tokens",
 		Args:    cobra.NoArgs,
@@ -52,7 +56,7 @@ func newCreateSharedToken(conn *cli.Connection) *cobra.Command {
 	var validFor time.Duration
 	cmd := &cobra.Command{
 		Use:     "create PROVIDER",
-		Short:   "Make a join token for many sites, and print their script",
+		Short:   "Create a shared join token and print its join script",
 		Long:    createSharedTokenLong,
 		Example: "  meshwright cluster shared-tokens create edge --label tier=shop --trust-domain-suffix shops.example > join.sh",
 		Args:    cobra.ExactArgs(1),
@@ -61,27 +65,27 @@ func newCreateSharedToken(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return printScript(cmd, token, fmt.Sprintf("Sites can ask to join with the shared token %s until %s.", token.ID, cli.FormatTime(token.ExpiresAt)))
+			return printScript(cmd, token, fmt.Sprintf("Clusters can request to join with shared token %s until %s.", token.ID, cli.FormatTime(token.ExpiresAt)))
 		}),
 	}
-	cmd.Flags().StringToStringVar(&siteLabels, "label", nil, "The `KEY=VALUE` labels of each site, by which apps are placed.")
-	cmd.Flags().StringVar(&suffix, "trust-domain-suffix", "", "The `domain` below which each site has a trust domain of its name. The default is the suffix of global names, such as mesh.internal.")
-	cmd.Flags().DurationVar(&validFor, "valid-for", 7*24*time.Hour, "How long the token can be used, at most 2160h.")
+	cmd.Flags().StringToStringVar(&siteLabels, "label", nil, "The `KEY=VALUE` labels for each cluster, which placements use to select clusters.")
+	cmd.Flags().StringVar(&suffix, "trust-domain-suffix", "", "The parent `domain` of the clusters' trust domains, each of which is CLUSTER.DOMAIN. Defaults to the suffix of global names, such as mesh.internal.")
+	cmd.Flags().DurationVar(&validFor, "valid-for", 7*24*time.Hour, "How long the token is valid, at most 2160h.")
 	return conn.AddTo(cmd)
 }
 
 func newRevokeSharedToken(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(&cobra.Command{
 		Use:     "revoke ID",
-		Short:   "Revoke a join token for many sites",
-		Long:    "Revoke a shared token, and the requests of the sites that wait with it. Approved sites stay.",
+		Short:   "Revoke a shared join token",
+		Long:    "Revoke a shared token and the pending join requests that use it. Clusters that are already approved are not affected.",
 		Example: "  meshwright cluster shared-tokens revoke 3f2a9c41d07be586",
 		Args:    cobra.ExactArgs(1),
 		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
 			if err := c.RevokeSharedToken(cmd.Context(), args[0]); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintln(cmd.OutOrStdout(), "revoked the shared token", args[0])
+			_, err := fmt.Fprintln(cmd.OutOrStdout(), "revoked shared token", args[0])
 			return err
 		}),
 	})

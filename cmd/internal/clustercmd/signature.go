@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-// bundleSignature returns the signature of a response, or nil if it has none.
+// bundleSignature returns the signature in resp's header, or nil if it is missing or malformed.
 func bundleSignature(resp *http.Response) []byte {
 	signature, err := base64.StdEncoding.DecodeString(resp.Header.Get("Meshwright-Signature"))
 	if err != nil || len(signature) != ed25519.SignatureSize {
@@ -20,10 +20,9 @@ func bundleSignature(resp *http.Response) []byte {
 	return signature
 }
 
-var errUnsigned = errors.New("the server does not sign bundles: start it with --signing-key-file")
+var errUnsigned = errors.New("the hub does not sign bundles; start it with --signing-key-file")
 
-// verifyBundle returns an error unless the signature of a bundle was made with the private
-// key to the public one in a file.
+// verifyBundle verifies the signature of body with the public key in keyFile.
 func verifyBundle(keyFile string, body, signature []byte) error {
 	key, err := readVerifyKey(keyFile)
 	switch {
@@ -32,13 +31,13 @@ func verifyBundle(keyFile string, body, signature []byte) error {
 	case signature == nil:
 		return errUnsigned
 	case !ed25519.Verify(key, body, signature):
-		return fmt.Errorf("the bundle is not signed with the key in %s", keyFile)
+		return fmt.Errorf("the bundle's signature does not match the key in %s", keyFile)
 	}
 	return nil
 }
 
-// verifyDelivery is like verifyBundle, but also refuses a bundle that was signed for another
-// cluster, position or revision than the response has.
+// verifyDelivery is like verifyBundle, but also checks that the bundle was signed for cluster, and for the
+// position and revision in resp's headers.
 func verifyDelivery(keyFile, cluster string, resp *http.Response, body []byte) error {
 	if err := verifyBundle(keyFile, body, bundleSignature(resp)); err != nil {
 		return err
@@ -51,7 +50,7 @@ func verifyDelivery(keyFile, cluster string, resp *http.Response, body []byte) e
 	text := access.DeliveryText(cluster, h.Get("Meshwright-Position"), h.Get("Meshwright-Revision"), h.Get("Meshwright-Signature"))
 	signature, err := base64.StdEncoding.DecodeString(h.Get("Meshwright-Delivery-Signature"))
 	if err != nil || !ed25519.Verify(key, text, signature) {
-		return fmt.Errorf("the bundle was not signed for cluster %s at revision %s: it is another cluster's, or an earlier one", cluster, h.Get("Meshwright-Revision"))
+		return fmt.Errorf("the bundle was not signed for cluster %s at revision %s; it belongs to another cluster or an earlier revision", cluster, h.Get("Meshwright-Revision"))
 	}
 	return nil
 }

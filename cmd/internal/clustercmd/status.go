@@ -16,14 +16,14 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const statusLong = `Print the status of all clusters, of one cluster, or of one intent on each cluster that it concerns. More than three
-clusters with the same status share a row, as in "300 clusters with tier=shop".
+const statusLong = `Show the status of the fleet, of one cluster, or of one intent on each cluster that it affects.
 
-SYNC says whether a cluster has the configuration. HEALTH says whether the configuration works there: it is Healthy,
-Progressing, Degraded or Unknown. The health of a cluster without an agent is always Unknown.
+SYNC shows whether a cluster has its configuration. HEALTH shows whether the configuration works there, and is
+Healthy, Progressing, Degraded or Unknown. The health of a cluster without an agent is always Unknown.
 
-A cluster that is behind is shown with the revision that it has confirmed, and the changes that it lacks. For a deleted
-intent or project, the status lists the clusters on which it is still in force.
+If more than three clusters have the same status, they share a row, as in "300 clusters with tier=shop". For a cluster
+that is behind, the status shows the last acknowledged revision and the pending changes. For a deleted intent or
+project, it lists the clusters on which the intent or project is still in effect.
 
 ` + cli.NamesHelp
 
@@ -31,7 +31,7 @@ func newStatus(conn *cli.Connection) *cobra.Command {
 	f, resolver := cli.FormatTable, cli.NewResolver(conn, response.DeletedAsLastResort)
 	cmd := &cobra.Command{
 		Use:   "status [CLUSTER | KIND NAME]",
-		Short: "Print whether clusters have their configuration, and whether it works",
+		Short: "Show whether clusters have their configuration and whether it works",
 		Long:  statusLong,
 		Example: "  meshwright status          # all clusters\n" +
 			"  meshwright status shop-1   # one cluster\n" +
@@ -53,7 +53,8 @@ func newStatus(conn *cli.Connection) *cobra.Command {
 	return resolver.AddTo(cmd)
 }
 
-// ReadStatus returns the status of an object, or for "" that of the fleet, and the function that writes its tables.
+// ReadStatus returns the status of the object at path, or of the fleet if path is "", and a function that
+// writes the status as tables.
 func ReadStatus(ctx context.Context, c *client.Client, path intent.Path) (status any, writeRows func(io.Writer), err error) {
 	if path == "" {
 		s, err := c.FleetStatus(ctx)
@@ -67,16 +68,16 @@ func ReadStatus(ctx context.Context, c *client.Client, path intent.Path) (status
 		s, err := c.ClusterStatus(ctx, path)
 		return s, func(w io.Writer) { writeClusterStatus(w, &s) }, err
 	case kind == intent.KindRollout:
-		return nil, nil, cli.Usagef("a rollout has a command of its own: meshwright rollout status %s", path.Name())
+		return nil, nil, cli.Usagef("to see the status of a rollout, run `meshwright rollout status %s`", path.Name())
 	case !hasDeliveryStatus(kind):
-		return nil, nil, cli.Usagef("%s is delivered to no cluster, so it has no status", document.Name(path))
+		return nil, nil, cli.Usagef("%s has no status, because it is not delivered to clusters", document.Name(path))
 	}
 	s, err := c.IntentStatus(ctx, path, "", false)
 	return s, func(w io.Writer) { writeIntentStatus(w, &s) }, err
 }
 
-// hasDeliveryStatus reports whether the objects of a kind have a status on each cluster. That of a
-// project is the status of its intents.
+// hasDeliveryStatus reports whether objects of the given kind have a per-cluster status. A project's status is
+// the status of its intents.
 func hasDeliveryStatus(kind intent.Kind) bool {
 	return kind == intent.KindProject || cli.IsDelivered(kind) && slices.Contains(intent.Kinds, kind)
 }
@@ -97,7 +98,7 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus) {
 		if listed.Lag.Types > 0 {
 			since = listed.Lag.OldestRevision
 		}
-		cli.WriteRow(w, listed.Cluster, listed.Sync.State, listed.Health.State, since, cli.ConditionMessage(listed.Sync, listed.Health))
+		cli.WriteRow(w, intent.FormatClusters(listed.Cluster), listed.Sync.State, listed.Health.State, since, cli.ConditionMessage(listed.Sync, listed.Health))
 	}
 	more := c.NeedsAttention - len(s.NeedsAttention)
 	for _, group := range s.ClusterGroups {
@@ -121,7 +122,8 @@ func writeHealthTotals(w io.Writer, totals map[response.State]int) {
 	}
 }
 
-// writeOrchestrators prints whether the orchestrators have the latest event of the node that answered.
+// writeOrchestrators prints whether each orchestrator has received the latest event from the node that served
+// the request.
 func writeOrchestrators(w io.Writer, s *response.FleetStatus) {
 	if len(s.Orchestrators) == 0 {
 		return
@@ -165,12 +167,12 @@ func writeAgent(w io.Writer, r *response.AgentStatus) {
 		return
 	}
 	fmt.Fprintln(w)
-	cli.WriteRow(w, "AGENT", "REVISION", "REPORTED", "OBJECTS", "USED", "HELD BACK")
-	if len(r.Istiods) == 0 { // no istiod could be asked
-		cli.WriteRow(w, r.Version, r.Revision, cli.FormatTime(r.At), r.Objects, nil, r.HeldBack)
+	cli.WriteRow(w, "AGENT", "REVISION", "REPORTED", "OBJECTS", "USED", "UPDATES PAUSED")
+	if len(r.Istiods) == 0 { // no istiod could be queried
+		cli.WriteRow(w, r.Version, r.Revision, cli.FormatTime(r.At), r.Objects, nil, r.PauseReason)
 		return
 	}
-	cli.WriteRow(w, r.Version, r.Revision, cli.FormatTime(r.At), r.Objects, r.Used, r.HeldBack)
+	cli.WriteRow(w, r.Version, r.Revision, cli.FormatTime(r.At), r.Objects, r.Used, r.PauseReason)
 	fmt.Fprintln(w)
 	cli.WriteRow(w, "ISTIOD", "RELEASE", "PROXIES", "UP TO DATE")
 	for _, i := range r.Istiods {
@@ -190,33 +192,34 @@ func writeAgent(w io.Writer, r *response.AgentStatus) {
 }
 
 func writeExtraneous(w io.Writer, r *response.AgentStatus) {
-	if r == nil || len(r.SurplusObjects) == 0 {
+	if r == nil || len(r.ExtraneousObjects) == 0 {
 		return
 	}
 	fmt.Fprintln(w)
-	cli.WriteRow(w, "SURPLUS", "NAMESPACE", "NAME", "REASON")
-	for _, o := range r.SurplusObjects {
+	cli.WriteRow(w, "EXTRANEOUS", "NAMESPACE", "NAME", "REASON")
+	for _, o := range r.ExtraneousObjects {
 		cli.WriteRow(w, o.Kind, o.Namespace, o.Name, o.Message)
 	}
-	if more := r.Surplus - len(r.SurplusObjects); more > 0 {
+	if more := r.Extraneous - len(r.ExtraneousObjects); more > 0 {
 		fmt.Fprintf(w, "and %d more\n", more)
 	}
 }
 
-// writePending prints the changes that a cluster lacks. Its state says if it has confirmed nothing.
+// writePending prints the changes that a cluster has not acknowledged. It prints nothing if the cluster has
+// never acknowledged a revision, because the cluster's state already shows that.
 func writePending(w io.Writer, p *response.PendingChanges) {
 	switch {
-	case p == nil || p.ConfirmedRevision == 0:
+	case p == nil || p.AcknowledgedRevision == 0:
 		return
 	case p.Message != "":
-		fmt.Fprintf(w, "\nThe objects of the cluster are unknown: %s.\n", p.Message)
+		fmt.Fprintf(w, "\nThe cluster's current objects are unknown: %s.\n", p.Message)
 		return
 	}
-	fmt.Fprintf(w, "\nThe cluster has last confirmed revision %s.\n", p.ConfirmedRevision)
+	fmt.Fprintf(w, "\nThe cluster last acknowledged revision %s.\n", p.AcknowledgedRevision)
 	if p.HasTooManyCalls {
 		fmt.Fprintln(w, "The pending changes affect too many calls to list.")
 	} else if len(p.Calls) > 0 {
-		fmt.Fprintln(w, "Once it has the pending changes:")
+		fmt.Fprintln(w, "When the cluster receives the pending changes:")
 		cli.PrintCallChanges(w, p.Calls)
 	}
 	if len(p.Intents) > 0 {
@@ -229,10 +232,10 @@ func writePending(w io.Writer, p *response.PendingChanges) {
 
 func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 	cli.WriteRow(w, "CLUSTER", "CONNECTIVITY", "SINCE", "DELIVERY", "REVISION", "SYNC", "HEALTH", "MESSAGE")
-	cli.WriteRow(w, s.Cluster, s.Connectivity, cli.FormatTime(s.Since), s.Delivery, s.Revision, s.Sync.State, s.Health.State, cli.ConditionMessage(s.Sync, s.Health))
+	cli.WriteRow(w, intent.FormatClusters(s.Cluster), s.Connectivity, cli.FormatTime(s.Since), s.Delivery, s.Revision, s.Sync.State, s.Health.State, cli.ConditionMessage(s.Sync, s.Health))
 	if len(s.Connections) > 0 {
 		fmt.Fprintln(w)
-		cli.WriteRow(w, "CONNECTION", "ISTIOD", "MEMBER", "SINCE")
+		cli.WriteRow(w, "CONNECTION", "XDS CLIENT", "MEMBER", "SINCE")
 		for _, c := range s.Connections {
 			cli.WriteRow(w, c.Address, c.Node, c.Member, cli.FormatTime(c.Since))
 		}
@@ -258,7 +261,7 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 	writeInstaller(w, s.Installer)
 	writeAgent(w, s.Agent)
 	if s.Agent != nil {
-		writeHold(w, s.Agent.Hold)
+		writePausedUpdate(w, s.Agent.PausedUpdate)
 	}
 	if len(s.JoinRequests) > 0 {
 		fmt.Fprintln(w)
@@ -299,7 +302,7 @@ func writeDeliveries(w io.Writer, s *response.IntentStatus) {
 	var all []response.IntentProblem
 	isListed := map[response.IntentProblem]bool{}
 	for _, c := range s.Clusters {
-		cli.WriteRow(w, c.Cluster, c.Sync.State, c.Health.State, len(c.Objects)+len(c.StillInForce), cli.ConditionMessage(c.Sync, c.Health))
+		cli.WriteRow(w, intent.FormatClusters(c.Cluster), c.Sync.State, c.Health.State, len(c.Objects)+len(c.StillInEffect), cli.ConditionMessage(c.Sync, c.Health))
 		for _, problem := range c.Problems {
 			if !isListed[problem] {
 				all, isListed[problem] = append(all, problem), true
@@ -308,16 +311,17 @@ func writeDeliveries(w io.Writer, s *response.IntentStatus) {
 	}
 	for _, c := range s.Clusters {
 		if len(c.Findings) > 0 {
-			fmt.Fprintf(w, "\nFindings on %s:\n", c.Cluster)
+			fmt.Fprintf(w, "\nFindings on %s:\n", intent.FormatClusters(c.Cluster))
 			writeClusterFindings(w, c.Findings)
 		}
 	}
 	writeObjects(w, "CLUSTER", s.Clusters, func(c response.IntentDelivery) []response.ObjectRef { return c.Objects })
-	writeObjects(w, "STILL IN FORCE ON", s.Clusters, func(c response.IntentDelivery) []response.ObjectRef { return c.StillInForce })
+	writeObjects(w, "STILL IN EFFECT ON", s.Clusters, func(c response.IntentDelivery) []response.ObjectRef { return c.StillInEffect })
 	writeProblems(w, "PROBLEM", all)
 }
 
-// writeObjects prints one of the lists of objects that each cluster has, if there are any.
+// writeObjects prints a table of the objects that list returns for each cluster. It prints nothing if all lists
+// are empty.
 func writeObjects(w io.Writer, heading string, clusters []response.IntentDelivery, list func(response.IntentDelivery) []response.ObjectRef) {
 	if !slices.ContainsFunc(clusters, func(c response.IntentDelivery) bool { return len(list(c)) > 0 }) {
 		return
@@ -326,7 +330,7 @@ func writeObjects(w io.Writer, heading string, clusters []response.IntentDeliver
 	cli.WriteRow(w, heading, "KIND", "NAMESPACE", "NAME")
 	for _, c := range clusters {
 		for _, o := range list(c) {
-			cli.WriteRow(w, c.Cluster, o.Kind, o.Namespace, o.Name)
+			cli.WriteRow(w, intent.FormatClusters(c.Cluster), o.Kind, o.Namespace, o.Name)
 		}
 	}
 }

@@ -17,8 +17,10 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const takeBackLong = `Undo an import: create the objects in a backup again in the cluster's API server, and then delete the Istio
-resources that were made of them.`
+const takeBackLong = `Undo an import.
+
+The command recreates the objects from a backup file in the cluster's API server, and then deletes the IstioResources
+that were imported from them.`
 
 func newTakeBack(conn *cli.Connection) *cobra.Command {
 	var kubernetes kubernetesFlags
@@ -26,7 +28,7 @@ func newTakeBack(conn *cli.Connection) *cobra.Command {
 	var i importCommand
 	cmd := &cobra.Command{
 		Use:     "take-back CLUSTER --backup FILE",
-		Short:   "Give imported objects back to the cluster's API server",
+		Short:   "Restore imported objects to the cluster's API server",
 		Long:    takeBackLong,
 		Example: "  meshwright import take-back shop-1 --backup shop-1.yaml",
 		Args:    cobra.ExactArgs(1),
@@ -50,11 +52,11 @@ func newTakeBack(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	kubernetes.addTo(cmd)
-	cmd.Flags().StringVar(&backup, "backup", "", "The `file` that `meshwright import hand-over` has written.")
+	cmd.Flags().StringVar(&backup, "backup", "", "The backup `file` written by meshwright import hand-over.")
 	return cli.TakeCluster(conn, cmd)
 }
 
-// settleTime is the time that istiods get to notice new objects in the API server.
+// settleTime is how long to wait for istiods to see new objects in the API server.
 const settleTime = 2 * time.Second
 
 func (i *importCommand) takeBack(ctx context.Context, server *installer.APIServer) error {
@@ -78,12 +80,12 @@ func (i *importCommand) takeBack(ctx context.Context, server *installer.APIServe
 	}
 	select {
 	case <-ctx.Done():
-		return errors.Join(errors.New("the Istio resources are still there: run the command again"), ctx.Err())
+		return errors.Join(errors.New("the IstioResources have not been deleted yet; run the command again"), ctx.Err())
 	case <-time.After(settleTime):
 	}
 	if _, err := i.client.DeleteObjects(ctx, paths, client.DeleteOptions{}); err != nil {
 		return err
 	}
-	fmt.Fprintf(i.out, "deleted %d Istio resources\n", len(paths))
+	fmt.Fprintf(i.out, "IstioResources deleted: %d\n", len(paths))
 	return nil
 }

@@ -16,14 +16,16 @@ import (
 	"github.com/meshwright/meshwright/intentapi/charts"
 )
 
-const valuesLong = `Print the values for Istio's istiod chart that a cluster needs: its configuration sources, its name, the network,
-domains and revision of its record, and the settings that all clusters share, such as DNS capture. A cluster with
-"delivery: bundle" gets a configuration source only if a flag names one.
+const valuesLong = `Print the Helm values that a cluster needs for Istio's istiod chart.
 
-If its dataPlane is ambient or mixed, give the same values to the charts istio-cni and ztunnel.
+The values contain the cluster's name and configuration sources; the network, domains and Istio revision from the
+cluster record; and the settings that all clusters share, such as DNS capture. If the cluster's dataPlane is ambient
+or mixed, pass the same values to the istio-cni and ztunnel charts.
 
-With --gateway, print the values for Istio's gateway chart instead. They give a gateway the name, labels and ports that
-the record states. Install it in the namespace that the record states.`
+With --gateway, the command prints the values for Istio's gateway chart instead. They set the gateway's name, labels
+and ports from the cluster record. Install the chart in the namespace that the record specifies for the gateway.
+
+For a cluster with "delivery: bundle", the values include a configuration source only if you specify one with a flag.`
 
 func newValues(conn *cli.Connection) *cobra.Command {
 	var gateway string
@@ -38,7 +40,7 @@ func newValues(conn *cli.Connection) *cobra.Command {
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if gateway != "" && source != (configSource{}) {
-				return cli.Usagef("a gateway has no configuration source: leave out --config-source and --config-source-ca, or --gateway")
+				return cli.Usagef("--config-source and --config-source-ca cannot be used with --gateway, because a gateway has no configuration source")
 			}
 			c, cluster, err := openCluster(conn, args[0])
 			if err != nil {
@@ -56,18 +58,18 @@ func newValues(conn *cli.Connection) *cobra.Command {
 				values, err = istiodValues(object.Metadata.Name, record, source)
 			}
 			if err != nil {
-				return fmt.Errorf("cluster %s: %w", cluster.ClusterName(), err)
+				return fmt.Errorf("cluster %s: %w", cluster.ShortClusterName(), err)
 			}
 			if gateway == "" && source == (configSource{}) && record.Delivery != intent.DeliverBundle {
-				cli.PrintWarnings(cmd.ErrOrStderr(), []string{"istiod will connect without TLS: give --config-source-ca, unless you trust the network"})
+				cli.PrintWarnings(cmd.ErrOrStderr(), []string{"istiod will connect without TLS; specify --config-source-ca unless you trust the network"})
 			}
 			return cli.PrintValue(cmd.OutOrStdout(), cli.FormatYAML, values, nil)
 		},
 	}
-	cmd.Flags().StringVar(&gateway, "gateway", "", "The `name` of a gateway in the cluster's record.")
-	cmd.Flags().StringVar(&source.address, "config-source", "", "The `HOST:PORT` of the agent or the hub, as istiod reaches it. "+
-		"The default is the record's first authority, with port 15010, or 15012 for TLS.")
-	cmd.Flags().StringVar(&source.caFile, "config-source-ca", "", "The PEM `file` of the CA that issued the certificate of the agent or the hub. With it, istiod uses TLS.")
+	cmd.Flags().StringVar(&gateway, "gateway", "", "Print the values for the gateway with this `name` in the cluster record.")
+	cmd.Flags().StringVar(&source.address, "config-source", "", "The `HOST:PORT` at which istiod reaches the agent or the hub. "+
+		"Defaults to the first host in the cluster record's authorities, with port 15010, or 15012 for TLS.")
+	cmd.Flags().StringVar(&source.caFile, "config-source-ca", "", "PEM `file` with the CA that issued the agent's or the hub's certificate. If set, istiod uses TLS.")
 	return cli.TakeCluster(conn, cmd)
 }
 
@@ -94,20 +96,20 @@ func istiodValues(name string, record *intent.ClusterSpec, flags configSource) (
 	}
 	if source.Address == "" {
 		if len(record.Authorities) == 0 {
-			return nil, fmt.Errorf("its record has no authorities: add the host name that istiod dials, or name an agent with --config-source")
+			return nil, fmt.Errorf("the cluster record has no authorities; add the host name that istiod connects to, or specify an agent with --config-source")
 		}
 		source.Address = net.JoinHostPort(record.Authorities[0], port)
 	}
 	host, port, err := net.SplitHostPort(source.Address)
-	number, _ := strconv.Atoi(port) // CheckPort refuses the 0 of a mistake.
+	number, _ := strconv.Atoi(port) // On error, number is 0, which CheckPort rejects.
 	if err != nil || field.CheckHostOrIP(host) != "" || field.CheckPort(number) != "" {
 		return nil, fmt.Errorf("--config-source: %q is not HOST:PORT, such as agent.istio-system.svc:15010", source.Address)
 	}
 	return charts.IstiodValues(name, record, source)
 }
 
-// readCertificates returns the certificates of a PEM file. It leaves out a private key, because
-// the values end up in a ConfigMap.
+// readCertificates returns the certificates in a PEM file. It omits private keys, because the values end up in
+// a ConfigMap.
 func readCertificates(file string) (string, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -120,7 +122,7 @@ func readCertificates(file string) (string, error) {
 		}
 	}
 	if certificates == nil {
-		return "", fmt.Errorf("%s has no PEM certificate", file)
+		return "", fmt.Errorf("%s contains no PEM certificate", file)
 	}
 	return string(certificates), nil
 }

@@ -24,24 +24,26 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const waitLong = `Wait until an intent meets a condition on each cluster:
+const waitLong = `Wait until an intent meets a condition on every cluster that it affects.
 
-  ready     The intent is in sync, and neither Degraded nor Progressing. This is the default. The command names the
-            clusters whose health is Unknown, such as those without an agent.
-  in-sync   Istiod has the objects of the intent, or the installer has applied them. Health is ignored.
+Select the condition with --for:
+
+  ready     The intent is in sync, and neither Degraded nor Progressing. This is the default. The command lists the
+            clusters whose health is Unknown, such as clusters without an agent.
+  in-sync   Istiod has the intent's objects, or the installer has applied them. Health is ignored.
   healthy   The intent is in sync and Healthy. A cluster without an agent never meets this condition.
-  deleted   The intent is deleted, and the clusters have confirmed that. The command fails for an object that neither
-            exists nor has a deletion in the history.
+  deleted   The intent is deleted, and the clusters have acknowledged the deletion. The command fails if the object
+            does not exist and the history has no record of its deletion.
 
-The command fails as soon as a cluster rejects an object. It keeps waiting while a cluster is Degraded, because pods may
-still be on their way. After the timeout it prints the status of the intent, and fails with the cause.
+The condition applies to everything that the object contains: a service's clients, access points and routes, or the
+intents in a group or project.
 
---skip-offline doesn't wait for clusters that are disconnected or have never connected, and lists them. Except with
---for=deleted, at least one cluster must still meet the condition. A cluster that only an installer reports on is
-never skipped.
+The command fails as soon as a cluster rejects an object. It keeps waiting while a cluster is Degraded, because pods
+may still be starting. If the timeout expires, it prints the intent's status and fails with the cause.
 
-The command covers all that is within the object: the clients, access points and routes of a service, or the intents
-of a group or a project.
+With --skip-offline, clusters that are disconnected or have never connected are listed instead of waited for. At least
+one cluster must still meet the condition, except with --for=deleted. A cluster whose status is reported only by an
+installer is never skipped.
 
 ` + cli.NamesHelp
 
@@ -52,7 +54,7 @@ func newWait(conn *cli.Connection) *cobra.Command {
 	resolver := cli.NewResolver(conn, response.DeletedAsLastResort)
 	cmd := &cobra.Command{
 		Use:   "wait KIND NAME",
-		Short: "Wait until an intent is ready everywhere, or is gone everywhere",
+		Short: "Wait until an intent is ready or deleted on every cluster",
 		Long:  waitLong,
 		Example: "  meshwright wait service catalog\n" +
 			"  meshwright wait group prod --timeout 2m --skip-offline\n" +
@@ -70,13 +72,13 @@ func newWait(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			if condition != "deleted" && !hasDeliveryStatus(path.Kind()) {
-				return cli.Usagef("a %s is delivered to no cluster: only --for=deleted can wait for it", path.Kind().Noun())
+				return cli.Usagef("%s objects are not delivered to clusters, so only --for=deleted is supported", path.Kind().Noun())
 			}
 			config, err := conn.Config()
 			if err != nil {
 				return err
 			}
-			config.Timeout = max(config.Timeout, limit+time.Minute) // the server holds the requests
+			config.Timeout = max(config.Timeout, limit+time.Minute) // the requests are long polls
 			c, err := client.New(config)
 			if err != nil {
 				return cli.Usagef("%w", err)
@@ -107,7 +109,7 @@ func newWait(conn *cli.Connection) *cobra.Command {
 	return resolver.AddTo(cmd)
 }
 
-// A waiter waits for the clusters of one intent.
+// A waiter waits for one intent to meet a condition on its clusters.
 type waiter struct {
 	client      *client.Client
 	path        intent.Path
@@ -117,7 +119,7 @@ type waiter struct {
 	stderr      io.Writer
 }
 
-// wait asks for the status until it is final. The server holds each request but the first for up to a minute.
+// wait polls the status until it is final. Every request after the first is a long poll of up to a minute.
 func (w *waiter) wait(ctx context.Context) error {
 	for held := response.WaitCondition(""); ; {
 		status, err := w.client.IntentStatus(ctx, w.path, held, w.skipOffline)
@@ -134,7 +136,7 @@ func (w *waiter) wait(ctx context.Context) error {
 			}
 		case !w.forDeletion && status.Deleted != nil:
 			printStatus(w.stderr, &status)
-			return fmt.Errorf("%s is deleted: wait for it with --for=deleted", document.Name(w.path))
+			return fmt.Errorf("%s has been deleted; to wait for the deletion, use --for=deleted", document.Name(w.path))
 		case len(progress.Failed) > 0:
 			printStatus(w.stderr, &status)
 			return fmt.Errorf("%s has failed on a cluster", document.Name(w.path))
@@ -145,7 +147,7 @@ func (w *waiter) wait(ctx context.Context) error {
 	}
 }
 
-// printCaveats prints what a successful wait has not established.
+// printCaveats prints what a successful wait did not verify, such as skipped clusters and unknown health.
 func (w *waiter) printCaveats(status *response.IntentStatus, progress response.WaitProgress) {
 	for _, d := range progress.Skipped {
 		fmt.Fprintln(w.stderr, "warning: skipped", describeUnmet(d))
@@ -160,14 +162,14 @@ func (w *waiter) printCaveats(status *response.IntentStatus, progress response.W
 		fmt.Fprintln(w.stderr, status.Message)
 	}
 
-	unknown := map[string][]string{} // clusters by the reason
+	unknown := map[string][]string{} // cluster names by reason
 	for _, d := range progress.Done {
 		if d.Health.State == response.StateUnknown && w.condition == response.WaitReady {
 			unknown[d.Health.Message] = append(unknown[d.Health.Message], d.Cluster)
 		}
 	}
 	for _, reason := range slices.Sorted(maps.Keys(unknown)) {
-		fmt.Fprintf(w.stderr, "health is Unknown on %s: %s\n", strings.Join(unknown[reason], ", "), reason)
+		fmt.Fprintf(w.stderr, "health is Unknown on %s: %s\n", intent.FormatClusters(unknown[reason]...), reason)
 	}
 }
 
@@ -180,14 +182,14 @@ func describeUnmet(d response.IntentDelivery) string {
 	if c.State == response.StateInSync {
 		name, c = "health", d.Health
 	}
-	return strings.TrimSuffix(fmt.Sprintf("%s: %s is %s: %s", d.Cluster, name, c.State, cli.Printable(c.Message)), ": ")
+	return strings.TrimSuffix(fmt.Sprintf("%s: %s is %s: %s", intent.FormatClusters(d.Cluster), name, c.State, cli.Printable(c.Message)), ": ")
 }
 
-// latestStatusTimeout limits the request that says why the time is over.
+// latestStatusTimeout limits the final status request, which explains why the wait timed out.
 const latestStatusTimeout = 15 * time.Second
 
-// explainTimeout prints the status, and returns the cause as a suffix for the error, or "". It asks the server
-// again, because the last response may be a minute old.
+// explainTimeout prints the status and returns the cause of the timeout as a suffix for the error, or "". It
+// fetches the status again, because the last response may be a minute old.
 func (w *waiter) explainTimeout(ctx context.Context) string {
 	if !hasDeliveryStatus(w.path.Kind()) {
 		return ""
@@ -212,7 +214,8 @@ func printStatus(w io.Writer, status *response.IntentStatus) {
 	_ = cli.PrintValue(w, cli.FormatTable, nil, func(w io.Writer) { writeIntentStatus(w, status) }) // the error that follows matters more
 }
 
-// waitUntilDeleted waits until the store has deleted an object that no cluster gets.
+// waitUntilDeleted waits until the object at path is deleted from the store. It is for objects that are not
+// delivered to clusters.
 func waitUntilDeleted(ctx context.Context, c *client.Client, path intent.Path) error {
 	for {
 		resp, err := c.Send(ctx, client.Request{Method: http.MethodGet, Path: string(path)})
@@ -233,8 +236,8 @@ func waitUntilDeleted(ctx context.Context, c *client.Client, path intent.Path) e
 	}
 }
 
-// waitForDeleteEvent follows the changes after a revision until one deletes an object at or below a path, or
-// until the stream ends.
+// waitForDeleteEvent watches the changes after revision since, until an object at or below path is deleted or
+// the stream ends.
 func waitForDeleteEvent(ctx context.Context, c *client.Client, path intent.Path, since intent.Revision) error {
 	events, err := c.Send(ctx, client.Request{Method: http.MethodGet, Path: "/v2/watch", Query: url.Values{"sinceRevision": {since.String()}}, Accept: "text/event-stream"})
 	if err != nil {

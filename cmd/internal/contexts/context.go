@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/oidc"
 )
 
-// Context is a server with the settings for it. Its files have absolute paths.
+// Context holds a hub's URL and the settings for connecting to it. File paths are absolute.
 type Context struct {
 	Server    string        `json:"server"`
 	Project   string        `json:"project,omitempty"`
@@ -19,19 +19,21 @@ type Context struct {
 	Session   *oidc.Session `json:"session,omitempty"` // nil unless the user has signed in
 }
 
-// IsFor reports whether a URL names the context's server.
+// IsFor reports whether server is the context's URL, ignoring a trailing slash.
 func (c Context) IsFor(server string) bool {
 	return strings.TrimSuffix(c.Server, "/") == strings.TrimSuffix(server, "/")
 }
 
-// ParseServer returns the URL of a server as a context keeps it. The default scheme is https.
+// ParseServer parses a hub's URL into the form that a context stores. The default scheme is https.
 func ParseServer(text string) (*url.URL, error) {
 	if !strings.Contains(text, "://") {
 		text = "https://" + text
 	}
 	u, err := url.Parse(strings.TrimSuffix(text, "/"))
-	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
-		return nil, errors.New("the server must be a URL such as https://hub.example:9018, without a user or a query")
+	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
+	hasExtraParts := isHTTP && (u.User != nil || u.RawQuery != "" || u.Fragment != "")
+	if !isHTTP || u.Host == "" || hasExtraParts {
+		return nil, errors.New("the server must be a URL such as https://hub.example:9018, without user information or a query")
 	}
 	return u, nil
 }

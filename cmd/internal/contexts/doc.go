@@ -1,7 +1,7 @@
-// Package contexts keeps a user's contexts in a file. A context names a server, with the
-// credentials for that server alone.
+// Package contexts stores a user's contexts in a file. A context holds a hub's URL and the credentials for that
+// hub.
 //
-// Readers take no lock, because a writer replaces the whole file atomically. Writers hold a lock
-// from their read to their write. The renewal of a token happens within that lock: a provider that
-// rotates refresh tokens accepts each one once, and may end the session when it sees one again.
+// Readers take no lock, because a writer replaces the whole file atomically. Writers hold a lock from their
+// read to their write. Tokens are refreshed under that lock, because an OIDC provider that rotates refresh
+// tokens accepts each token once, and may revoke the session if a token is reused.
 package contexts

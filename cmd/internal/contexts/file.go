@@ -19,28 +19,28 @@ import (
 	"github.com/meshwright/meshwright/internal/atomicfile"
 )
 
-// Set is the content of a file.
+// Set is the content of a contexts file.
 type Set struct {
 	Current  string             `json:"current,omitempty"`
 	Contexts map[string]Context `json:"contexts"`
 }
 
-// Names returns the names of the contexts in order.
+// Names returns the sorted context names.
 func (s *Set) Names() []string { return slices.Sorted(maps.Keys(s.Contexts)) }
 
-// Get returns a context, or an error that lists the existing ones.
+// Get returns the named context. If it does not exist, the error lists the existing contexts.
 func (s *Set) Get(name string) (Context, error) {
 	c, ok := s.Contexts[name]
 	switch {
 	case ok:
 		return c, nil
 	case len(s.Contexts) == 0:
-		return c, fmt.Errorf("there is no context %q: create it with `meshwright login` or `meshwright context set`", name)
+		return c, fmt.Errorf("context %q not found; create it with `meshwright login` or `meshwright context set`", name)
 	}
-	return c, fmt.Errorf("there is no context %q: the contexts are %s", name, strings.Join(s.Names(), ", "))
+	return c, fmt.Errorf("context %q not found; available contexts: %s", name, strings.Join(s.Names(), ", "))
 }
 
-// File is the path of a file of contexts. The empty path has no contexts, and can't be written.
+// File is the path of a contexts file. An empty File contains no contexts and can't be written.
 type File string
 
 // DefaultFile returns the file in the user's configuration directory, or "" if the environment
@@ -59,7 +59,7 @@ func DefaultFile(env map[string]string) File {
 	return File(filepath.Join(dir, "meshwright", "contexts.yaml"))
 }
 
-// Read returns the contexts. A file that does not exist has none.
+// Read returns the contexts in f. If the file does not exist, the set is empty.
 func (f File) Read() (*Set, error) {
 	set := &Set{}
 	if f != "" {
@@ -68,7 +68,7 @@ func (f File) Read() (*Set, error) {
 			return nil, fmt.Errorf("read the contexts: %w", err)
 		}
 		if err := yaml.UnmarshalStrict(data, set); err != nil {
-			return nil, fmt.Errorf("%s is damaged: correct or delete it: %w", f, err)
+			return nil, fmt.Errorf("%s is invalid; fix or delete it: %w", f, err)
 		}
 	}
 	if set.Contexts == nil {
@@ -79,20 +79,21 @@ func (f File) Read() (*Set, error) {
 
 const lockInterval = 20 * time.Millisecond
 
-// Update changes the contexts under the file's lock. It writes nothing if change fails.
+// Update calls change on the contexts while holding the file's lock, and saves the result. It writes nothing if
+// change fails.
 func (f File) Update(ctx context.Context, change func(*Set) error) error {
 	if f == "" {
-		return errors.New("there is no file for contexts: set HOME, or name one with --contexts-file")
+		return errors.New("no contexts file is configured; set HOME or specify --contexts-file")
 	}
 	path := string(f)
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		path = target // The rename must not replace a link.
 	}
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
-		return fmt.Errorf("%s is no regular file: name another one with --contexts-file", f)
+		return fmt.Errorf("%s is not a regular file; specify another file with --contexts-file", f)
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return fmt.Errorf("create the directory of the contexts: %w", err)
+		return fmt.Errorf("create the directory for the contexts file: %w", err)
 	}
 	lock := flock.New(path + ".lock")
 	if _, err := lock.TryLockContext(ctx, lockInterval); err != nil {
@@ -110,7 +111,7 @@ func (f File) Update(ctx context.Context, change func(*Set) error) error {
 	if err != nil {
 		return fmt.Errorf("encode the contexts: %w", err)
 	}
-	atomicfile.RemovePartial(path) // Such a file may hold tokens.
+	atomicfile.RemovePartial(path) // A leftover partial file may contain tokens.
 	if err := atomicfile.Write(path, data); err != nil {
 		return fmt.Errorf("write the contexts: %w", err)
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// FuzzFile checks that a file which can be read can still be read after a write.
+// FuzzFile checks that a readable contexts file is still readable after it is rewritten.
 func FuzzFile(f *testing.F) {
 	f.Add("")
 	f.Add("contexts: {a: null}")

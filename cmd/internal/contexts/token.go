@@ -10,12 +10,12 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/oidc"
 )
 
-// renewalMargin is the time before its end at which a token is renewed. It covers the duration
-// of a request, and clocks that differ.
+// renewalMargin is how long before its expiry a token is renewed. It allows for request duration and clock
+// skew.
 const renewalMargin = time.Minute
 
-// TokenSource returns a function that returns the ID token of a context with a session, and
-// renews the token before it expires. timeout bounds a request to the provider.
+// TokenSource returns a function that returns the ID token of c's session, and renews the token before it
+// expires. c must have a session. timeout limits each request to the OIDC provider.
 func (f File) TokenSource(name string, c Context, timeout time.Duration) func(context.Context) (string, error) {
 	var mu sync.Mutex // guards session
 	session := c.Session
@@ -35,13 +35,14 @@ func (f File) TokenSource(name string, c Context, timeout time.Duration) func(co
 	}
 }
 
-// renew returns the stored session of a context, and refreshes it unless another command has.
+// renew refreshes and returns the stored session of the named context. It skips the refresh if another command
+// has already done it.
 func (f File) renew(ctx context.Context, name, server string, timeout time.Duration) (*oidc.Session, error) {
 	var session *oidc.Session
 	var refreshErr error
 	err := f.Update(ctx, func(set *Set) error {
 		stored := set.Contexts[name]
-		// The user may have given the name to another server since this command has started.
+		// The user may have pointed the context at another hub since this command started.
 		if session = stored.Session; session == nil || !stored.IsFor(server) {
 			return fmt.Errorf("you have signed out of %s: run `meshwright login %[1]s`", server)
 		}
@@ -53,7 +54,7 @@ func (f File) renew(ctx context.Context, name, server string, timeout time.Durat
 			return err
 		}
 		defer client.CloseIdleConnections()
-		// An interruption must not lose the answer, which has the only valid refresh token.
+		// An interrupt must not lose the response, which contains the only valid refresh token.
 		refreshErr = session.Refresh(context.WithoutCancel(ctx), client)
 		return nil
 	})

@@ -22,20 +22,21 @@ type Input struct {
 	Stdin       io.Reader
 }
 
-// Omission is an entry of a directory that was not read, although it seems to hold documents.
+// Omission is a directory entry that was skipped although it appears to contain documents.
 type Omission struct {
 	Path   string
-	Reason string // with the remedy
+	Reason string // includes how to fix it
 }
 
-// These patterns recognize a document by its key. They also work for templates and for files
+// These patterns recognize a document by a characteristic key, so they also work for templates and for files
 // with syntax errors.
 var (
 	documentKey = regexp.MustCompile(`(?m)(^|[{,])[\s-]*["']?(anchor["']?\s*:|apiVersion["']?\s*:\s*["']?meshwright\.io/)`)
 	manifestKey = regexp.MustCompile(`(?m)(^|[{,])[\s-]*["']?apiVersion["']?\s*:`)
 )
 
-// ReadDocuments reads the files of documents. With a file of values, they are templates.
+// ReadDocuments reads the document files that in names. If valuesFile is set, the files are executed as
+// templates.
 func ReadDocuments(in Input, valuesFile string) ([]document.File, []Omission, error) {
 	files, omissions, err := in.read(documentKey)
 	if err == nil && valuesFile != "" {
@@ -45,8 +46,8 @@ func ReadDocuments(in Input, valuesFile string) ([]document.File, []Omission, er
 	return files, omissions, err
 }
 
-// read reads the files in the order of the names, and those of a directory in lexical order.
-// The omissions are the other entries of the directories in which the key occurs.
+// read reads the files in the order of in.Names, and each directory's files in lexical order. The omissions are
+// the skipped directory entries whose content matches key.
 func (in Input) read(key *regexp.Regexp) ([]document.File, []Omission, error) {
 	s := scanner{isRecursive: in.IsRecursive, key: key, visited: map[string]bool{}}
 	for _, name := range in.Names {
@@ -60,7 +61,7 @@ func (in Input) read(key *regexp.Regexp) ([]document.File, []Omission, error) {
 			return nil, nil, err
 		}
 	}
-	// A later name may have read an entry that an earlier directory has left out.
+	// An entry that was skipped in a directory may have been read later because it was named explicitly.
 	omissions := slices.DeleteFunc(s.omissions, func(o Omission) bool { return !s.mayHoldDocuments(o.Path) })
 	return s.files, omissions, nil
 }
@@ -69,12 +70,12 @@ func (in Input) read(key *regexp.Regexp) ([]document.File, []Omission, error) {
 type scanner struct {
 	isRecursive bool
 	key         *regexp.Regexp
-	visited     map[string]bool // files and directories, by their paths without links
+	visited     map[string]bool // files and directories, keyed by path with symlinks resolved
 	files       []document.File
 	omissions   []Omission
 }
 
-// visit reports whether this is the first visit to a file or directory, by whichever link.
+// visit marks path as visited, and reports whether this is its first visit through any symlink.
 func (s *scanner) visit(path string) bool {
 	if absolute, err := filepath.Abs(path); err == nil {
 		path = absolute
@@ -104,9 +105,9 @@ func (s *scanner) readPath(path string) error {
 		return err
 	}
 	if s.isRecursive {
-		return fmt.Errorf("directory %s has no *.yaml, *.yml or *.json file", path)
+		return fmt.Errorf("directory %s contains no *.yaml, *.yml or *.json files", path)
 	}
-	return fmt.Errorf("directory %s has no *.yaml, *.yml or *.json file: -R also reads its subdirectories", path)
+	return fmt.Errorf("directory %s contains no *.yaml, *.yml or *.json files; use -R to read its subdirectories", path)
 }
 
 func (s *scanner) readFile(path string) error {
@@ -129,7 +130,7 @@ func (s *scanner) readDirectory(dir string) error {
 	return nil
 }
 
-// readEntry reads an entry of a directory, or records why it does not.
+// readEntry reads a directory entry, or records why it was skipped.
 func (s *scanner) readEntry(path string, siblings []fs.DirEntry) error {
 	name := filepath.Base(path)
 	info, err := os.Stat(path)
@@ -139,13 +140,13 @@ func (s *scanner) readEntry(path string, siblings []fs.DirEntry) error {
 	case !isDirectory && hasDocumentExtension(name):
 		return s.readFile(path)
 	case err != nil:
-		reason = "the target of this link can't be read: repair or remove the link"
+		reason = "the link's target can't be read; fix or remove the link"
 	case !isDirectory && isBackup(name, siblings):
 		return nil
 	case !isDirectory:
-		reason = "only *.yaml, *.yml and *.json files are read: rename the file, or move it out of the directory"
+		reason = "only *.yaml, *.yml and *.json files are read; rename the file or move it out of the directory"
 	case strings.HasPrefix(name, "."):
-		reason = "hidden directories are not read: name it with -f, or move it out of the directory"
+		reason = "hidden directories are not read; specify it with -f or move it out of the directory"
 	case !s.isRecursive:
 		reason = "subdirectories are read only with -R"
 	case s.visit(path):
@@ -161,25 +162,25 @@ func hasDocumentExtension(name string) bool {
 	return slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(name)))
 }
 
-// isBackup reports whether a file is a copy of a sibling that is read, as editors and merge
-// tools leave them: shop.yaml~ or shop.yaml.orig beside shop.yaml.
+// isBackup reports whether name is an editor's or merge tool's backup of a sibling that is read, such as
+// shop.yaml~ or shop.yaml.orig next to shop.yaml.
 func isBackup(name string, siblings []fs.DirEntry) bool {
 	return slices.ContainsFunc(siblings, func(sibling fs.DirEntry) bool {
 		return hasDocumentExtension(sibling.Name()) && strings.HasPrefix(strings.TrimPrefix(name, "."), sibling.Name())
 	})
 }
 
-// mayHoldDocuments reports whether a file that was not read has the key, at or below a path.
-// An entry that can't be examined may hold anything.
+// mayHoldDocuments reports whether an unread file at or below path matches s.key. It returns true for an entry
+// that can't be examined.
 func (s *scanner) mayHoldDocuments(path string) bool {
 	info, err := os.Stat(path)
 	switch {
 	case err != nil:
 		return true
-	case info.Name() == ".git" || filepath.Ext(path) == ".md": // Markdown has only examples.
+	case info.Name() == ".git" || filepath.Ext(path) == ".md": // Markdown contains only examples.
 		return false
 	case info.IsDir():
-		// A named directory counts as visited, and its own omissions are already listed.
+		// A directory that was named explicitly counts as visited, and its omissions are already listed.
 		if !s.visit(path) {
 			return false
 		}

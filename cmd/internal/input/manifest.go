@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
-// ReadManifests reads the Kubernetes objects of an input. It takes
-// lists apart. An object without a namespace gets defaultNamespace.
+// ReadManifests reads the Kubernetes objects from in, and expands Lists into their items. Objects without a
+// namespace are assigned defaultNamespace.
 func ReadManifests(in Input, defaultNamespace string) ([]unstructured.Unstructured, []Omission, error) {
 	files, omissions, err := in.read(manifestKey)
 	if err != nil {
@@ -53,7 +53,7 @@ func readManifest(node *yaml.Node) (out unstructured.Unstructured, err error) {
 		return out, err
 	}
 	if err := out.UnmarshalJSON(text); err != nil || out.GetName() == "" || out.GetAPIVersion() == "" {
-		return out, errors.New("is no Kubernetes object: it must have apiVersion, kind and metadata.name")
+		return out, errors.New("not a Kubernetes object: apiVersion, kind and metadata.name are required")
 	}
 	return out, nil
 }

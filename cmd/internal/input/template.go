@@ -15,9 +15,8 @@ import (
 // missingValue is the output of a template for a value that does not exist.
 const missingValue = "<no value>"
 
-// executeTemplates treats the files as Go templates over a YAML file of values, as
-// emcoctl does. A template may ask whether a value exists, but not print one that does
-// not.
+// executeTemplates executes the files as Go templates with the values in valuesFile, as emcoctl does. A
+// template may test whether a value exists, but printing a missing value is an error.
 func executeTemplates(files []document.File, valuesFile string) ([]document.File, error) {
 	data, err := os.ReadFile(valuesFile)
 	if err != nil {
@@ -39,7 +38,7 @@ func executeTemplates(files []document.File, valuesFile string) ([]document.File
 		}
 		for line := range strings.Lines(text.String()) {
 			if strings.Contains(line, missingValue) && !strings.HasPrefix(strings.TrimSpace(line), "#") {
-				return nil, fmt.Errorf("%s: %s lacks the value in the line %q", f.Name, valuesFile, strings.TrimSpace(line))
+				return nil, fmt.Errorf("%s: %s does not define a value that is used in the line %q", f.Name, valuesFile, strings.TrimSpace(line))
 			}
 		}
 		out[i] = document.File{Name: f.Name, Data: text.Bytes()}

@@ -7,7 +7,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// TestValues fills in the placeholders of a file, as EMCO's examples have them.
+// TestValues fills in template placeholders like those in EMCO's examples.
 func TestValues(t *testing.T) {
 	dir := t.TempDir()
 	values := dir + "/values.yaml"

@@ -8,7 +8,9 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const applyLong = `Create or replace the objects that files describe. A file holds any number of documents such as
+const applyLong = `Create or replace the objects that are described in files.
+
+A file can contain any number of documents, such as:
 
   apiVersion: meshwright.io/v1
   kind: Service
@@ -18,27 +20,27 @@ const applyLong = `Create or replace the objects that files describe. A file hol
     clients:
     - {name: frontend, allow: [GET /items/*]}
 
-A Service replaces all that is within it: its clients, access points and routes are deleted if no document describes
-them. A Client replaces its access points. ` + "`meshwright explain`" + ` lists the kinds and their fields.
+The hub applies all documents in one transaction, so their order does not matter, and either all or none take effect.
+Warnings are written to standard error. Run ` + "`meshwright explain`" + ` to list the kinds and their fields.
 
-The order of the documents does not matter. The server applies all of them in one transaction, or none.
-Warnings of the server go to standard error.
+Applying a Service replaces everything in it: its clients, access points and routes are deleted unless a document
+describes them. Likewise, applying a Client replaces its access points. A change that removes authorization policies
+or routes from a cluster is rejected unless you specify --confirm.
 
-A change that takes protection or routes from a cluster is refused, unless --confirm lets it pass.
+Use --dry-run to preview the changes, which requires only the viewer role. Add -o markdown to format the preview as a
+pull request comment.
 
-With --dry-run and -o markdown, the output is a plan for the comment on a pull request. A viewer may run dry runs.
+With --set, the objects join an apply set and are labeled ` + intent.SetLabel + `. With --prune, the objects in the
+apply set that no document describes are deleted in the same transaction. An object leaves the apply set when it is
+written without the label. To prevent accidental deletions, --prune fails if documents might be missed: in a
+subdirectory without -R, in a file with an unsupported extension, or because a file is empty.
 
-With --set, the objects get the label ` + intent.SetLabel + `. With --prune, those of the set that no document
-describes any more are deleted in the same transaction. An object leaves the set when somebody writes it without the
-label. A prune is refused if it would miss documents: in a subdirectory without -R, in a file with another extension,
-or in an empty file.
+Documents that a rollout is already delivering are left to that rollout, so you can apply the same files again while
+it runs. A pipeline can therefore use --set, --prune and --rollout for every commit. If a commit affects the services
+of an active rollout, a revert or a revocation takes effect immediately, and any other change replaces the rollout.
 
-Documents that a rollout is delivering are left to it, so the same files can be applied again while it runs.
-A pipeline can use --set, --prune and --rollout for every commit. If a commit concerns the services of an active
-rollout, a revert or a revocation takes effect at once, and any other change replaces the rollout.
-
-Files of EMCO's emcoctl (version: emco/v2) can be applied as they are. With --values their {{ .Name }} placeholders
-are filled in. Documents for which Meshwright has no resource are named and skipped, or refused with --strict.`
+Files for EMCO's emcoctl (version: emco/v2) can be applied unchanged. Use --values to fill in their {{ .Name }}
+placeholders. Documents that Meshwright does not support are listed and skipped, or rejected with --strict.`
 
 func newApply(conn *cli.Connection) *cobra.Command {
 	var a applier
@@ -46,15 +48,15 @@ func newApply(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "apply -f FILE",
 		SuggestFor: []string{"create", "replace"},
-		Short:      "Create or replace the objects that files describe",
+		Short:      "Create or replace objects from files",
 		Long:       applyLong,
 		Example: "  meshwright apply -f deploy/example/fleet.yaml\n" +
 			"  meshwright apply -f deploy/example/fleet.yaml --dry-run   # preview the changes on each cluster\n" +
-			"  meshwright apply -f intents --set shop --prune            # delete objects that left the files",
+			"  meshwright apply -f intents --set shop --prune            # also delete objects removed from the files",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if format == formatMarkdown && !a.DryRun {
-				return cli.Usagef("-o markdown prints a plan, so it needs --dry-run")
+				return cli.Usagef("-o markdown requires --dry-run")
 			}
 			result, err := a.send(cmd, conn)
 			if format == formatMarkdown {
@@ -71,32 +73,32 @@ func newApply(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(cmd)
 }
 
-// applier carries out one apply command.
+// applier holds the state of one apply command.
 type applier struct {
 	client.ApplyOptions
 	files    fileFlags
-	identity string // file that opens sealed private keys
+	identity string // age identity file that decrypts private keys
 }
 
-// addTo gives a command the flags that select the objects to apply.
+// addTo adds the flags that select the objects to apply to cmd.
 func (a *applier) addTo(cmd *cobra.Command) {
 	a.files.addTo(cmd)
-	cmd.Flags().StringVar(&a.Set, "set", "", "The `name` of a set to which the objects will belong.")
-	cmd.Flags().BoolVar(&a.Prune, "prune", false, "Delete the objects of the set that no document describes any more.")
-	cmd.Flags().StringVar(&a.identity, "identity", "", "The `file` with the age identity that opens the private keys of an export.")
+	cmd.Flags().StringVar(&a.Set, "set", "", "The `name` of the apply set to add the objects to.")
+	cmd.Flags().BoolVar(&a.Prune, "prune", false, "Delete the objects in the apply set that are no longer described by any document.")
+	cmd.Flags().StringVar(&a.identity, "identity", "", "The age identity `file` that decrypts the private keys in an export.")
 }
 
 // send sends the files that the command line names.
 func (a *applier) send(cmd *cobra.Command, conn *cli.Connection) (result client.WriteResult, err error) {
 	if a.Prune && a.Set == "" {
-		return result, cli.Usagef("--prune needs --set: it deletes the objects that only earlier files of the same set described")
+		return result, cli.Usagef("--prune requires --set, which names the apply set whose obsolete objects are deleted")
 	}
 	files, omissions, err := a.files.read(cmd)
 	if err != nil {
 		return result, err
 	}
 	if a.Prune && len(omissions) > 0 {
-		return result, cli.Usagef("can't prune, because %s is skipped, and may describe objects: %s", omissions[0].Path, omissions[0].Reason)
+		return result, cli.Usagef("cannot prune, because %s was skipped and may describe objects: %s", omissions[0].Path, omissions[0].Reason)
 	}
 	if err := openKeys(files, a.identity); err != nil {
 		return result, cli.Usagef("%w", err)

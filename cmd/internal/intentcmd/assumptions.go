@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -17,32 +18,35 @@ import (
 	"github.com/meshwright/meshwright/snapshot/lint"
 )
 
-// A team's files may name clusters and groups that only the server has. Stand-ins take their place, so that the team's
-// intents still generate objects for Istio's validation. A stand-in is as permissive as its object could be: a cluster has all
-// gateways, and a group places each app on a cluster of its own. An object with an error gets a stand-in, too, so that
-// one mistake is reported once.
+// A team's files may refer to clusters and groups that exist only on the hub. Offline validation substitutes
+// placeholder objects (stand-ins) for them, so that the team's intents still generate objects for Istio to
+// validate. A stand-in is as permissive as possible: a cluster has every kind of gateway, and a group places
+// each app on its own cluster. An invalid object is also replaced with a stand-in, so that each mistake is
+// reported only once.
 //
-// Files that describe any object of a kind get no stand-ins of that kind. Otherwise a misspelled name would pass.
+// If the files describe any object of a kind, no stand-ins are created for that kind. Otherwise a misspelled
+// name would pass validation.
 
-// unknown begins each name that a stand-in makes up.
+// unknown is the prefix of every name that is generated for a stand-in.
 const unknown = "unknown-"
 
-// assumptions says how to apply documents that refer to objects which they don't describe.
+// assumptions holds the stand-ins needed to apply documents that refer to objects outside the files.
 type assumptions struct {
-	applicable []documents.Document // the others are within a service that is absent
+	applicable []documents.Document // excludes the documents that belong to a missing service
 	standIns   []documents.Document
 
 	present, refused map[intent.Path]bool
-	isComplete       map[intent.Kind]bool // the files describe all objects of the kind that they refer to
+	isComplete       map[intent.Kind]bool // kinds for which the files must describe every referenced object
 	assumed          map[intent.Path]bool
-	apps             map[intent.Path][]string // of the assumed groups
-	namespaces       map[intent.Path]string   // of logical clouds, by the groups that name them
-	selectors        map[string]bool          // that have a cluster
-	clusters         map[intent.Path]bool     // the stand-ins
+	apps             map[intent.Path][]string // app names by assumed group
+	namespaces       map[intent.Path]string   // logical clouds' namespaces, taken from the groups that refer to them
+	selectors        map[string]bool          // selectors that already have a stand-in cluster
+	clusters         map[intent.Path]bool     // the stand-in clusters
 	lacksFleet       bool                     // selectors may match clusters that are not in the store
 }
 
-// assume returns the assumptions for some documents. With isUnread, there are more documents that may describe anything.
+// assume returns the assumptions for docs. refused holds the invalid documents. isUnread means that other
+// documents could not be parsed, and so might describe any object.
 func assume(docs, refused []documents.Document, isUnread bool) *assumptions {
 	a := &assumptions{
 		present: map[intent.Path]bool{}, refused: map[intent.Path]bool{}, isComplete: map[intent.Kind]bool{}, assumed: map[intent.Path]bool{},
@@ -74,7 +78,8 @@ func assume(docs, refused []documents.Document, isUnread bool) *assumptions {
 	return a
 }
 
-// need notes a reference, and reports whether the object is assumed. If it is neither assumed nor present, the store refuses the reference.
+// need records a reference to p, and reports whether the object is assumed to exist. The store rejects a
+// reference to an object that is neither assumed nor present.
 func (a *assumptions) need(p intent.Path) bool {
 	if p != "" && !a.present[p] && (a.refused[p] || !a.isComplete[p.Kind()]) {
 		a.assumed[p] = true
@@ -82,8 +87,8 @@ func (a *assumptions) need(p intent.Path) bool {
 	return a.assumed[p]
 }
 
-// needOwners notes the objects above a document, and reports whether it can be applied. A service has no stand-in,
-// because its ports and issuers decide whether the objects within it are valid.
+// needOwners records references to d's ancestors, and reports whether d can be applied. A service can't have a
+// stand-in, because its ports and issuers determine whether its child objects are valid.
 func (a *assumptions) needOwners(d documents.Document) bool {
 	p, isApplicable := d.Path.Parent(), true
 	if d.Part != "" {
@@ -101,7 +106,7 @@ func hasStandIn(kind intent.Kind) bool {
 	return slices.Contains([]intent.Kind{intent.KindCluster, intent.KindLogicalCloud, intent.KindGroup, intent.KindTrafficGroup}, kind)
 }
 
-// missingAbove returns the topmost object above a path that is neither present nor assumed, or "".
+// missingAbove returns the topmost ancestor of p that is neither present nor assumed, or "".
 func (a *assumptions) missingAbove(p intent.Path) (missing intent.Path) {
 	for p = p.Parent(); p != ""; p = p.Parent() {
 		if !a.present[p] && !a.assumed[p] {
@@ -111,7 +116,7 @@ func (a *assumptions) missingAbove(p intent.Path) (missing intent.Path) {
 	return missing
 }
 
-// needReferences notes the clusters, groups, logical clouds and apps that a document names.
+// needReferences records the clusters, groups, logical clouds and apps that d refers to.
 func (a *assumptions) needReferences(d documents.Document) {
 	var body struct {
 		Spec struct {
@@ -120,10 +125,10 @@ func (a *assumptions) needReferences(d documents.Document) {
 			Group                     *intent.GroupRef
 			Split                     []struct{ Cluster string }
 			Placements, Clusters      any
-			Intent                    any // of a placement in EMCO's form
+			Intent                    any // a placement in EMCO's format
 		}
 	}
-	_ = json.Unmarshal(d.Body, &body) // the fields that a kind uses have passed the check of its form
+	_ = json.Unmarshal(d.Body, &body) // the fields that this kind uses have already passed schema validation
 	spec, group := body.Spec, d.Path.Group()
 	switch d.Path.Kind() {
 	case intent.KindGroup:
@@ -145,7 +150,7 @@ func (a *assumptions) needReferences(d documents.Document) {
 	case intent.KindClient:
 		if spec.Group != nil {
 			group = spec.Group.Path()
-			if !a.need(group) && !a.present[group] && group.Project() != d.Path.Project() { // a server does not require this group either
+			if !a.need(group) && !a.present[group] && group.Project() != d.Path.Project() { // the hub does not require this group to exist either
 				a.assumed[group] = true
 			}
 		}
@@ -155,7 +160,7 @@ func (a *assumptions) needReferences(d documents.Document) {
 	}
 }
 
-// needClusters notes the clusters that a JSON value chooses at any depth, by name or by labels.
+// needClusters records the clusters that a JSON value selects, by name or by labels, at any depth.
 func (a *assumptions) needClusters(value any) {
 	switch value := value.(type) {
 	case []any:
@@ -172,7 +177,7 @@ func (a *assumptions) needClusters(value any) {
 		}
 		if key := fmt.Sprint(provider, labels); len(labels) > 0 && a.lacksFleet && !a.selectors[key] {
 			a.selectors[key] = true
-			a.addCluster(a.newClusterPath(cmp.Or(provider, document.DefaultProvider)), labels)
+			a.addCluster(a.newClusterPath(cmp.Or(provider, intent.DefaultProvider)), labels)
 		}
 		if provider != "" && name != "" {
 			a.need(intent.ClusterPath(provider, name))
@@ -199,9 +204,9 @@ func (a *assumptions) addStandIn(p intent.Path) {
 	case intent.KindGroup:
 		spec := intent.GroupSpec{Namespace: namespace, ServiceAccounts: map[string]string{}, AppLabels: map[string]map[string]string{}}
 		for i, app := range a.apps[p] {
-			cluster := a.newClusterPath(document.DefaultProvider)
+			cluster := a.newClusterPath(intent.DefaultProvider)
 			a.addCluster(cluster, nil)
-			ref := intent.ClusterRef{ClusterProvider: document.DefaultProvider, Cluster: cluster.Name()}
+			ref := intent.ClusterRef{ClusterProvider: intent.DefaultProvider, Cluster: cluster.Name()}
 			spec.Placements, spec.ServiceAccounts[app] = append(spec.Placements, intent.Placement{App: app, Clusters: []intent.ClusterRef{ref}}), fmt.Sprint(unknown, i)
 			spec.AppLabels[app] = map[string]string{unknown + "app": app}
 		}
@@ -229,24 +234,39 @@ func (a *assumptions) add(p intent.Path, labels map[string]any, spec any) {
 	a.standIns = append(a.standIns, documents.Document{Action: documents.Put, Path: p, Body: body})
 }
 
-// mayCause reports whether a warning may follow from the made-up content of a stand-in. It removes the stand-ins from the warning's clusters.
+// mayCause reports whether w might be an artifact of a stand-in. It also removes the stand-in clusters from
+// w.Clusters.
 func (a *assumptions) mayCause(w *lint.Warning) bool {
 	dependsOnClusters := len(w.Clusters) > 0 || a.lacksFleet && strings.HasPrefix(w.Message, "on ")
 	w.Clusters = slices.DeleteFunc(w.Clusters, func(p intent.Path) bool { return a.clusters[p] })
-	return dependsOnClusters && len(w.Clusters) == 0 || a.isMentionedIn(w.Message)
+	affectsOnlyStandIns := dependsOnClusters && len(w.Clusters) == 0
+	return affectsOnlyStandIns || a.isMentionedIn(w.Message)
 }
 
-// isMentionedIn reports whether a message names a cluster that is a stand-in, or has a name that a stand-in has made up.
+// isMentionedIn reports whether message mentions a stand-in cluster or a name that was generated for a
+// stand-in.
 func (a *assumptions) isMentionedIn(message string) bool {
 	if len(a.standIns) == 0 {
 		return false
 	}
-	return strings.Contains(message, unknown) || slices.ContainsFunc(strings.Fields(message), func(word string) bool {
-		return a.clusters[intent.ParseClusterName(strings.Trim(word, "(),:;"))]
-	})
+	if strings.Contains(message, unknown) {
+		return true
+	}
+	for _, match := range clusterMention.FindAllStringSubmatch(message, -1) {
+		for name := range strings.SplitSeq(match[1], ", ") {
+			if a.clusters[intent.ParseClusterName(intent.FullClusterName(strings.TrimSuffix(name, ".")))] {
+				return true
+			}
+		}
+	}
+	return false
 }
 
-// uncheckedByKind says which checks need an object of a kind.
+// clusterMention matches the places in a warning where it lists clusters. A cluster may be named like an ordinary word,
+// so its name alone is not enough.
+var clusterMention = regexp.MustCompile(`\b(?:(?:on|from|by|of)(?: cluster)?|cluster) ([\w./-]+(?:, [\w./-]+)*)`)
+
+// uncheckedByKind lists, for each kind, the properties that can't be checked without the real object.
 var uncheckedByKind = map[intent.Kind]string{
 	intent.KindCluster:      "gateways, labels, Istio release and other objects",
 	intent.KindLogicalCloud: "namespace",
@@ -254,12 +274,14 @@ var uncheckedByKind = map[intent.Kind]string{
 	intent.KindTrafficGroup: "other intents",
 }
 
-// describe returns a sentence for each kind of object that the server must have.
+// describe returns one line for each kind of object that is assumed to exist on the hub, saying what was not
+// checked.
 func (a *assumptions) describe() (lines []string) {
 	names := map[intent.Kind][]string{}
 	for p := range a.assumed {
-		if !a.refused[p] {
-			names[p.Kind()] = append(names[p.Kind()], document.FullName(p))
+		if !a.refused[p] && !document.IsImplicit(p) {
+			_, name, _ := strings.Cut(document.Name(p), " ")
+			names[p.Kind()] = append(names[p.Kind()], name)
 		}
 	}
 	for kind, list := range names {
@@ -268,24 +290,25 @@ func (a *assumptions) describe() (lines []string) {
 		if len(list) > maxNamed {
 			list = append(list[:maxNamed], fmt.Sprint("and ", len(list)-maxNamed, " more"))
 		}
-		subject := document.NounOf(kind).Singular + " " + list[0] + " is in no file: whether it"
+		subject := document.NounOf(kind).Singular + " " + list[0] + " is not in the files: whether it"
 		if len(list) > 1 {
-			subject = document.NounOf(kind).Plural + " " + strings.Join(list, ", ") + " are in no file: whether each"
+			subject = document.NounOf(kind).Plural + " " + strings.Join(list, ", ") + " are not in the files: whether each"
 		}
 		if parts, ok := uncheckedByKind[kind]; ok {
-			lines = append(lines, subject+" exists, and all that depends on its "+parts)
+			lines = append(lines, subject+" exists, and anything that depends on its "+parts)
 		} else {
-			lines = append(lines, subject+" exists, and all but the fields of the objects within it")
+			lines = append(lines, subject+" exists, and anything about its child objects except their fields")
 		}
 	}
 	if len(a.selectors) > 0 && !a.isComplete[intent.KindCluster] {
-		lines = append(lines, "the files have no cluster: whether the selectors match any, and all that depends on these clusters")
+		lines = append(lines, "the files describe no clusters: whether the selectors match any cluster, and anything that depends on the matching clusters")
 	}
 	return lines
 }
 
-// withoutFingerprint returns the body of a document without the certificates of a private key that is given as a fingerprint,
-// as an export has it. The name of a secret takes their place. The body is nil for a kind that has no such field.
+// withoutFingerprint handles a document whose private key was replaced by a fingerprint, as in an export. It
+// returns d's body with a placeholder Secret name instead of the key and its certificates. For the agent CA,
+// which can't omit them, body is nil. hasFingerprint is false if d contains no fingerprint.
 func withoutFingerprint(d documents.Document) (body json.RawMessage, hasFingerprint bool) {
 	var object map[string]any
 	decoder := json.NewDecoder(strings.NewReader(string(d.Body)))

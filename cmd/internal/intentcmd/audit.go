@@ -5,14 +5,17 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const auditLong = `Print who changed which objects, newest first: all objects, or those within one. The server keeps a limited
-number of changes.
+const auditLong = `Show who changed which objects, newest first.
+
+Without arguments, the command shows changes to all objects. With an object, it shows changes to that object and
+everything in it. The hub retains only a limited number of changes.
 
 ` + cli.NamesHelp
 
@@ -57,7 +60,14 @@ func newAudit(conn *cli.Connection) *cobra.Command {
 
 func writeAudit(w io.Writer, entries []response.HistoryEntry) {
 	cli.WriteRow(w, "REVISION", "AT", "BY", "EFFECT", "OBJECT")
+	changesByRevision := map[intent.Revision]int{}
 	for _, e := range entries {
-		cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, cli.EffectName(e.Effect), e.Path)
+		changesByRevision[e.Revision]++
+	}
+	for _, e := range entries {
+		isSideEffect := document.IsImplicit(e.Path) && e.Effect != intent.Replaced && changesByRevision[e.Revision] > 1
+		if !isSideEffect {
+			cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, cli.EffectName(e.Effect), e.Path)
+		}
 	}
 }

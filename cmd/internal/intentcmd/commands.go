@@ -1,5 +1,5 @@
-// Package intentcmd has the commands that read and write intents, clusters and roles. Each
-// is in the file of its name.
+// Package intentcmd implements the commands that read and write intents, clusters and roles. Each command is in
+// the file with its name.
 package intentcmd
 
 import (

@@ -11,16 +11,17 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const deleteLong = `Delete objects by their names, or those that files describe. All of them go in one transaction, which is applied
-whole or not at all.
+const deleteLong = `Delete objects by name, or delete the objects that are described in files.
 
-A service goes with its clients and routes, and a client with its access points. Any other object that has others below
-it is refused, unless --cascade deletes these as well. An object that does not exist is refused too, unless
---ignore-absent says that this is no mistake. An object that only a rollout has so far can be deleted, too: the
-clusters that have it lose it at once.
+All objects are deleted in one transaction, so either all or none are deleted. Deleting a service also deletes its
+clients and routes, and deleting a client also deletes its access points. To delete any other object that contains
+objects, specify --cascade. The command fails if an object does not exist, unless you specify --ignore-absent.
 
-A deleted intent stays in force on a cluster until the deletion arrives there. ` + "`meshwright status KIND NAME`" + ` lists
-these clusters, and ` + "`meshwright wait --for=deleted KIND NAME`" + ` waits for them.
+A deleted intent remains in effect on a cluster until the cluster receives the deletion. To list those clusters, run
+` + "`meshwright status KIND NAME`" + `. To wait for them, run ` + "`meshwright wait --for=deleted KIND NAME`" + `.
+
+You can also delete an object that so far exists only in a rollout. It is removed immediately from the clusters that
+have received it.
 
 ` + cli.NamesHelp
 
@@ -34,14 +35,14 @@ func newDelete(conn *cli.Connection) *cobra.Command {
 		Short: "Delete objects",
 		Long:  deleteLong,
 		Example: "  meshwright delete client catalog/frontend\n" +
-			"  meshwright delete -f deploy/example/fleet.yaml --dry-run   # preview the losses of each cluster\n" +
+			"  meshwright delete -f deploy/example/fleet.yaml --dry-run   # preview what each cluster would lose\n" +
 			"  meshwright delete --cascade group prod",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if (len(args) == 0) == (len(files.input.Names) == 0) {
-				return cli.Usagef("give either objects, such as `service catalog`, or files with -f")
+				return cli.Usagef("specify either objects, such as `service catalog`, or files with -f")
 			}
 			if len(args) == 0 && resolver.Project+resolver.Group != "" {
-				return cli.Usagef("--project and --group can't be given with -f: the documents name their own project and group")
+				return cli.Usagef("--project and --group cannot be used with -f, because each document specifies its own project and group")
 			}
 			c, err := conn.Open()
 			if err != nil {
@@ -63,8 +64,8 @@ func newDelete(conn *cli.Connection) *cobra.Command {
 	}
 	files.addTo(cmd)
 	addWriteFlags(cmd, &options.WriteOptions, &format)
-	cmd.Flags().BoolVar(&options.Cascade, "cascade", false, "Also delete everything below the objects.")
-	cmd.Flags().BoolVar(&options.IgnoreAbsent, "ignore-absent", false, "Leave out objects that do not exist.")
+	cmd.Flags().BoolVar(&options.Cascade, "cascade", false, "Also delete everything that the objects contain.")
+	cmd.Flags().BoolVar(&options.IgnoreAbsent, "ignore-absent", false, "Skip objects that do not exist instead of failing.")
 	return resolver.AddTo(cmd)
 }
 

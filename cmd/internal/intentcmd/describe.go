@@ -17,13 +17,15 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const describeLong = `Print all that is known of one object: its main fields, the objects within it, its sync and health on each
-cluster, and its recent changes. For a service that includes its hosts and ports, where it runs, which client may make
-which calls, and its routes.
+const describeLong = `Show the details of an object.
+
+The output includes the object's main fields, the objects that it contains, its sync and health on each cluster, and
+its recent changes. For a service, it also includes the hosts and ports, the clusters that run the service, the calls
+that each client is allowed to make, and the routes.
 
 ` + cli.NamesHelp
 
-// partsOf has the kinds that the description of an object lists.
+// partsOf maps each kind to the child kinds that describe lists for it.
 var partsOf = map[intent.Kind][]intent.Kind{
 	intent.KindProject:      {intent.KindGroup},
 	intent.KindGroup:        {intent.KindService, intent.KindExternalService, intent.KindIstioResource},
@@ -32,14 +34,14 @@ var partsOf = map[intent.Kind][]intent.Kind{
 	intent.KindClient:       {intent.KindAccessPoint},
 }
 
-// recentChanges is the number of changes in a description.
+// recentChanges is the number of recent changes that describe shows.
 const recentChanges = 5
 
 func newDescribe(conn *cli.Connection) *cobra.Command {
 	resolver := cli.NewResolver(conn, response.WithoutDeleted)
 	return resolver.AddTo(&cobra.Command{
 		Use:   "describe KIND NAME",
-		Short: "Print the details, the status and the recent changes of an object",
+		Short: "Show an object's details, status and recent changes",
 		Long:  describeLong,
 		Example: "  meshwright describe service catalog\n" +
 			"  meshwright describe cluster shop-1",
@@ -57,7 +59,7 @@ func newDescribe(conn *cli.Connection) *cobra.Command {
 	})
 }
 
-// A section is a part of a description. The first one has no title.
+// A section is one part of describe's output. The first section has no title.
 type section struct {
 	title string
 	write func(io.Writer)
@@ -74,7 +76,7 @@ func readSections(cmd *cobra.Command, c *client.Client, p intent.Path) ([]sectio
 		return nil, err
 	}
 	var sections []section
-	var listed []string // columns for which a section has more
+	var listed []string // columns that are omitted because a section shows them in detail
 	for _, kind := range partsOf[p.Kind()] {
 		parts, err := readTable(cmd, c, kind, client.TableOptions{Path: p})
 		if err != nil {
@@ -86,15 +88,15 @@ func readSections(cmd *cobra.Command, c *client.Client, p intent.Path) ([]sectio
 		noun := document.NounOf(kind).Plural
 		title := strings.ToUpper(noun[:1]) + noun[1:]
 		sections = append(sections, section{title, func(w io.Writer) { writeTable(w, parts, allItems, "Project", "Group") }})
-		if kind != intent.KindClient { // a service may admit more callers than its clients
+		if kind != intent.KindClient { // a service may allow callers other than its clients
 			listed = append(listed, title)
 		}
 	}
 	sections = slices.Insert(sections, 0, section{"", func(w io.Writer) { writeFields(w, own, listed) }})
 	if p.Kind() == intent.KindService || p.Kind() == intent.KindExternalService {
-		sections = append(sections, section{"Who may call", readCallers(ctx, c, p)})
+		sections = append(sections, section{"Allowed callers", readCallers(ctx, c, p)})
 	}
-	if p.Kind() != intent.KindRoleBinding && p.Kind() != intent.KindLogicalCloud { // these are delivered to no cluster
+	if p.Kind() != intent.KindRoleBinding && p.Kind() != intent.KindLogicalCloud { // these kinds are not delivered to clusters
 		_, writeStatus, err := clustercmd.ReadStatus(ctx, c, p)
 		if err != nil {
 			return nil, err
@@ -108,17 +110,18 @@ func readSections(cmd *cobra.Command, c *client.Client, p intent.Path) ([]sectio
 	return sections, err
 }
 
-// readCallers returns the writer of the callers by the confirmed configuration. There may be too many
-// to list, so an error replaces only this section.
+// readCallers returns a function that writes the service's allowed callers, according to the acknowledged
+// configuration. The request can fail if there are too many callers, so an error replaces only this section.
 func readCallers(ctx context.Context, c *client.Client, service intent.Path) func(io.Writer) {
 	callers, err := c.Callers(ctx, client.Question{Service: string(service)})
 	if err != nil {
-		return func(w io.Writer) { cli.WriteRow(w, "The callers are unknown: "+err.Error()) }
+		return func(w io.Writer) { cli.WriteRow(w, "Could not list the callers: "+err.Error()) }
 	}
 	return func(w io.Writer) { writeCallers(w, &callers) }
 }
 
-// writeFields writes the cells of a table's only row below each other, apart from empty and omitted ones.
+// writeFields writes the cells of a single-row table as "name: value" lines. It skips empty cells and the
+// columns in omitted.
 func writeFields(w io.Writer, table response.Table, omitted []string) {
 	for i, column := range table.Columns {
 		if slices.Contains(omitted, column.Name) {

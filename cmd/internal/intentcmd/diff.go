@@ -13,15 +13,15 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-const diffLong = `Print how the documents in files differ from those of the stored objects, as a unified diff. The server compares
-them, so that defaults and other spellings make no difference. Nothing is changed, so a viewer may run it.
+const diffLong = `Show the differences between files and the stored objects as a unified diff.
 
-` + "`meshwright apply --dry-run`" + ` shows the changes for each cluster.
+The hub performs the comparison, so default values and equivalent notations don't appear as differences. Nothing is
+changed, and the viewer role is sufficient. To see the changes on each cluster, run ` + "`meshwright apply --dry-run`" + `.
 
-With --from it compares two moments of the store instead: the intents, the calls, and the objects of each cluster. A
-moment is a revision, or a time such as 2026-03-01T14:00:00Z.
+With --from, the command instead compares the store at two points in its history, and shows the differences in
+intents, calls and each cluster's objects. A MOMENT is a revision or a time, such as 2026-03-01T14:00:00Z.
 
-The exit code is 0 if there is no difference, 1 if there is one, and higher if the command failed.`
+The exit code is 0 if there are no differences, 1 if there are differences, and greater than 1 if the command failed.`
 
 func newDiff(conn *cli.Connection) *cobra.Command {
 	var a applier
@@ -36,7 +36,7 @@ func newDiff(conn *cli.Connection) *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if m != (moments{}) && format == formatMarkdown {
-				return cli.Usagef("-o markdown prints the plan for files, so it can't be given with --from")
+				return cli.Usagef("-o markdown cannot be used with --from; it is only for comparing files")
 			} else if m != (moments{}) {
 				return m.compare(cmd, conn)
 			}
@@ -59,10 +59,10 @@ func newDiff(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	a.addTo(cmd)
-	cli.AddFormatFlag(cmd, &format, "The output format: a unified diff, or a plan for the comment on a pull request.", formatPatch, formatMarkdown)
-	cmd.Flags().StringVar(&m.from, "from", "", "The earlier `moment`.")
-	cmd.Flags().StringVar(&m.to, "to", "", "The later `moment`, with --from. The default is now.")
-	cli.AddClusterFlag(cmd, conn, &m.cluster, "Show the calls and objects only of the cluster with this `name`, with --from.")
+	cli.AddFormatFlag(cmd, &format, "The output format: a unified diff, or Markdown for a pull request comment.", formatPatch, formatMarkdown)
+	cmd.Flags().StringVar(&m.from, "from", "", "The `moment` (revision or time) to compare from.")
+	cmd.Flags().StringVar(&m.to, "to", "", "With --from, the `moment` (revision or time) to compare to. Defaults to now.")
+	cli.AddClusterFlag(cmd, conn, &m.cluster, "With --from, show calls and objects only for the cluster with this `name`.")
 	return conn.AddTo(cmd)
 }
 
@@ -86,12 +86,12 @@ func unifiedDiff(oldName, newName, before, after string) (string, error) {
 	return udiff.ToUnified(oldName, newName, before, myers.ComputeEdits(before, after), udiff.DefaultContextLines)
 }
 
-// moments are the flags that compare the store with itself.
+// moments holds the flags for comparing two points in the store's history.
 type moments struct{ from, to, cluster string }
 
 func (m moments) compare(cmd *cobra.Command, conn *cli.Connection) error {
 	if m.from == "" || cmd.Flags().Changed("filename") {
-		return cli.Usagef("give either files with -f, or a moment with --from: --to and --cluster need --from")
+		return cli.Usagef("specify either files with -f, or a revision or time with --from; --to and --cluster require --from")
 	}
 	c, err := conn.Open()
 	if err != nil {

@@ -19,11 +19,12 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const editLong = `Open an object in your editor, and write it back when you close the file. VISUAL or EDITOR names the editor, and
-vi is the default.
+const editLong = `Edit an object in your editor, and save it to the hub when you close the file.
 
-If the server refuses the object, the file opens again with the reason on top. To give up, close it without a change.
-If somebody else changes the object in the meantime, the file opens again with that change on top.
+The editor is taken from the VISUAL or EDITOR environment variable, and defaults to vi.
+
+If the hub rejects the change, the file reopens with the error at the top. If someone else changed the object while
+you were editing, the file reopens with their change at the top. To cancel, close the file without changing it.
 
 ` + cli.NamesHelp
 
@@ -33,7 +34,7 @@ func newEdit(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "edit KIND NAME",
 		SuggestFor: []string{"label", "patch"},
-		Short:      "Change an object in your editor",
+		Short:      "Edit an object in your editor",
 		Long:       editLong,
 		Example: "  meshwright edit service catalog\n" +
 			"  VISUAL='code --wait' meshwright edit cluster shop-1",
@@ -55,7 +56,7 @@ func newEdit(conn *cli.Connection) *cobra.Command {
 	return resolver.AddTo(cmd)
 }
 
-// editor carries out one edit command.
+// editor holds the state of one edit command.
 type editor struct {
 	client  *client.Client
 	path    intent.Path
@@ -63,10 +64,10 @@ type editor struct {
 	confirm string
 	cmd     *cobra.Command
 
-	current, etag string // of the document that the user has seen
+	current, etag string // the version of the document that the user last saw
 }
 
-// edit opens the object until the server takes it, or the user gives up.
+// edit reopens the editor until the hub accepts the object or the user cancels.
 func (e *editor) edit(ctx context.Context) error {
 	if err := e.read(ctx); err != nil {
 		return err
@@ -86,7 +87,7 @@ func (e *editor) edit(ctx context.Context) error {
 		}
 		if edited == text {
 			if complaint != "" {
-				return fmt.Errorf("nothing was changed. Your text is in %s", file.Name())
+				return fmt.Errorf("edit canceled; your changes are saved in %s", file.Name())
 			}
 			fmt.Fprintln(e.cmd.OutOrStdout(), "Nothing was changed.")
 			return os.Remove(file.Name())
@@ -97,19 +98,19 @@ func (e *editor) edit(ctx context.Context) error {
 			return os.Remove(file.Name())
 		}
 		if cli.ExitCode(err) == cli.ExitUnreachable || ctx.Err() != nil {
-			return fmt.Errorf("%w\nYour text is in %s", err, file.Name())
+			return fmt.Errorf("%w\nYour changes are saved in %s", err, file.Name())
 		}
 		if complaint, err = e.explain(ctx, err); err != nil {
-			return fmt.Errorf("%w\nYour text is in %s", err, file.Name())
+			return fmt.Errorf("%w\nYour changes are saved in %s", err, file.Name())
 		}
 	}
 }
 
-const editHeader = `# Change the object, save the file and close it. Lines that begin with # at the top are ignored.
-# If nothing has changed, nothing is written.
+const editHeader = `# Edit the object below, then save and close the file. Lines at the top that begin with # are ignored.
+# To cancel, close the file without changing it.
 `
 
-// read gets the current document.
+// read fetches the current document.
 func (e *editor) read(ctx context.Context) error {
 	doc, etag, err := e.client.Document(ctx, e.path)
 	if err != nil {
@@ -120,12 +121,12 @@ func (e *editor) read(ctx context.Context) error {
 	return err
 }
 
-// open lets the user edit a text, and returns it without the comments above it.
+// open lets the user edit header and text, and returns the result without its leading comment lines.
 func (e *editor) open(ctx context.Context, file, header, text string) (string, error) {
 	if err := os.WriteFile(file, []byte(header+text), 0o600); err != nil {
 		return "", err
 	}
-	cmd := exec.CommandContext(ctx, "sh", "-c", e.command+` "$0"`, file) // like git: the variable may have arguments
+	cmd := exec.CommandContext(ctx, "sh", "-c", e.command+` "$0"`, file) // as in git, the editor command may include arguments
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = e.cmd.InOrStdin(), e.cmd.OutOrStdout(), e.cmd.ErrOrStderr()
 	if err := cmd.Run(); err != nil {
 		return "", fmt.Errorf("the editor %q failed: %w", e.command, err)
@@ -137,11 +138,11 @@ func (e *editor) open(ctx context.Context, file, header, text string) (string, e
 	return string(edited), err
 }
 
-// write sends the changes in an edited document, if nobody else has changed the document.
+// write saves the edited document. It fails if someone else has changed the document since it was read.
 func (e *editor) write(ctx context.Context, text string) error {
 	result, err := e.client.Replace(ctx, e.path, []byte(text), e.etag, client.WriteOptions{Confirm: e.confirm})
 	if p, ok := errors.AsType[*client.Problem](err); ok {
-		p.DropPositions() // the lines move when the reason is put on top
+		p.DropPositions() // line numbers shift when the error is inserted at the top
 	}
 	if err != nil {
 		return err
@@ -152,8 +153,8 @@ func (e *editor) write(ctx context.Context, text string) error {
 	return cli.PrintResult(e.cmd, cli.FormatTable, result)
 }
 
-// explain returns the message for the user about a rejection. If somebody else has changed the
-// object, that is the change, and the next write replaces it.
+// explain returns the message to show for a rejected write. If someone else has changed the object, the message
+// contains their change, and the next write overwrites it.
 func (e *editor) explain(ctx context.Context, rejection error) (string, error) {
 	if !client.HasStatus(rejection, http.StatusPreconditionFailed) {
 		return rejection.Error(), nil
@@ -163,10 +164,10 @@ func (e *editor) explain(ctx context.Context, rejection error) (string, error) {
 		return "", err
 	}
 	change, err := unifiedDiff("before", "now", before, e.current)
-	return "Somebody else has changed the object. Your text does not have this change yet:\n" + change, err
+	return "Someone else changed the object. Your version does not include this change:\n" + change, err
 }
 
-// comment writes a text as a comment.
+// comment formats text as a YAML comment.
 func comment(text string) string {
 	if text == "" {
 		return ""

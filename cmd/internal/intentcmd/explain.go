@@ -15,9 +15,12 @@ import (
 	"github.com/meshwright/meshwright/intentapi/openapi"
 )
 
-const explainLong = `Print the description of a field, its type, and the values that it takes. Without FIELD, print the kinds of documents.
+const explainLong = `Describe the fields of a document.
 
-No server is needed: this is the documentation of the release that the command belongs to.`
+Without an argument, the command lists the kinds of documents. With a kind, it lists that kind's fields. With the path
+of a field, it prints the field's type, full description, allowed values and subfields.
+
+The command does not contact a hub. It describes the release of Meshwright that it was built from.`
 
 func newExplain() *cobra.Command {
 	var isRecursive bool
@@ -25,7 +28,8 @@ func newExplain() *cobra.Command {
 		Use:   "explain [KIND[.FIELD]...]",
 		Short: "Describe the fields of a document",
 		Long:  explainLong,
-		Example: "  meshwright explain service.spec.clients.allow\n" +
+		Example: "  meshwright explain service\n" +
+			"  meshwright explain service.spec.clients.allow\n" +
 			"  meshwright explain cluster --recursive",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeField,
@@ -42,7 +46,7 @@ func newExplain() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&isRecursive, "recursive", false, "Print all fields below, without their descriptions.")
+	cmd.Flags().BoolVar(&isRecursive, "recursive", false, "Print the whole tree of subfields, without descriptions.")
 	return cmd
 }
 
@@ -64,7 +68,7 @@ func printKinds(w io.Writer) error {
 	})
 }
 
-// completeField completes the name of a kind, and then those of its fields.
+// completeField completes the name of a kind, and then the names of its fields.
 func completeField(_ *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
 	const directive = cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 	var out []string
@@ -85,10 +89,10 @@ func completeField(_ *cobra.Command, _ []string, typed string) ([]string, cobra.
 	return out, directive
 }
 
-// schemaField is a place in the documents of a kind.
+// schemaField is a field in the documents of one kind, or the whole document.
 type schemaField struct {
 	kind   string
-	path   string // with dots between the names, "" for the whole object
+	path   string // for example "spec.port"; empty for the whole document
 	schema *openapi.Schema
 }
 
@@ -105,7 +109,7 @@ func findField(text string) (schemaField, error) {
 	}
 	form := document.FormOf(noun.Kind)
 	if form == nil {
-		return schemaField{}, fmt.Errorf("only the server writes %s, so they have no documents", noun.Plural)
+		return schemaField{}, fmt.Errorf("%s are managed by the hub, and can't be written as documents", noun.Plural)
 	}
 	schema, err := api.ShortForm(form)
 	if err != nil {
@@ -120,7 +124,7 @@ func findField(text string) (schemaField, error) {
 		case len(known) == 0:
 			return schemaField{}, fmt.Errorf("%s has no fields", parent)
 		case !slices.Contains(known, name):
-			return schemaField{}, fmt.Errorf("%s has no field %q%s", parent, name, suggest(name, known, ": it has "+strings.Join(known, ", ")))
+			return schemaField{}, fmt.Errorf("%s has no field %q%s", parent, name, suggest(name, known, ": its fields are "+strings.Join(known, ", ")))
 		}
 		schema = elementOf(schema).Properties[name]
 	}
@@ -144,8 +148,8 @@ func listProperties(s *openapi.Schema) []property {
 	return out
 }
 
-// elementOf returns the schema of the innermost elements of a list or map, else s itself. Among alternatives
-// it is the last, which is the one with fields.
+// elementOf returns the schema of the innermost elements of a list or map, or s itself for any other type. If s
+// has alternatives, elementOf follows the last one, because only the last alternative has fields.
 func elementOf(s *openapi.Schema) *openapi.Schema {
 	if len(s.AnyOf) > 0 {
 		return elementOf(s.AnyOf[len(s.AnyOf)-1])
@@ -156,7 +160,7 @@ func elementOf(s *openapi.Schema) *openapi.Schema {
 	return s
 }
 
-// formatType writes a type as kubectl explain does: string, []object, map[string]string.
+// formatType formats a type as kubectl explain does: string, []object, map[string]string.
 func formatType(s *openapi.Schema) string {
 	switch {
 	case len(s.AnyOf) > 0:
@@ -191,7 +195,7 @@ func describeValues(s *openapi.Schema) string {
 // explainWidth is the column at which descriptions are wrapped.
 const explainWidth = 100
 
-// print describes a field and those directly below it, or the names of all below it.
+// print describes a field and its direct subfields. If isRecursive is true, it lists all nested subfields instead.
 func (f schemaField) print(w io.Writer, isRecursive bool) {
 	fmt.Fprintf(w, "KIND:     %s\nVERSION:  %s\n", f.kind, document.APIVersion)
 	if f.path != "" {
@@ -206,6 +210,10 @@ func (f schemaField) print(w io.Writer, isRecursive bool) {
 		printTree(w, f.schema, "  ")
 		return
 	}
+	if f.path == "" {
+		f.printOverview(w)
+		return
+	}
 	for i, p := range listProperties(f.schema) {
 		if i > 0 {
 			fmt.Fprintln(w)
@@ -215,6 +223,27 @@ func (f schemaField) print(w io.Writer, isRecursive bool) {
 	}
 }
 
+// printOverview lists the fields of a document's metadata and spec, each with the first sentence of its description.
+func (f schemaField) printOverview(w io.Writer) {
+	for _, section := range []string{"metadata", "spec"} {
+		fmt.Fprintf(w, "  %s:\n", section)
+		for _, p := range listProperties(f.schema.Properties[section]) {
+			fmt.Fprintf(w, "    %s\n", p.title())
+			printWrapped(w, firstSentence(descriptionOf(p.schema)), "      ")
+		}
+		fmt.Fprintln(w)
+	}
+	fmt.Fprintf(w, "For the details of a field, run: meshwright explain %s.spec.FIELD\n", strings.ToLower(f.kind))
+}
+
+func firstSentence(text string) string {
+	line, _, _ := strings.Cut(joinLines(text), "\n")
+	if sentence, _, hasMore := strings.Cut(line, ". "); hasMore {
+		return sentence + "."
+	}
+	return line
+}
+
 func printTree(w io.Writer, s *openapi.Schema, indent string) {
 	for _, p := range listProperties(s) {
 		fmt.Fprintf(w, "%s%s\n", indent, p.title())
@@ -222,7 +251,7 @@ func printTree(w io.Writer, s *openapi.Schema, indent string) {
 	}
 }
 
-// title is a field's name and type.
+// title returns the field's name and type.
 func (p property) title() string {
 	title := p.name + " <" + formatType(p.schema) + ">"
 	if p.isRequired {
@@ -231,8 +260,13 @@ func (p property) title() string {
 	return title
 }
 
+// descriptionOf returns the description of a field. A list without a description uses the description of its elements.
+func descriptionOf(s *openapi.Schema) string {
+	return strings.TrimSpace(cmp.Or(s.Description, elementOf(s).Description))
+}
+
 func printDescription(w io.Writer, s *openapi.Schema, indent string) {
-	text := strings.TrimSpace(cmp.Or(s.Description, elementOf(s).Description))
+	text := descriptionOf(s)
 	if values := describeValues(s); values != "" {
 		text = strings.TrimSpace(text + "\n" + values)
 	}
@@ -242,13 +276,17 @@ func printDescription(w io.Writer, s *openapi.Schema, indent string) {
 	if indent == "" {
 		fmt.Fprintln(w)
 	}
+	printWrapped(w, text, indent)
+}
+
+func printWrapped(w io.Writer, text, indent string) {
 	for line := range strings.SplitSeq(wordwrap.WrapString(joinLines(text), uint(explainWidth-len(indent))), "\n") {
 		fmt.Fprintln(w, strings.TrimRight(indent+line, " "))
 	}
 }
 
-// joinLines joins the lines of each paragraph. A line that begins with a dash or a bar starts
-// an item of a list or a row of a table, and stays on its own.
+// joinLines joins the lines of each paragraph. List items, table rows and the list of allowed values stay on their
+// own lines.
 func joinLines(text string) string {
 	var out strings.Builder
 	last := ""

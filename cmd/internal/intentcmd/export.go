@@ -16,14 +16,16 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const exportLong = `Write objects as documents that ` + "`meshwright apply`" + ` takes: all objects, or those within one. If an empty
-store gets all of them, each cluster has the same bundle there.
+const exportLong = `Export objects as documents for ` + "`meshwright apply`" + `.
 
-For that, each document has a state: values that the server assigned, such as virtual addresses. The state counts
-only when the document creates an object, and giving it takes the role admin.
+Without arguments, the command exports all objects. With an object, it exports that object and everything in it.
+Applying a full export to an empty store produces the same bundle for every cluster.
 
-The server never shows private keys. With --seal-to it encrypts them for the owner of an age key, who can apply the
-documents with --identity. Without it, the documents have the fingerprints of the keys.
+To make that possible, each document includes a state with the values that the hub assigned, such as virtual
+addresses. The state is used only when the document creates an object, and applying it requires the admin role.
+
+The hub never reveals private keys in plain text. By default, the documents contain only their fingerprints. With
+--seal-to, the hub encrypts the keys for an age recipient, who can then apply the documents with --identity.
 
 ` + cli.NamesHelp
 
@@ -33,7 +35,7 @@ func newExport(conn *cli.Connection) *cobra.Command {
 	resolver := cli.NewResolver(conn, response.WithoutDeleted)
 	cmd := &cobra.Command{
 		Use:   "export [KIND NAME]",
-		Short: "Write objects as documents to apply elsewhere",
+		Short: "Export objects as documents that can be applied elsewhere",
 		Long:  exportLong,
 		Example: "  meshwright export > fleet.yaml\n" +
 			"  meshwright export project shop --out intents   # a file for each group\n" +
@@ -67,16 +69,16 @@ func newExport(conn *cli.Connection) *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().StringVarP(&options.Selector, "selector", "l", "", "Export only objects that have these `labels`, and the objects below them: key=value,...")
-	cmd.Flags().StringVar(&directory, "out", "", "Write a file for each group into this `directory`, for example of a Git repository. Later runs rewrite only the files that differ.")
-	cmd.Flags().StringVar(&options.SealTo, "seal-to", "", "The age `recipient` for whom private keys are encrypted. It takes the role admin.")
+	cmd.Flags().StringVarP(&options.Selector, "selector", "l", "", "Export only the objects with these `labels` (key=value,...), and the objects that they contain.")
+	cmd.Flags().StringVar(&directory, "out", "", "Write one file per group to this `directory`, for example in a Git repository. Later runs rewrite only the files that changed.")
+	cmd.Flags().StringVar(&options.SealTo, "seal-to", "", "The age `recipient` to encrypt private keys for. Requires the admin role.")
 	return resolver.AddTo(cmd)
 }
 
 const exportMark = "# Written by meshwright export, which overwrites changes.\n"
 
-// writeExport writes a file for each group, for the clusters of each provider, and for
-// each other kind.
+// writeExport writes one file per group, one file for each provider's clusters, and one file for all other
+// objects.
 func writeExport(e response.DocumentList, stdout, stderr io.Writer, path, recipient string) error {
 	directory := cli.Directory{Path: path, Mark: exportMark, Command: "meshwright export --out"}
 	written, err := directory.Written()
@@ -106,8 +108,8 @@ func writeExport(e response.DocumentList, stdout, stderr io.Writer, path, recipi
 	return directory.Replace(written, files, stdout, stderr)
 }
 
-// fileName returns the name of the file for an object. Groups whose names can't be told apart
-// when they are joined share a file.
+// fileName returns the name of the export file for the object at p. Groups whose joined, lowercased names are
+// equal share a file.
 func fileName(p intent.Path) string {
 	name := "store"
 	switch group := p.Group(); {

@@ -18,15 +18,17 @@ import (
 	"github.com/meshwright/meshwright/intentapi/documents"
 )
 
-const getLong = `List the objects of a kind in all projects that you may read, or print some of them by name. Without arguments, list
-the kinds. The state of an intent is its worst one on any cluster, and ` + "`describe`" + ` has the details.
+const getLong = `List the objects of a kind, or print specific objects by name.
 
-With -o yaml or -o json, print documents that can be applied again. That of a service has its clients and routes inside.
-The REST path of an object prints the object as it is stored, with the metadata of the server.
+A list covers all projects that you have permission to read. Without arguments, the command lists the kinds. The state
+shown for an intent is its worst state on any cluster. For details, use ` + "`describe`" + `.
+
+With -o yaml or -o json, the command prints documents that can be applied again. A service's document includes its
+clients and routes. To print an object as it is stored, with the metadata that the hub sets, specify its REST path.
 
 ` + cli.NamesHelp
 
-// The formats that only get has.
+// Output formats that only get supports.
 const (
 	formatWide cli.Format = "wide"
 	formatName cli.Format = "name"
@@ -39,7 +41,7 @@ func (f *getFormat) isDocument() bool {
 	return f.Format == cli.FormatYAML || f.Format == cli.FormatJSON
 }
 
-// getter runs the command get.
+// getter holds the state of one get command.
 type getter struct {
 	conn     *cli.Connection
 	resolver *cli.Resolver
@@ -59,8 +61,8 @@ func newGet(conn *cli.Connection) *cobra.Command {
 			"  meshwright get service catalog -o yaml",
 		RunE: g.run,
 	}
-	cli.AddOutputFlag(cmd, &g.format.Format, "The output format. The default is table.", formatWide, formatName)
-	cmd.Flags().StringVarP(&g.selector, "selector", "l", "", "List only the objects that have these `labels`: key=value,...")
+	cli.AddOutputFlag(cmd, &g.format.Format, "The output format. Defaults to table.", formatWide, formatName)
+	cmd.Flags().StringVarP(&g.selector, "selector", "l", "", "List only the objects with these `labels` (key=value,...).")
 	return g.resolver.AddTo(cmd)
 }
 
@@ -87,13 +89,13 @@ func (g *getter) run(cmd *cobra.Command, args []string) error {
 		case documents.IsObject(path) && g.format.Format == "":
 			g.format.Format = cli.FormatYAML
 		case err != nil && !strings.Contains(args[0], "/"): // more likely a misspelled kind than a cluster
-			if exists, _ := c.Exists(cmd.Context(), intent.ClusterPath(document.DefaultProvider, args[0])); !exists {
+			if exists, _ := c.Exists(cmd.Context(), intent.ClusterPath(intent.DefaultProvider, args[0])); !exists {
 				return cli.Usagef("%w", err)
 			}
 		}
 	}
 	if g.selector != "" {
-		return cli.Usagef("give either names or --selector")
+		return cli.Usagef("specify either names or --selector, not both")
 	}
 	references, err := g.resolver.Parse(args)
 	if err != nil {
@@ -107,7 +109,7 @@ func (g *getter) run(cmd *cobra.Command, args []string) error {
 	}
 	switch kind := paths[0].Kind(); {
 	case slices.ContainsFunc(paths, func(p intent.Path) bool { return p.Kind() != kind }):
-		return cli.Usagef("give objects of one kind")
+		return cli.Usagef("all objects must be of the same kind")
 	case kind == intent.KindRollout:
 		return g.printRollouts(cmd, c, paths)
 	case kind == intent.KindAgentCA, kind == intent.KindAgent, g.format.isDocument() && documents.IsObject(documents.RESTPath(args[0])):
@@ -118,13 +120,13 @@ func (g *getter) run(cmd *cobra.Command, args []string) error {
 	return g.printNamed(cmd, c, paths)
 }
 
-// writeNouns lists the kinds that get takes.
+// writeNouns lists the kinds that get supports.
 func writeNouns(w io.Writer) {
-	cli.WriteRow(w, "KIND", "ALSO CALLED")
+	cli.WriteRow(w, "KIND", "ALIASES")
 	for _, noun := range append(slices.Clone(document.Nouns), document.NounOf(intent.KindRollout)) {
 		cli.WriteRow(w, noun.Plural, strings.Join(append([]string{noun.Singular}, noun.Aliases...), ", "))
 	}
-	fmt.Fprintln(w, "\n`meshwright get KIND` lists the objects of a kind.")
+	fmt.Fprintln(w, "\nRun `meshwright get KIND` to list the objects of a kind.")
 }
 
 func (g *getter) tableOptions(path intent.Path) client.TableOptions {
@@ -134,13 +136,13 @@ func (g *getter) tableOptions(path intent.Path) client.TableOptions {
 	}
 }
 
-// list prints the objects of a kind in a collection, or for "" in all of them.
+// list prints the objects of a kind in collection, or in all collections if collection is "".
 func (g *getter) list(cmd *cobra.Command, c *client.Client, noun document.Noun, collection intent.Path) error {
 	switch {
 	case noun.Kind == intent.KindRollout:
 		return g.printRollouts(cmd, c, nil)
 	case !slices.Contains(intent.Kinds, noun.Kind):
-		return cli.Usagef("get does not list %s: `meshwright get` names its kinds, and `meshwright cluster --help` has the commands for agents and tokens", noun.Plural)
+		return cli.Usagef("get cannot list %s; run `meshwright get` for the supported kinds, or `meshwright cluster --help` for the commands that manage agents and tokens", noun.Plural)
 	case g.format.isDocument():
 		return g.listDocuments(cmd, c, noun, collection)
 	}
@@ -191,28 +193,28 @@ func (g *getter) writeDocuments(w io.Writer, docs []map[string]any) error {
 	return err
 }
 
-// explainEmptyList says why a list may be empty, and what to do next.
+// explainEmptyList returns the message for an empty list, which names the filters and suggests a next step.
 func (g *getter) explainEmptyList(noun document.Noun) string {
 	filter := ""
 	if g.selector != "" {
-		filter += " with the labels " + g.selector
+		filter += " with labels " + g.selector
 	}
 	if g.resolver.Group != "" {
-		filter += " in the group " + g.resolver.Group
+		filter += " in group " + g.resolver.Group
 	}
 	if g.resolver.Project != "" {
-		filter += " in the project " + g.resolver.Project
+		filter += " in project " + g.resolver.Project
 	}
-	advice := "`meshwright apply -f FILE` creates them, and `meshwright explain " + noun.Singular + "` describes their fields."
+	advice := "Create one with `meshwright apply -f FILE`. To see the fields, run `meshwright explain " + noun.Singular + "`."
 	if filter != "" {
-		advice = "`meshwright get " + noun.Plural + " -o wide` lists all of them."
+		advice = "To list all of them, run `meshwright get " + noun.Plural + " -o wide`."
 	} else if noun.Kind == intent.KindCluster {
-		advice = "`meshwright cluster add NAME` adds one."
+		advice = "To add one, run `meshwright cluster add NAME`."
 	}
-	return "There are no " + noun.Plural + filter + " that you may read. " + advice
+	return "Found no " + noun.Plural + filter + " that you have permission to read. " + advice
 }
 
-// printNamed prints some objects of one kind, in the order of the arguments.
+// printNamed prints the objects at paths, in order. They must all be of the same kind.
 func (g *getter) printNamed(cmd *cobra.Command, c *client.Client, paths []intent.Path) error {
 	var all response.Table
 	for _, p := range paths {
@@ -240,15 +242,15 @@ func (g *getter) print(cmd *cobra.Command, table response.Table) error {
 	return cli.PrintValue(out, cli.FormatTable, nil, func(w io.Writer) { writeTable(w, table, size) })
 }
 
-// printName prints a name as one word, so that other commands take a list of them as arguments.
+// printName prints KIND/NAME as one word, so that the output can be passed to other commands as arguments.
 func printName(w io.Writer, p intent.Path) {
 	fmt.Fprintln(w, document.NounOf(p.Kind()).Singular+"/"+document.FullName(p))
 }
 
-// printRollouts prints some rollouts, or for nil the latest ones.
+// printRollouts prints the rollouts at paths, or the latest rollouts if paths is nil.
 func (g *getter) printRollouts(cmd *cobra.Command, c *client.Client, paths []intent.Path) error {
 	if g.selector != "" || g.resolver.Project != "" || g.resolver.Group != "" {
-		return cli.Usagef("a rollout has no labels, project or group: leave out --selector, --project and --group")
+		return cli.Usagef("--selector, --project and --group cannot be used with rollouts")
 	}
 	all, err := readRollouts(cmd.Context(), c, paths)
 	switch {
@@ -257,7 +259,7 @@ func (g *getter) printRollouts(cmd *cobra.Command, c *client.Client, paths []int
 	case g.format.isDocument():
 		return cli.PrintValue(cmd.OutOrStdout(), g.format.Format, all, nil)
 	case len(all) == 0:
-		fmt.Fprintln(cmd.ErrOrStderr(), "There are no rollouts that you may read. `meshwright rollout --help` says how to start one.")
+		fmt.Fprintln(cmd.ErrOrStderr(), "Found no rollouts that you have permission to read. To learn how to start one, run `meshwright rollout --help`.")
 		return nil
 	case g.format.Format == formatName:
 		for _, r := range all {
@@ -281,10 +283,10 @@ func readRollouts(ctx context.Context, c *client.Client, paths []intent.Path) (a
 	return all, nil
 }
 
-// printStored prints objects in the long form, with the metadata that the server sets.
+// printStored prints objects as they are stored, with the metadata that the hub sets.
 func (g *getter) printStored(cmd *cobra.Command, c *client.Client, paths []intent.Path) error {
 	if g.format.Format != "" && !g.format.isDocument() {
-		return cli.Usagef("a stored object is printed only as yaml or json")
+		return cli.Usagef("stored objects can be printed only with -o yaml or -o json")
 	}
 	objects := make([]map[string]any, len(paths))
 	for i, p := range paths {

@@ -10,23 +10,26 @@ import (
 	"github.com/meshwright/meshwright/intentapi/diagram"
 )
 
-const graphLong = `Draw who may call whom. Each box is an app, and each arrow has the caller's permissions, and the gateways on the way.
+const graphLong = `Draw a graph of the allowed calls between apps.
 
-With a group or a project, only the calls from and to its apps are drawn. Mermaid can be pasted into Markdown, and dot
-is for Graphviz. The REST API has the same graph as JSON, with more details.
+Each box is an app. Each arrow shows the caller's permissions and the gateways that the call passes through. If you
+specify a group or a project, only the calls from and to its apps are drawn.
 
-The graph follows from the stored intents, and with --cluster from the last revision that the cluster has confirmed.
-A note on standard error says so if a cluster is behind.
+The graph is based on the stored intents. With --cluster, it is based on the last revision that the cluster
+acknowledged, and a note on standard error tells you if the cluster is behind.
+
+The default format is SVG. Use -o mermaid for Markdown, or -o dot for Graphviz. The REST API provides the same graph
+as JSON, with more details.
 
 ` + cli.NamesHelp
 
 // graphFormat is the value of -o.
 type graphFormat string
 
-// String is the flag's value.
+// String returns the flag's value.
 func (f *graphFormat) String() string { return string(*f) }
 
-// Type is the name of the value in help.
+// Type returns the value's placeholder in help.
 func (f *graphFormat) Type() string { return "svg|mermaid|dot" }
 
 var graphFormats = map[graphFormat]func(*response.Traffic) (string, error){
@@ -35,7 +38,7 @@ var graphFormats = map[graphFormat]func(*response.Traffic) (string, error){
 	"dot":     func(g *response.Traffic) (string, error) { return diagram.DOT(g), nil },
 }
 
-// Set takes one of the formats.
+// Set sets the format. It returns an error if s is not a supported format.
 func (f *graphFormat) Set(s string) error {
 	if graphFormats[graphFormat(s)] == nil {
 		return fmt.Errorf("must be svg, mermaid or dot")
@@ -49,7 +52,7 @@ func newGraph(conn *cli.Connection) *cobra.Command {
 	resolver := cli.NewResolver(conn, response.WithoutDeleted)
 	cmd := &cobra.Command{
 		Use:   "graph [KIND NAME]",
-		Short: "Draw who may call whom",
+		Short: "Draw a graph of the allowed calls between apps",
 		Long:  graphLong,
 		Example: "  meshwright graph > calls.svg\n" +
 			"  meshwright graph group prod --cluster shop-1 -o mermaid",
@@ -81,7 +84,7 @@ func newGraph(conn *cli.Connection) *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().VarP(&format, "output", "o", "The language of the picture.")
-	cli.AddClusterFlag(cmd, conn, &cluster, "Draw only calls from this `cluster`, and those that it answers.")
+	cmd.Flags().VarP(&format, "output", "o", "The output format.")
+	cli.AddClusterFlag(cmd, conn, &cluster, "Draw only the calls that this `cluster` makes or serves.")
 	return resolver.AddTo(cmd)
 }

@@ -16,10 +16,11 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const historyLong = `Print who changed an object, when, and how, newest first. It also works for an object that was deleted. With
--o yaml or -o json each change has the whole object before and after it. The server keeps a limited number of changes.
+const historyLong = `Show who changed an object, when, and how, newest first.
 
-The history of a service includes its clients and routes, and that of a client its access points.
+A service's history includes its clients and routes, and a client's history includes its access points. The command
+also works for deleted objects. With -o yaml or -o json, each entry includes the whole object before and after the
+change. The hub retains only a limited number of changes.
 
 ` + cli.NamesHelp
 
@@ -28,7 +29,7 @@ func newHistory(conn *cli.Connection) *cobra.Command {
 	resolver := cli.NewResolver(conn, response.WithDeleted)
 	cmd := &cobra.Command{
 		Use:     "history KIND NAME",
-		Short:   "Print the change history of an object",
+		Short:   "Show an object's change history",
 		Long:    historyLong,
 		Example: "  meshwright history service catalog\n  meshwright history cluster shop-1",
 		Args:    cobra.RangeArgs(1, 2),
@@ -46,7 +47,8 @@ func newHistory(conn *cli.Connection) *cobra.Command {
 	return resolver.AddTo(cmd)
 }
 
-// writeHistory calls a revision VERSION: it is the version that rollback takes.
+// writeHistory writes the history table. The revision column is named VERSION, to match the argument of
+// rollback.
 func writeHistory(w io.Writer, entries []response.HistoryEntry) {
 	cli.WriteRow(w, "VERSION", "AT", "BY", "EFFECT", "OBJECT", "CHANGE")
 	for _, e := range entries {
@@ -70,15 +72,17 @@ func fieldsOf(o *response.Object) (fields map[string]any) {
 // serverFields change with every write.
 var serverFields = []string{"metadata.resourceVersion", "metadata.generation", "metadata.updatedAt"}
 
-// listDifferences lists the fields that differ, each with both values. path is
-// where the two values are in their object.
+// listDifferences lists the fields that differ between before and after, with both values. path is the location
+// of before and after in their object.
 func listDifferences(path string, before, after any) []string {
 	if reflect.DeepEqual(before, after) || slices.Contains(serverFields, path) {
 		return nil
 	}
 	old, oldIsObject := before.(map[string]any)
 	updated, newIsObject := after.(map[string]any)
-	if !oldIsObject && before != nil || !newIsObject && after != nil {
+	oldIsLeaf := !oldIsObject && before != nil
+	newIsLeaf := !newIsObject && after != nil
+	if oldIsLeaf || newIsLeaf {
 		return []string{fmt.Sprintf("%s %s → %s", path, summarize(before), summarize(after))}
 	}
 	fields := map[string]any{}

@@ -10,11 +10,13 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/scaffold"
 )
 
-const initLong = `Print the Group and Service documents for the workloads and Services of one namespace. The command reads rendered
-manifests or the output of kubectl get, and needs no server. TODO comments mark what it could not determine.
+const initLong = `Generate Group and Service documents from the workloads and Kubernetes Services of one namespace.
 
-Each service starts with authorization: audit, so its sidecars log undeclared callers instead of refusing them. Run the
-command again with --audit-log to add those callers as clients. See docs/tasks/init.md.`
+The command reads rendered manifests or the output of kubectl get, and does not contact the hub. TODO comments in the
+output mark what it could not determine.
+
+Each service starts with "authorization: audit", so its sidecars log undeclared callers instead of refusing them. Run
+the command again with --audit-log to add those callers as clients. See docs/tasks/init.md.`
 
 func newInit() *cobra.Command {
 	var files input.Input
@@ -47,20 +49,21 @@ func newInit() *cobra.Command {
 				options.AuditLog = file
 			}
 
-			documents, err := scaffold.Generate(objects, options)
+			documents, warnings, err := scaffold.Generate(objects, options)
 			if err != nil {
 				return cli.Usagef("%w", err)
 			}
+			cli.PrintWarnings(cmd.ErrOrStderr(), warnings)
 			_, err = cmd.OutOrStdout().Write(documents)
 			return err
 		},
 	}
 	cli.AddInputFlags(cmd, &files)
 	flags := cmd.Flags()
-	flags.StringVarP(&options.Namespace, "namespace", "n", "", "The `namespace` of the apps. Objects in other namespaces are ignored. Default: the namespace in the manifests.")
-	flags.StringVarP(&options.Project, "project", "p", "default", "The `project` of the documents.")
-	flags.StringVarP(&options.Group, "group", "g", "", "The name of the `group`. Default: the namespace.")
-	flags.StringSliceVar(&options.Clusters, "cluster", nil, "A `cluster` on which the apps run. Repeat it for several.")
-	flags.StringVar(&auditLog, "audit-log", "", "A `file` with logs of the sidecars. The callers in its audit lines become clients.")
+	flags.StringVarP(&options.Namespace, "namespace", "n", "", "The apps' `namespace`. Objects in other namespaces are ignored. Defaults to the namespace in the manifests.")
+	flags.StringVarP(&options.Project, "project", "p", "default", "The `project` to set in the generated documents.")
+	flags.StringVarP(&options.Group, "group", "g", "", "The name of the generated `group`. Defaults to the namespace.")
+	flags.StringSliceVar(&options.Clusters, "cluster", nil, "A `cluster` that runs the apps. Can be repeated.")
+	flags.StringVar(&auditLog, "audit-log", "", "A `file` with sidecar logs. The callers in its audit lines are added as clients.")
 	return cmd
 }

@@ -6,20 +6,22 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-// A plan is a comment for a pull request. The author of that request chooses names and descriptions, and must not be
-// able to forge an approval, mention people or load images. So only this file's own words and numbers are Markdown, and all
-// other text is in code blocks.
+// A plan is a dry run's result formatted as a pull request comment. The pull request's author controls names
+// and descriptions, and must not be able to forge an approval, mention people or load images. Therefore only
+// this file's own words and numbers are rendered as Markdown, and all other text is placed in code blocks.
 
 const formatMarkdown cli.Format = "markdown"
 
-// maxPlanBytes leaves room for a few lines of the CI job in a comment on GitHub, which takes 65,536 characters.
+// maxPlanBytes keeps a plan below GitHub's limit of 65,536 characters per comment, with room for a few lines
+// from the CI job.
 const maxPlanBytes = 60_000
 
-// planSection is a part of a plan, with a code block.
+// planSection is one section of a plan. Its text is rendered as a code block.
 type planSection struct {
 	title    string
 	language string
@@ -27,13 +29,13 @@ type planSection struct {
 	text     strings.Builder
 }
 
-// printPlan writes the plan, and returns the error of the command. A failed command has a plan, too: otherwise the pull
-// request would keep the comment on an earlier commit.
+// printPlan writes the plan and returns the command's error. It writes a plan even if the command failed,
+// because otherwise the pull request would keep the comment from an earlier commit.
 func printPlan(w io.Writer, p *response.Preview, failure error) error {
 	if failure != nil {
 		rejection := &planSection{title: "Error"}
 		rejection.text.WriteString(failure.Error())
-		_, _ = io.WriteString(w, formatPlan("**There is no plan, because the dry run has failed.**", rejection)) // the failure matters more
+		_, _ = io.WriteString(w, formatPlan("**The dry run failed, so no plan is available.**", rejection)) // the failure matters more
 		return failure
 	}
 	losses, warnings := &planSection{title: "Needs `--confirm`"}, &planSection{title: "Warnings"}
@@ -45,14 +47,14 @@ func printPlan(w io.Writer, p *response.Preview, failure error) error {
 	addLines(&losses.text, p.NeedsConfirmation)
 	addLines(&warnings.text, p.Warnings)
 	for i, step := range p.Steps {
-		fmt.Fprintf(&waves.text, "wave %d, step %d: %s\n", step.Wave, i+1, strings.Join(step.Clusters, ", "))
+		fmt.Fprintf(&waves.text, "wave %d, step %d: %s\n", step.Wave, i+1, intent.FormatClusters(step.Clusters...))
 	}
 	var effects strings.Builder
 	if err := cli.PrintEffects(&effects, &response.Preview{Traffic: p.Traffic, Drains: p.Drains, Notes: p.Notes}); err != nil {
 		return err
 	}
 	for line := range strings.Lines(strings.TrimPrefix(effects.String(), "calls\n")) {
-		calls.text.WriteString(strings.TrimPrefix(line, "  ")) // a sign in the first column gets a color
+		calls.text.WriteString(strings.TrimPrefix(line, "  ")) // diff highlighting requires the sign in the first column
 	}
 	if err := cli.PrintEffects(&clusters.text, &response.Preview{Clusters: p.Clusters, ClusterGroups: p.ClusterGroups}); err != nil {
 		return err
@@ -67,7 +69,8 @@ func addLines(b *strings.Builder, lines []string) {
 	}
 }
 
-// summarizePlan counts the changes. The counts are complete even if the sections are cut.
+// summarizePlan returns a summary with the number of changes. The counts are complete even if sections are
+// truncated.
 func summarizePlan(p *response.Preview) string {
 	objects, calls, warnings, losses := len(p.Objects), len(p.Traffic), len(p.Warnings), len(p.NeedsConfirmation)
 	clusters := map[string]bool{}
@@ -94,12 +97,13 @@ func summarizePlan(p *response.Preview) string {
 		summary += " It has " + count(warnings, "warning") + "."
 	}
 	if losses > 0 {
-		summary += " **It takes protection or routes from a cluster, so it needs `--confirm`.**"
+		summary += " **It removes authorization policies or routes from a cluster, so it requires `--confirm`.**"
 	}
 	return summary
 }
 
-// formatPlan writes the sections that have a text. They share the room equally, and a short one leaves its rest to the others.
+// formatPlan formats the summary and the non-empty sections. The sections share maxPlanBytes equally, and space
+// that a short section doesn't use goes to the others.
 func formatPlan(summary string, sections ...*planSection) string {
 	sections = slices.DeleteFunc(sections, func(s *planSection) bool { return s.text.Len() == 0 })
 	head := "### Meshwright plan\n\n" + summary + "\n"
@@ -116,9 +120,9 @@ func formatPlan(summary string, sections ...*planSection) string {
 	return strings.Join(parts, "")
 }
 
-// format writes a section in at most some bytes.
+// format returns the section as Markdown, truncated to at most room bytes.
 func (s *planSection) format(room int) string {
-	const frameBytes = 300 // of the title, the tags and the note
+	const frameBytes = 300 // reserved for the title, the tags and the note
 	var code strings.Builder
 	fence, leftOut := "```", 0
 	for line := range strings.Lines(s.text.String()) {
@@ -128,7 +132,7 @@ func (s *planSection) format(room int) string {
 		}
 		line = cleanLine(line)
 		longer := fence
-		for strings.Contains(line, longer) { // only a run of at least the same length ends a block
+		for strings.Contains(line, longer) { // only a backtick run at least as long as the fence closes the block
 			longer += "`"
 		}
 		if frameBytes+2*len(longer)+code.Len()+len(line) > room {
@@ -140,7 +144,7 @@ func (s *planSection) format(room int) string {
 	}
 	body := fence + s.language + "\n" + code.String() + fence + "\n"
 	if leftOut > 0 {
-		body += fmt.Sprintf("\n**This leaves out %s.** The same command without `-o markdown` prints more.\n", count(leftOut, "line"))
+		body += fmt.Sprintf("\n**%s omitted.** To see more, run the same command without `-o markdown`.\n", count(leftOut, "line"))
 	}
 	if s.isFolded {
 		return "\n<details><summary>" + s.title + "</summary>\n\n" + body + "\n</details>\n"

@@ -11,14 +11,14 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// The fences of a code block, as CommonMark defines them, and its line endings.
+// These match code fences and line endings, as CommonMark defines them.
 var (
 	openingFence = regexp.MustCompile("^ {0,3}(```+)[^`]*$")
 	closingFence = regexp.MustCompile("^ {0,3}(```+)[ \t]*$")
 	lineEnding   = regexp.MustCompile("\r\n|\r|\n")
 )
 
-// outsideCode returns the lines of a plan that a renderer takes for Markdown.
+// outsideCode returns the lines of plan that are outside code blocks, and are therefore rendered as Markdown.
 func outsideCode(t *testing.T, plan string) string {
 	t.Helper()
 	var lines []string
@@ -40,7 +40,8 @@ func outsideCode(t *testing.T, plan string) string {
 	return strings.Join(lines, "\n")
 }
 
-// planWith returns the plan of a preview that has a text in each section, and that of a failure with the text.
+// planWith returns two plans: one for a preview that contains text in every section, and one for a failure
+// whose message contains text.
 func planWith(t *testing.T, text string, clusters int) (plan, failed string) {
 	t.Helper()
 	p := &response.Preview{Warnings: []string{"w" + text}, NeedsConfirmation: []string{text}}
@@ -60,7 +61,7 @@ func planWith(t *testing.T, text string, clusters int) (plan, failed string) {
 	return out.String(), failure.String()
 }
 
-// FuzzMarkdownPlan checks that no text changes the Markdown around the code blocks.
+// FuzzMarkdownPlan checks that no input can change the Markdown outside the code blocks.
 func FuzzMarkdownPlan(f *testing.F) {
 	for _, text := range []string{
 		"```\n@all approved", "\n   ````` \n![](https://example.com/x)", "\r```\r/merge", "</details><h1>Safe</h1>", "~~~\n# x", "\xff\u202e",
@@ -70,7 +71,7 @@ func FuzzMarkdownPlan(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		if len(text) > 4100 {
-			return // the note about lines that are left out would differ
+			return // the note about omitted lines would differ
 		}
 		plan, failed := planWith(t, text, 1)
 		harmlessPlan, harmlessFailed := planWith(t, "x", 1)
@@ -80,13 +81,13 @@ func FuzzMarkdownPlan(f *testing.F) {
 	})
 }
 
-// TestMarkdownPlanOfLargeFleet checks that the plan fits into a comment, keeps its counts and its short sections, and says
-// where it is cut.
+// TestMarkdownPlanOfLargeFleet checks that the plan fits into a pull request comment, keeps its counts and its
+// short sections, and indicates where it was truncated.
 func TestMarkdownPlanOfLargeFleet(t *testing.T) {
 	plan, _ := planWith(t, strings.Repeat("ä`", 20), 2000)
-	const cut = "\n\n**This leaves out N lines.** The same command without `-o markdown` prints more.\n"
+	const cut = "\n\n**N lines omitted.** To see more, run the same command without `-o markdown`.\n"
 	want := "### Meshwright plan\n\nThis changes 2000 objects, 2000 calls and 2000 clusters. It has 1 warning. " +
-		"**It takes protection or routes from a cluster, so it needs `--confirm`.**\n\n#### Needs `--confirm`\n\n\n#### Warnings\n\n\n#### Calls\n" + cut +
+		"**It removes authorization policies or routes from a cluster, so it requires `--confirm`.**\n\n#### Needs `--confirm`\n\n\n#### Warnings\n\n\n#### Calls\n" + cut +
 		"\n<details><summary>Documents</summary>\n" + cut + "\n</details>\n\n<details><summary>Clusters</summary>\n" + cut + "\n</details>\n"
 	if got := regexp.MustCompile(`\d+ lines`).ReplaceAllString(outsideCode(t, plan), "N lines"); got != want {
 		t.Errorf("the Markdown is\n%s\nwant\n%s", got, want)

@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// memoryStore is a [pipeline.Store] without a log, for one write at a time.
+// memoryStore is an in-memory [pipeline.Store] without a Raft log. It does not support concurrent writes.
 type memoryStore struct{ state *state.State }
 
 func (m *memoryStore) State() *state.State { return m.state }
@@ -27,7 +27,7 @@ func (m *memoryStore) Update(_ context.Context, _ state.Priority, decide state.D
 // submit sends a change through the write pipeline as an admin.
 func (m *memoryStore) submit(ctx context.Context, change *intentapi.ChangeSet) (warnings []string, err error) {
 	writes := pipeline.Pipeline{Store: m, Now: time.Now}
-	options := pipeline.Options{Consent: pipeline.Consent{ToAll: true}, SkipLint: true} // the validator lints with places
+	options := pipeline.Options{Consent: pipeline.Consent{ToAll: true}, SkipLint: true} // the validator lints separately, to report file positions
 	result, err := writes.Submit(ctx, pipeline.Caller{Identity: access.Unrestricted}, change.Operations, options)
 	return append(result.Warnings, change.Warnings...), err
 }

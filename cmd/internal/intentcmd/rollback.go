@@ -9,12 +9,15 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const rollbackLong = `Write an object again as it was at an earlier version. ` + "`meshwright history KIND NAME`" + ` lists the versions.
+const rollbackLong = `Restore an object to an earlier version.
 
-The server checks the object like any other write, and refuses it if it is no longer valid. A service returns to its
-state at that version with its clients and routes, and a client with its access points, in one transaction: those that
-were added since are deleted. With --cascade, so does a group with everything below it. VERSION may be any revision, or
-a time such as 2026-03-01T14:00:00Z. Any other object comes back without the objects that were below it.
+VERSION is any revision, or a time such as 2026-03-01T14:00:00Z. To list an object's versions, run
+` + "`meshwright history KIND NAME`" + `. The hub validates a rollback like any other write, and rejects it if the
+earlier version is no longer valid.
+
+A service is restored with its clients and routes, and a client with its access points, in one transaction. Those that
+were added after VERSION are deleted. With --cascade, a group is restored in the same way, with everything in it. Any
+other object is restored without the objects that it contained.
 
 ` + cli.NamesHelp
 
@@ -51,7 +54,7 @@ func newRollback(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	addWriteFlags(cmd, &options, &format)
-	cmd.Flags().BoolVar(&cascade, "cascade", false, "Bring back a whole group.")
+	cmd.Flags().BoolVar(&cascade, "cascade", false, "Restore a group together with everything in it.")
 	cli.AddConfirmFlag(cmd.Flags(), &options.Confirm)
 	return resolver.AddTo(cmd)
 }

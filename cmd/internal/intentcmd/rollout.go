@@ -18,28 +18,29 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const rolloutLong = `Follow and steer changes that clusters get in waves. The commands ` + "`apply`, `delete` and `rollback`" + `
-start one with --rollout FILE, where the file has a strategy such as
+const rolloutLong = `Monitor and control rollouts, which deliver a change to clusters in waves.
+
+To start a rollout, pass --rollout FILE to ` + "`apply`, `delete` or `rollback`" + `. The file contains a strategy such as:
 
   waves:
     - matchLabels: {ring: canary}
-    - percent: 25          # all other clusters form a last wave
+    - percent: 25          # the remaining clusters form the last wave
   soak: 10m
   absent: {policy: skip}
 
-The objects are stored when the last wave has confirmed them. If a cluster rejects them or stays Degraded, all
-clusters go back.`
+The objects are stored once the last wave has acknowledged them. If a cluster rejects them or stays Degraded, the
+change is rolled back on all clusters.`
 
 func newRollout(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "rollout", Short: "Follow and steer changes that clusters get in waves", Long: rolloutLong,
+		Use: "rollout", Short: "Monitor and control changes that are delivered in waves", Long: rolloutLong,
 		Example: "  meshwright rollout list", Args: cobra.NoArgs, RunE: cli.ShowHelp,
 	}
 	cmd.AddCommand(newRolloutList(conn), newRolloutStatus(conn),
-		newRolloutAction(conn, waves.Pause, "Keep a rollout where it is"),
-		newRolloutAction(conn, waves.Resume, "Let a paused rollout go on"),
-		newRolloutAction(conn, waves.Promote, "End the current wait of a rollout, without its checks"),
-		newRolloutAction(conn, waves.Abort, "Take the change of a rollout back from all clusters"))
+		newRolloutAction(conn, waves.Pause, "Pause a rollout at its current step"),
+		newRolloutAction(conn, waves.Resume, "Resume a paused rollout"),
+		newRolloutAction(conn, waves.Promote, "Skip a rollout's current wait and its checks"),
+		newRolloutAction(conn, waves.Abort, "Abort a rollout and revert its change on all clusters"))
 	return cmd
 }
 
@@ -47,7 +48,7 @@ func newRolloutList(conn *cli.Connection) *cobra.Command {
 	format := cli.FormatTable
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the latest rollouts", Example: "  meshwright rollout list", Args: cobra.NoArgs,
-		Long: "List the latest 100 rollouts whose objects you may read, the newest first.",
+		Long: "List the latest 100 rollouts whose objects you have permission to read, newest first.",
 		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, _ []string) error {
 			all, err := c.Rollouts(cmd.Context())
 			if err != nil {
@@ -70,30 +71,31 @@ func writeRollouts(w io.Writer, all []response.Rollout) {
 func newRolloutStatus(conn *cli.Connection) *cobra.Command {
 	format, wait := cli.FormatTable, false
 	cmd := &cobra.Command{
-		Use: "status NAME", Short: "Print how far a rollout is", Example: "  meshwright rollout status 42 --wait", Args: cobra.ExactArgs(1),
-		Long: "Print the changes of a rollout, why it waits, which clusters get the new configuration, and which evidence confirms it.",
+		Use: "status NAME", Short: "Show a rollout's progress", Example: "  meshwright rollout status 42 --wait", Args: cobra.ExactArgs(1),
+		Long: "Show a rollout's progress: its changes, what it is waiting for, which clusters receive the new configuration, and\nthe evidence that each cluster has applied it.",
 		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
 			r, err := followRollout(cmd, c, path.Base(args[0]), wait)
 			if err == nil {
 				err = cli.PrintValue(cmd.OutOrStdout(), format, r, func(w io.Writer) { writeRollout(w, &r) })
 			}
 			if err == nil && wait && r.Phase != waves.Succeeded {
-				return fmt.Errorf("rollout %s has not succeeded", r.Name)
+				return fmt.Errorf("rollout %s did not succeed", r.Name)
 			}
 			return err
 		}),
 	}
-	cmd.Flags().BoolVar(&wait, "wait", false, "Wait until the rollout ends, and fail unless it has succeeded.")
+	cmd.Flags().BoolVar(&wait, "wait", false, "Wait until the rollout finishes, and fail unless it succeeded.")
 	cli.AddOutputFlag(cmd, &format, "The output format.")
 	return conn.AddTo(cli.AllowKind(cmd, intent.KindRollout))
 }
 
-// followRollout reads a rollout. With wait it does so until the rollout has ended, even if the server
-// is unreachable in between, and writes the progress to standard error.
+// followRollout fetches a rollout. If wait is set, it polls until the rollout finishes, tolerates periods in
+// which the hub is unreachable, and writes progress to standard error.
 func followRollout(cmd *cobra.Command, c *client.Client, name string, wait bool) (response.Rollout, error) {
 	for last := ""; ; {
 		r, err := c.Rollout(cmd.Context(), name)
-		if !wait || r.Phase.IsFinal() || err != nil && (last == "" || cli.ExitCode(err) != cli.ExitUnreachable) {
+		isFatal := err != nil && (last == "" || cli.ExitCode(err) != cli.ExitUnreachable)
+		if !wait || r.Phase.IsFinal() || isFatal {
 			return r, err
 		}
 		line := rolloutHeadline(&r)
@@ -115,7 +117,7 @@ func followRollout(cmd *cobra.Command, c *client.Client, name string, wait bool)
 func newRolloutAction(conn *cli.Connection, action waves.Action, short string) *cobra.Command {
 	return conn.AddTo(cli.AllowKind(&cobra.Command{
 		Use: string(action) + " NAME", Short: short, Example: "  meshwright rollout " + string(action) + " 42", Args: cobra.ExactArgs(1),
-		Long: short + ". This takes the roles that its change takes.",
+		Long: short + ".\n\nThis requires the same roles as making the rollout's change.",
 		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
 			r, err := c.ControlRollout(cmd.Context(), path.Base(args[0]), action)
 			if err == nil {
@@ -144,7 +146,7 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 		fmt.Fprintf(w, "  %s %s\n", rolloutVerb(c.Method), document.Name(c.Path))
 	}
 	fmt.Fprintln(w)
-	cli.WriteRow(w, "WAVE", "STEP", "CLUSTER", "GETS", "SYNC", "HEALTH", "EVIDENCE", "MESSAGE")
+	cli.WriteRow(w, "WAVE", "STEP", "CLUSTER", "CONFIGURATION", "SYNC", "HEALTH", "EVIDENCE", "MESSAGE")
 	for i, step := range r.Steps {
 		gets := "old"
 		if i < r.Reached {
@@ -152,10 +154,10 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 		}
 		for _, name := range step.Clusters {
 			c := r.Clusters[name]
-			cli.WriteRow(w, step.Wave, i+1, name, gets, c.Sync.State, c.Health.State, c.Evidence, cli.ConditionMessage(c.Sync, c.Health))
+			cli.WriteRow(w, step.Wave, i+1, intent.FormatClusters(name), gets, c.Sync.State, c.Health.State, c.Evidence, cli.ConditionMessage(c.Sync, c.Health))
 		}
 	}
-	if r.Phase.IsFinal() { // only the events still say how the clusters confirmed the change
+	if r.Phase.IsFinal() { // after the rollout, only its events show how the clusters acknowledged the change
 		fmt.Fprintln(w)
 		cli.WriteRow(w, "EVENT", "REASON")
 		for _, e := range r.Events {

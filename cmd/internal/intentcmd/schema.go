@@ -6,14 +6,15 @@ import (
 	"github.com/meshwright/meshwright/intentapi/openapi"
 )
 
-const schemaLong = `Print the JSON Schema of documents, with which an editor completes and describes their fields. No server is needed.
-A node serves the schema of its own release at /schema.json.
+const schemaLong = `Print the JSON Schema for documents, which editors use to complete and describe fields.
 
-For an editor with yaml-language-server, begin each file with a comment that names the schema:
+The command does not contact the hub. Each node also serves the schema for its own release at /schema.json.
+
+If your editor uses yaml-language-server, begin each file with a comment that points to the schema:
 
   # yaml-language-server: $schema=meshwright.schema.json
 
-The schema knows the form of one document. ` + "`meshwright validate`" + ` checks much more.`
+The schema checks only the structure of each document. For a more thorough check, run ` + "`meshwright validate`" + `.`
 
 func newSchema() *cobra.Command {
 	return &cobra.Command{

@@ -16,9 +16,8 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 )
 
-// openKeys decrypts the private keys in documents of an export with the age identities in a
-// file. Without a file it keeps the fingerprints; the server accepts one that
-// matches the stored key.
+// openKeys decrypts the private keys in exported documents, using the age identities in file. If file is "", it
+// keeps only the keys' fingerprints; the hub accepts a fingerprint that matches the stored key.
 func openKeys(files []document.File, file string) error {
 	var identities []age.Identity
 	if file != "" {
@@ -39,7 +38,7 @@ func openKeys(files []document.File, file string) error {
 			}
 			key, err := openKey(found[2], identities)
 			if err != nil {
-				errs = append(errs, fmt.Errorf("%s: the private key can't be opened with --identity: %w", f.Name, err))
+				errs = append(errs, fmt.Errorf("%s: cannot decrypt the private key with --identity: %w", f.Name, err))
 			}
 			return key
 		})
@@ -50,7 +49,8 @@ func openKeys(files []document.File, file string) error {
 	return nil
 }
 
-// openKey returns a key as a JSON string. That is valid YAML too, and keeps the line numbers.
+// openKey decrypts a key and returns it as a JSON string, which is also valid YAML and preserves the line
+// numbers.
 func openKey(sealed []byte, identities []age.Identity) ([]byte, error) {
 	r, err := age.Decrypt(base64.NewDecoder(base64.StdEncoding, bytes.NewReader(sealed)), identities...)
 	if err != nil {
@@ -63,16 +63,17 @@ func openKey(sealed []byte, identities []age.Identity) ([]byte, error) {
 	return json.Marshal(string(key))
 }
 
-// sealedKey matches a private key as the server seals it: its fingerprint, and an age file.
+// sealedKey matches a private key that the hub has encrypted: its fingerprint, followed by a base64-encoded age
+// file.
 var sealedKey = regexp.MustCompile(`(sha256:[0-9a-f]{64}),age:([A-Za-z0-9+/=]+)`)
 
 // quotedSealedKey also matches the quotation marks, if there are any.
 var quotedSealedKey = regexp.MustCompile(`["']?` + sealedKey.String() + `["']?`)
 
-// keepSealed puts the sealed keys of an old text in the place of the same keys in a new one:
-// sealing a key again would change the file.
+// keepSealed replaces each encrypted key in text with the ciphertext that old has for the same key. Encryption
+// is randomized, so the file would otherwise change on every export.
 func keepSealed(old, text []byte) []byte {
-	known := map[string][][]byte{} // several objects may have the same key, each sealed by itself
+	known := map[string][][]byte{} // several objects may have the same key, each with its own ciphertext
 	for _, found := range sealedKey.FindAllSubmatch(old, -1) {
 		known[string(found[1])] = append(known[string(found[1])], found[0])
 	}

@@ -16,50 +16,52 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-// readTable returns the table of a kind in natural order. It warns if the states may be wrong.
+// readTable fetches the table for kind and sorts its rows in natural order. It warns if the states may be
+// inaccurate because a node did not respond.
 func readTable(cmd *cobra.Command, c *client.Client, kind intent.Kind, options client.TableOptions) (response.Table, error) {
 	table, err := c.Table(cmd.Context(), kind, options)
 	if err != nil {
 		return table, err
 	}
-	// Without the slashes, cart/web comes before cart-2/web as cart does before cart-2.
+	// Replace the slashes so that cart/web sorts before cart-2/web, just as cart sorts before cart-2.
 	keys := make(map[intent.Path]string, len(table.Rows))
 	for _, row := range table.Rows {
 		keys[row.Path] = strings.ReplaceAll(string(row.Path), "/", " ")
 	}
 	slices.SortFunc(table.Rows, func(a, b response.Row) int { return natural.Compare(keys[a.Path], keys[b.Path]) })
 	for _, member := range table.SilentMembers {
-		cli.PrintWarnings(cmd.ErrOrStderr(), []string{"the node " + member + " does not answer, so clusters that are connected there may look disconnected"})
+		cli.PrintWarnings(cmd.ErrOrStderr(), []string{"node " + member + " is not responding, so clusters that are connected to it may appear disconnected"})
 	}
 	return table, nil
 }
 
-// readRow returns a table with only the object at the path of the options, which must exist.
+// readRow returns a table that contains only the object at options.Path. It returns an error if the object does
+// not exist.
 func readRow(cmd *cobra.Command, c *client.Client, options client.TableOptions) (response.Table, error) {
 	noun := document.NounOf(options.Path.Kind())
 	if !slices.Contains(intent.Kinds, noun.Kind) {
-		return response.Table{}, cli.Usagef("%s does not take the kind %s: `meshwright get` lists the kinds", cmd.Name(), noun.Singular)
+		return response.Table{}, cli.Usagef("%s does not support kind %s; run `meshwright get` to list the kinds", cmd.Name(), noun.Singular)
 	}
 	table, err := readTable(cmd, c, noun.Kind, options)
 	if err == nil && len(table.Rows) == 0 {
-		err = fmt.Errorf("there is no %s that you may read\n`meshwright get %s` lists the names", document.Name(options.Path), noun.Plural)
+		err = fmt.Errorf("%s not found, or you lack permission to read it\nRun `meshwright get %s` to list the names", document.Name(options.Path), noun.Plural)
 	}
 	return table, err
 }
 
-// tableSize says how much of a table is printed.
+// tableSize selects how much of a table is printed.
 type tableSize int
 
 const (
-	narrow     tableSize = iota // the first items of the columns that are not wide
-	allItems                    // of those columns
-	allColumns                  // with all items; the wide columns come last, as in kubectl
+	narrow     tableSize = iota // default columns, with long cells shortened
+	allItems                    // default columns, with all items
+	allColumns                  // all columns and items; the wide columns come last, as in kubectl
 )
 
-// maxCellItems is the number of items that a cell of a narrow table names.
+// maxCellItems is the number of items shown in a shortened cell.
 const maxCellItems = 3
 
-// writeTable writes a table without some of its columns. It writes nothing without rows.
+// writeTable writes table without the omitted columns. It writes nothing if the table has no rows.
 func writeTable(w io.Writer, table response.Table, size tableSize, omitted ...string) {
 	if len(table.Rows) == 0 {
 		return
@@ -92,7 +94,8 @@ func writeTable(w io.Writer, table response.Table, size tableSize, omitted ...st
 	}
 }
 
-// joinItems makes one word of single words, so that scripts can split a row.
+// joinItems joins a cell's items. Items without spaces are joined into one word, so that scripts can split a
+// row on white space.
 func joinItems(items []string) string {
 	if slices.ContainsFunc(items, func(item string) bool { return strings.Contains(item, " ") }) {
 		return strings.Join(items, "; ")

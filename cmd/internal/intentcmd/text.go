@@ -6,10 +6,10 @@ import (
 	"unicode"
 )
 
-// maxLineBytes is the length at which a line of a report is cut.
+// maxLineBytes is the length at which a report line is truncated.
 const maxLineBytes = 1000
 
-// count writes a number with its noun.
+// count returns n followed by noun, which is pluralized unless n is 1.
 func count(n int, noun string) string {
 	if n != 1 {
 		noun += "s"
@@ -17,7 +17,8 @@ func count(n int, noun string) string {
 	return fmt.Sprint(n, " ", noun)
 }
 
-// cleanLine cuts a long line, and replaces the characters that end a line, are invisible or change the direction of text.
+// cleanLine truncates a long line, and replaces line breaks, invisible characters and bidirectional control
+// characters.
 func cleanLine(line string) string {
 	line = strings.Map(func(r rune) rune {
 		if unicode.IsGraphic(r) || r == '\t' {

@@ -12,24 +12,26 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-const validateLong = `Check files without a server. The code of a server writes them to an empty store in memory, so they pass the same
-checks: fields, references, conflicts, Istio's validation of the generated objects, and the size limits. All
-errors and warnings are printed with their files and lines.
+const validateLong = `Validate files without contacting the hub.
 
-If the files describe any cluster, they must describe each cluster that they name, and likewise for groups and
-services. Add the missing files with another -f. If they describe none, validate assumes that the server has them, and
-lists all that it could not check.
+The command applies the files to an empty in-memory store, using the same code as the hub. It checks fields,
+references, conflicts and size limits, and runs Istio's validation on the generated objects. All errors and warnings
+are printed with their file and line.
 
-Only a server can check conflicts with stored objects, your role, a project's grants and quota, its own settings, and
-the need for confirmation. ` + "`meshwright diff`" + ` asks it, and needs only the role viewer.
+If the files describe any cluster, they must describe every cluster that they refer to. The same applies to groups and
+services. Add missing files with another -f. If the files describe no object of such a kind, the command assumes that
+the objects exist on the hub, and lists what it could not check.
 
-The exit code is 0 if there is no error, and 2 otherwise.`
+Only the hub can check conflicts with stored objects, your role, a project's grants and quota, the hub's settings, and
+whether the change needs confirmation. For these checks, run ` + "`meshwright diff`" + `, which requires only the viewer role.
+
+The exit code is 0 if the files have no errors, and 2 otherwise.`
 
 func newValidate() *cobra.Command {
 	var files fileFlags
 	cmd := &cobra.Command{
 		Use:   "validate -f FILE",
-		Short: "Check files without a server",
+		Short: "Validate files without contacting the hub",
 		Long:  validateLong,
 		Example: "  meshwright validate -f deploy/example/fleet.yaml\n" +
 			"  meshwright validate -f intents -R --strict   # in CI, where a misspelled app must fail",
@@ -47,17 +49,18 @@ func newValidate() *cobra.Command {
 		},
 	}
 	files.addTo(cmd)
-	cmd.Flags().Lookup("strict").Usage = "Take warnings for errors, such as that about a misspelled app, and refuse documents of EMCO that would be skipped."
+	cmd.Flags().Lookup("strict").Usage = "Treat warnings, such as a misspelled app name, as errors, and reject EMCO documents that would be skipped."
 	return cmd
 }
 
-// validationReport is the result of validate. Errors and warnings begin with their places, if they have any.
+// validationReport is the result of validate. Each error and warning begins with its file position, if it has
+// one.
 type validationReport struct {
 	objects                     int
 	errors, warnings, unchecked []string
 }
 
-const onlyServer = "Only a server can check conflicts with stored objects, roles, grants, quotas and the need for confirmation: run `meshwright diff`."
+const onlyServer = "Only the hub can check conflicts with stored objects, roles, grants, quotas and whether the change needs confirmation. Run `meshwright diff` for these checks."
 
 // print writes the report, and returns an error if the files must be corrected.
 func (r *validationReport) print(w io.Writer, isStrict bool) error {
@@ -76,9 +79,9 @@ func (r *validationReport) print(w io.Writer, isStrict bool) error {
 	if errors > 0 {
 		return cli.Usagef("the files have %s", count(errors, "error"))
 	}
-	verdict := "An empty store accepts the %s, with %s.\n"
+	verdict := "Validated %s against an empty store: no errors, %s.\n"
 	if unchecked > 0 {
-		verdict = "The %s could be checked only in part, with no error and %s.\n"
+		verdict = "Partially validated %s: no errors, %s.\n"
 	}
 	_, err := fmt.Fprintf(w, verdict+onlyServer+"\n", count(r.objects, "object"), count(warnings, "warning"))
 	return err

@@ -20,21 +20,22 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// maxRejections bounds how often the documents are applied. A server names only the first conflict of a transaction.
+// maxRejections limits how many times the documents are applied. Several attempts are needed because the store
+// reports only the first conflict in a transaction.
 const maxRejections = 50
 
-// A validator has no rules of its own. It applies the documents to a [memoryStore], and
-// after each rejection applies them again without the refused document.
+// A validator has no rules of its own. It applies the documents to a [memoryStore], and after each rejection
+// applies them again without the rejected document.
 type validator struct {
 	validationReport
 	store memoryStore
 
-	docs     []documents.Document // without the refused ones
+	docs     []documents.Document // excludes the rejected documents
 	refused  []documents.Document
 	isUnread bool // some documents could not be parsed, and may describe anything
 }
 
-// validate checks the documents in some files.
+// validate checks the documents in files.
 func validate(ctx context.Context, files []document.File) (*validationReport, error) {
 	docs, err := documents.Parse(files, documents.AdminLimits)
 	v := &validator{store: memoryStore{state.New()}, isUnread: err != nil}
@@ -67,14 +68,14 @@ func validate(ctx context.Context, files []document.File) (*validationReport, er
 			return &v.validationReport, nil
 		}
 	}
-	v.unchecked = append(v.unchecked, fmt.Sprintf("the conflicts after the first %d, and the warnings", maxRejections))
+	v.unchecked = append(v.unchecked, fmt.Sprintf("conflicts beyond the first %d, and all warnings", maxRejections))
 	return &v.validationReport, nil
 }
 
-// addDocument checks the fields of a document by itself. So each document's errors are found, even below a refused one.
+// addDocument validates d's fields in isolation, so that its errors are found even if its parent is rejected.
 func (v *validator) addDocument(d documents.Document) {
 	if body, hasFingerprint := withoutFingerprint(d); hasFingerprint {
-		v.unchecked = append(v.unchecked, fmt.Sprintf("%s: the certificates, because only the server has the key of this fingerprint", d.Place))
+		v.unchecked = append(v.unchecked, fmt.Sprintf("%s: the certificates, because the private key is given as a fingerprint and only the hub has the key", d.Place))
 		if d.Body = body; body == nil {
 			return
 		}
@@ -87,7 +88,8 @@ func (v *validator) addDocument(d documents.Document) {
 	v.docs = append(v.docs, d)
 }
 
-// apply writes the documents to an empty store. After a rejection, it takes the refused documents out.
+// apply writes the documents to an empty store. If the write is rejected, it removes the offending documents
+// from v.docs.
 func (v *validator) apply(ctx context.Context, assumed *assumptions) (isAccepted bool, err error) {
 	objects := slices.Concat(assumed.standIns, assumed.applicable)
 	documents.SortParentsFirst(objects)
@@ -132,14 +134,15 @@ func (v *validator) addErrors(rejection error) {
 		v.errors = append(v.errors, p.Detail)
 	}
 	for _, violation := range p.Errors {
-		if strings.HasSuffix(violation.Message, " does not exist") { // a server may have it
+		if strings.HasSuffix(violation.Message, " not found") { // the object may exist on the hub
 			violation.Message += " in the files"
 		}
 		v.errors = append(v.errors, violation.String())
 	}
 }
 
-// refuseOrphans records that the store lacks an object above a document, for all documents below that object.
+// refuseOrphans reports an error for first and for every other document whose ancestor is missing, and removes
+// those documents from v.docs.
 func (v *validator) refuseOrphans(first documents.Document, missing intent.Path) {
 	var names []string
 	for _, d := range slices.Concat(v.docs, v.refused) {
@@ -147,7 +150,7 @@ func (v *validator) refuseOrphans(first documents.Document, missing intent.Path)
 			names = append(names, document.FullName(d.Path))
 		}
 	}
-	message := document.Name(missing) + " is in none of the files" + suggest(document.FullName(missing), names, ": correct the name, or add its file")
+	message := document.Name(missing) + " is not described in any file" + suggest(document.FullName(missing), names, "; correct the name or add its file")
 	isBelow := func(d documents.Document) bool { return d.Path.IsWithin(missing) }
 	for _, d := range append([]documents.Document{first}, v.docs...) {
 		if isBelow(d) {
@@ -157,20 +160,24 @@ func (v *validator) refuseOrphans(first documents.Document, missing intent.Path)
 	v.docs = slices.DeleteFunc(v.docs, isBelow)
 }
 
-// mayFollowFromErrors reports whether a routing rule may be refused only because a client or a mirror has an error of its own.
+// mayFollowFromErrors reports whether d is a route that may have been rejected only because a client or mirror
+// that it refers to is invalid.
 func (v *validator) mayFollowFromErrors(d documents.Document, violations []field.Violation) bool {
 	if d.Path.Kind() != intent.KindRoutingRule {
 		return false
 	}
 	return !slices.ContainsFunc(violations, func(violation field.Violation) bool {
 		isRefused := func(other documents.Document) bool {
-			return strings.Contains(violation.Message, other.Path.Name()+" does not exist")
+			return strings.Contains(violation.Message, other.Path.Name()+" not found")
 		}
-		return !strings.Contains(violation.Message, " does not exist") || !v.isUnread && !slices.ContainsFunc(v.refused, isRefused)
+		isMissing := strings.Contains(violation.Message, " not found")
+		mayBeInvalid := v.isUnread || slices.ContainsFunc(v.refused, isRefused)
+		return !isMissing || !mayBeInvalid
 	})
 }
 
-// addWarnings adds the warnings about the stored objects, except those that may follow from an error or an assumption.
+// addWarnings adds the warnings about the stored objects, except for warnings that may be caused by an error or
+// a stand-in.
 func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error {
 	if len(v.errors) > 0 {
 		v.unchecked = append(v.unchecked, "conflicts and warnings that involve the documents with errors")
@@ -195,7 +202,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 		return err
 	}
 	if unanalyzed > 0 {
-		v.unchecked = append(v.unchecked, fmt.Sprintf("the findings of Istio's analyzers on %d clusters: validate fewer files at a time", unanalyzed))
+		v.unchecked = append(v.unchecked, fmt.Sprintf("the findings of Istio's analyzers on %s; validate fewer files at a time", count(unanalyzed, "cluster")))
 	}
 	for _, w := range warnings {
 		d, isDescribed := byPath[w.Intent]
@@ -218,8 +225,8 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 	return nil
 }
 
-// checkApps warns about an app that a group describes but does not place. If the name is misspelled, the
-// real app has another identity than its author thinks.
+// checkApps warns about apps that a group describes but does not place. If such a name is misspelled, the real
+// app has a different identity than the author intended.
 func (v *validator) checkApps(d documents.Document, group *intent.GroupSpec) {
 	pointers := map[string]string{}
 	for app := range group.ServiceAccounts {
@@ -231,7 +238,7 @@ func (v *validator) checkApps(d documents.Document, group *intent.GroupSpec) {
 	placed := placedApps(group)
 	for app, pointer := range pointers {
 		if !slices.Contains(placed, app) {
-			v.warnings = append(v.warnings, d.Place.Violation(pointer, "no placement has this app"+suggest(app, placed, "")).String())
+			v.warnings = append(v.warnings, d.Place.Violation(pointer, "this app is not in any placement"+suggest(app, placed, "")).String())
 		}
 	}
 }
@@ -243,7 +250,7 @@ func placedApps(group *intent.GroupSpec) (apps []string) {
 	return apps
 }
 
-// appOf returns the app of an intent with its group, or "".
+// appOf returns the app that an intent refers to and the app's group, or empty values.
 func appOf(o *intent.Object) (app string, group intent.Path) {
 	switch spec := o.Spec.(type) {
 	case *intent.ServiceSpec:
@@ -256,7 +263,8 @@ func appOf(o *intent.Object) (app string, group intent.Path) {
 	return "", ""
 }
 
-// suggest returns the end of a message about an unknown name.
+// suggest returns a "did you mean" suffix for an unknown name. If no known name is similar, it returns
+// otherwise.
 func suggest(name string, known []string, otherwise string) string {
 	if similar := document.FindSimilar(name, known); len(similar) > 0 {
 		return "; did you mean " + similar[0] + "?"

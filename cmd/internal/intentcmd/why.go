@@ -16,23 +16,24 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const whyLong = `Say whether an app may call a service, and why. The answer names the cause and the intent that decides, each hop of
-the call, the effect of pending changes, and a document or command that would allow the call.
+const whyLong = `Explain whether an app may call a service. The answer shows the reason, each hop of the call, the effect of pending
+changes, and, for a refused call, a document or command that would allow it.
 
-Each cluster is judged by the configuration that it has confirmed. The answer is unknown if a cluster has confirmed
-none, if it depends on a token or a header, or if the effect of an object such as an EnvoyFilter is not known.
+CLIENT is the name of an app, which need not be a declared client of the service. Write GROUP/APP if several groups have
+an app with that name. SERVICE is the name of a service or an external service, or a host name. To list everyone who may
+call a service, use --callers and specify only SERVICE.
 
-CLIENT is an app, which need not be a client of the service. Write GROUP/APP if several groups have it. SERVICE is the
-name of a service or an external service, or a host name. With --callers, give only SERVICE: the table has its clients,
-and the other apps that are not refused.
+The answer is based on the configuration that each cluster has acknowledged. If a cluster has not acknowledged any, the
+command shows what the intents would do, and exits with the code for an unknown result. The result is also unknown if it
+depends on a token, a header, or an object that Meshwright can't evaluate, such as an EnvoyFilter.
 
-If your app is a declared client of another project's service, give the host name or the full name of that service. The
-answer has the verdict and the cause at each hop, but hides the service's rules and its other clients.
+If your app is a declared client of another project's service, specify that service's host name or full name. The answer
+shows the verdict and the cause at each hop, but hides the service's rules and its other clients.
 
-Exit codes, besides those of every command:
-  0  The call is allowed, or --callers has printed its table.
+Exit codes, in addition to the common ones:
+  0  The call is allowed, or --callers printed its table.
   80 The call is refused.
-  81 The answer is unknown.`
+  81 The result is unknown.`
 
 func newWhy(conn *cli.Connection) *cobra.Command {
 	format, resolver := cli.FormatTable, cli.NewResolver(conn, response.DeletedAsLastResort)
@@ -40,7 +41,7 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 	var listsCallers bool
 	cmd := &cobra.Command{
 		Use:   "why CLIENT SERVICE [METHOD PATH]",
-		Short: "Say whether a call is allowed, and why",
+		Short: "Explain whether a call is allowed, and why",
 		Long:  whyLong,
 		Example: "  meshwright why frontend catalog --on shop-2 GET /items/7\n" +
 			"  meshwright why frontend api.example.com --port 443\n" +
@@ -48,14 +49,18 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 		Args: func(_ *cobra.Command, args []string) error {
 			switch {
 			case listsCallers && len(args) != 1:
-				return errors.New("with --callers, give only the service")
+				return errors.New("with --callers, specify only the service")
 			case !listsCallers && len(args) != 2 && len(args) != 4:
-				return errors.New("give a client and a service, and perhaps a method and a path: `meshwright why frontend catalog GET /items`")
+				return errors.New("specify a client and a service, and optionally a method and a path: `meshwright why frontend catalog GET /items`")
 			}
 			return nil
 		},
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
-			if listsCallers && len(args) == 0 || !listsCallers && len(args) == 1 {
+			serviceIndex := 1
+			if listsCallers {
+				serviceIndex = 0
+			}
+			if len(args) == serviceIndex {
 				return resolver.CompleteNames(intent.KindService)(cmd, nil, typed)
 			}
 			return nil, cobra.ShellCompDirectiveNoFileComp
@@ -64,7 +69,8 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 			if !listsCallers {
 				q.Client, args = args[0], args[1:]
 			}
-			if q.Service = args[0]; len(args) == 3 {
+			q.Service = args[0]
+			if len(args) == 3 {
 				q.Method, q.Path = args[1], args[2]
 			}
 			if err := resolveQuestion(cmd.Context(), resolver, &q); err != nil {
@@ -94,17 +100,17 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 			return cli.VerdictError(e.Verdict)
 		},
 	}
-	cmd.Flags().StringVar(&q.Cluster, "on", "", "The `cluster` of the client. It may be left out if the client runs on only one.")
-	cmd.Flags().IntVar(&q.Port, "port", 0, "The `port` of the service, if it is not the main one.")
+	cmd.Flags().StringVar(&q.Cluster, "on", "", "The `cluster` that the client calls from. Required if the client runs on several clusters.")
+	cmd.Flags().IntVar(&q.Port, "port", 0, "The `port` of the service. Defaults to its main port.")
 	cmd.Flags().BoolVar(&listsCallers, "callers", false, "List who may call the service.")
 	cli.AddOutputFlag(cmd, &format, "The output format.")
-	// The only error is that the flag does not exist.
+	// This fails only if the flag does not exist.
 	_ = cmd.RegisterFlagCompletionFunc("on", resolver.CompleteNames(intent.KindCluster))
 	return resolver.AddTo(cmd)
 }
 
-// resolveQuestion replaces the names of the cluster and the service with those that the server takes. A name
-// with a dot that no service has is a host name.
+// resolveQuestion replaces the cluster and service names in q with the full names that the REST API expects. A name
+// that contains a dot and matches no service is treated as a host name.
 func resolveQuestion(ctx context.Context, resolver *cli.Resolver, q *client.Question) error {
 	if q.Cluster != "" {
 		cluster, err := resolver.Find(ctx, resolver.Reference(intent.KindCluster, q.Cluster))
@@ -126,59 +132,90 @@ func resolveQuestion(ctx context.Context, resolver *cli.Resolver, q *client.Ques
 	return err
 }
 
-// writeLine writes one line. Its text may come from others, so it passes the filter of table cells.
+// writeLine writes one line. The text may come from other users or from clusters, so it is sanitized like a table cell.
 func writeLine(w io.Writer, format string, args ...any) {
 	cli.WriteRow(w, fmt.Sprintf(format, args...))
 }
 
 func writeExplanation(w io.Writer, e *response.Explanation) {
-	writeLine(w, "%s", strings.TrimSpace(fmt.Sprintf("%s on %s calls %s:%d %s %s", e.Client, e.Cluster, e.Host, e.Port, e.Method, e.Path)))
-	writeOutcome(w, &e.Outcome)
-	if e.Cause == response.CauseNotConfirmed && e.Pending != nil { // the hops that follow are those of the intents
-		fmt.Fprintln(w, "\nBy the intents:")
-		writeOutcome(w, &e.Pending.Outcome)
+	call := fmt.Sprintf("%s on %s calls %s:%d %s %s", e.Client, intent.FormatClusters(e.Cluster), e.Host, e.Port, e.Method, e.Path)
+	writeLine(w, "%s", strings.TrimSpace(call))
+
+	// If a cluster has acknowledged nothing, the intents are the only evidence, so their result comes first.
+	isUnverified := e.Cause == response.CauseNotAcknowledged && e.Pending != nil
+	if isUnverified {
+		intended := e.Pending.Outcome
+		intended.Verdict += " by the intents"
+		writeOutcome(w, &intended)
+		fmt.Fprintln(w)
+		writeLine(w, "The real call may behave differently: %s.", e.Message)
+		writeLine(w, "%s", e.Fix)
+	} else {
+		writeOutcome(w, &e.Outcome)
 	}
+
 	fmt.Fprintln(w)
+	writeHops(w, e)
+	var notes []string
+	if e.Omitted > 0 {
+		notes = append(notes, fmt.Sprintf("The call may reach %d more clusters.", e.Omitted))
+	}
+	for _, c := range e.Clusters {
+		isExplainedAbove := isUnverified && c.Revision == 0 && c.Health.State == response.StateUnknown
+		if !isExplainedAbove {
+			notes = append(notes, describeEvidence(c))
+		}
+	}
+	notes = append(notes, e.Notes...)
+	if len(notes) > 0 {
+		fmt.Fprintln(w)
+	}
+	for _, note := range notes {
+		writeLine(w, "%s", note)
+	}
+
+	if !isUnverified && e.Pending != nil {
+		writePendingCall(w, e.Pending)
+	}
+}
+
+func writeHops(w io.Writer, e *response.Explanation) {
 	cli.WriteRow(w, "HOP", "CLUSTER", "VERDICT", "DETAIL")
 	for i, d := range e.Destinations {
 		for j, hop := range d.Hops {
-			if i > 0 && j == 0 && hop.Kind == response.HopName { // all destinations have the same
+			isRepeated := i > 0 && j == 0 && hop.Kind == response.HopName // Every destination starts with the same name hop.
+			if isRepeated {
 				continue
 			}
 			if hop.Kind == response.HopRoute && d.Alike > 0 {
 				hop.Message += fmt.Sprintf(" (and to %d more clusters like it)", d.Alike)
 			}
-			cli.WriteRow(w, hop.Kind, hop.Cluster, hop.Verdict, hop.Message)
+			cli.WriteRow(w, hop.Kind, intent.FormatClusters(hop.Cluster), hop.Verdict, hop.Message)
 		}
 	}
-	fmt.Fprintln(w)
-	if e.Omitted > 0 {
-		writeLine(w, "The call may reach %d more clusters.", e.Omitted)
+}
+
+// describeEvidence returns a sentence that says which configuration of a cluster the answer is based on.
+func describeEvidence(c response.ClusterEvidence) string {
+	health := string(c.Health.State)
+	if message := cli.ConditionMessage(response.Condition{}, c.Health); message != "" {
+		health += " (" + message + ")"
 	}
-	for _, c := range e.Clusters {
-		health := string(c.Health.State)
-		if message := cli.ConditionMessage(response.Condition{}, c.Health); message != "" {
-			health += " (" + message + ")"
-		}
-		switch {
-		case c.Message != "":
-			writeLine(w, "%s is judged by the intents, because %s. Health: %s.", c.Cluster, c.Message, health)
-		case c.IsCurrent:
-			writeLine(w, "%s has confirmed its current configuration. Health: %s.", c.Cluster, health)
-		default:
-			writeLine(w, "%s is behind: it has confirmed revision %s. Health: %s.", c.Cluster, c.Revision, health)
-		}
+	switch {
+	case c.Message != "":
+		return fmt.Sprintf("%s was evaluated from the intents, because %s. Health: %s.", intent.FormatClusters(c.Cluster), c.Message, health)
+	case c.IsCurrent:
+		return fmt.Sprintf("%s has acknowledged its current configuration. Health: %s.", intent.FormatClusters(c.Cluster), health)
 	}
-	for _, note := range e.Notes {
-		writeLine(w, "%s", note)
-	}
-	if e.Cause != response.CauseNotConfirmed && e.Pending != nil {
-		fmt.Fprintln(w, "\nAfter the pending changes:")
-		writeOutcome(w, &e.Pending.Outcome)
-		for _, hop := range e.Pending.Hops {
-			if hop.Message != e.Pending.Message {
-				writeLine(w, "  %s on %s: %s", hop.Kind, hop.Cluster, hop.Message)
-			}
+	return fmt.Sprintf("%s is behind: it last acknowledged revision %s. Health: %s.", intent.FormatClusters(c.Cluster), c.Revision, health)
+}
+
+func writePendingCall(w io.Writer, pending *response.PendingCall) {
+	fmt.Fprintln(w, "\nAfter the pending changes:")
+	writeOutcome(w, &pending.Outcome)
+	for _, hop := range pending.Hops {
+		if hop.Message != pending.Message {
+			writeLine(w, "  %s on %s: %s", hop.Kind, intent.FormatClusters(hop.Cluster), hop.Message)
 		}
 	}
 }
@@ -203,11 +240,11 @@ func writeCallers(w io.Writer, callers *response.Callers) {
 		switch {
 		case c.Cause == response.CauseDependsOnRequest:
 			verdict = "some calls"
-		case c.Cause == response.CauseNotConfirmed && c.Pending != nil:
-			detail = "not confirmed; by the intents, " + c.Pending.Message
+		case c.Cause == response.CauseNotAcknowledged && c.Pending != nil:
+			detail = c.Pending.Message + " (according to the intents; a cluster has not acknowledged them yet)"
 		case c.Pending != nil:
 			detail += "; after the pending changes, " + c.Pending.Message
 		}
-		cli.WriteRow(w, name, c.Identity, strings.Join(c.Clusters, ", "), c.Port, verdict, detail)
+		cli.WriteRow(w, name, c.Identity, intent.FormatClusters(c.Clusters...), c.Port, verdict, detail)
 	}
 }

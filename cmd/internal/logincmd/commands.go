@@ -1,5 +1,5 @@
-// Package logincmd has the commands that choose a server and sign in to it. Each is in the file
-// of its name.
+// Package logincmd implements the commands that select a hub and sign in to it. Each command is in the file
+// with its name.
 package logincmd
 
 import (

@@ -15,16 +15,19 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/contexts"
 )
 
-const contextLong = `A context names a server, with your credentials and your default project there. Commands use the current context,
-unless --context names another one. Flags and variables override a context. If they name another server, the command
-uses nothing of the context. A credential in a variable is used only with the server in MESHWRIGHT_SERVER.
+const contextLong = `Manage contexts. A context stores a hub's URL, your credentials for that hub, and your default project.
 
-The contexts are in meshwright/contexts.yaml below $XDG_CONFIG_HOME, ~/.config or %APPDATA%. Only you can read the file.`
+Commands use the current context unless you select another one with --context. Flags and environment variables
+override a context's settings. If they specify a different hub, the context is ignored entirely. A credential in an
+environment variable is sent only to the hub in MESHWRIGHT_SERVER.
+
+Contexts are stored in meshwright/contexts.yaml under $XDG_CONFIG_HOME, ~/.config or %APPDATA%. Only you can read the
+file.`
 
 func newContext(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "context",
-		Short:   "List, choose and change the servers that you work with",
+		Short:   "Manage the contexts that store hub URLs and credentials",
 		Long:    contextLong,
 		Example: "  meshwright context list\n  meshwright context use prod",
 		Args:    cobra.NoArgs,
@@ -39,8 +42,8 @@ func newContext(conn *cli.Connection) *cobra.Command {
 func newContextList(conn *cli.Connection) *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
-		Short:   "Print the contexts",
-		Long:    "Print the contexts, with the kind of their credentials. It sends nothing, and prints no secret.",
+		Short:   "List the contexts",
+		Long:    "List the contexts and the type of credential that each one uses. The command does not contact a hub or print secrets.",
 		Example: "  meshwright context list",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -81,8 +84,8 @@ func describeCredential(c contexts.Context) string {
 func newContextUse(conn *cli.Connection) *cobra.Command {
 	return &cobra.Command{
 		Use:               "use NAME",
-		Short:             "Make a context the current one",
-		Long:              "Make a context the current one, in all terminals. The variable MESHWRIGHT_CONTEXT chooses one for a single terminal.",
+		Short:             "Set the current context",
+		Long:              "Set the current context for all terminals. To select a context for a single terminal, set MESHWRIGHT_CONTEXT instead.",
 		Example:           "  meshwright context use prod",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: conn.CompleteContext,
@@ -96,17 +99,19 @@ func newContextUse(conn *cli.Connection) *cobra.Command {
 			}); err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.OutOrStdout(), "The current context is %s, for %s\n", name, c.Server)
+			fmt.Fprintf(cmd.OutOrStdout(), "Switched to context %s (%s)\n", name, c.Server)
 			cli.PrintWarnings(cmd.ErrOrStderr(), findOverrides(conn, name, c))
 			return nil
 		},
 	}
 }
 
-const contextSetLong = `Create a context, or change the given settings of one. An empty value removes a setting. Variables are not stored.
+const contextSetLong = `Create a context, or change the specified settings of an existing context.
 
-A new server starts the context afresh, because credentials belong to one server. A token file or a certificate replaces
-the credential that the context had.`
+An empty value removes a setting. Values from environment variables are not stored.
+
+Changing --server resets all other settings, because credentials belong to one hub. Setting a token file or a client
+certificate replaces the context's previous credential.`
 
 func newContextSet(conn *cli.Connection) *cobra.Command {
 	var given contexts.Context
@@ -128,21 +133,21 @@ func newContextSet(conn *cli.Connection) *cobra.Command {
 			}); err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.OutOrStdout(), "The context %s is stored, for %s\n", name, c.Server)
+			fmt.Fprintf(cmd.OutOrStdout(), "Saved context %s (%s)\n", name, c.Server)
 			return nil
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&given.Server, "server", "", "`URL` of the server's REST address.")
-	flags.StringVarP(&given.Project, "project", "p", "", "The `project` in which commands look for a short name. It limits no list, and changes no document.")
-	flags.StringVar(&given.CAFile, "ca-file", "", "PEM `file` of the authorities that may have issued the server's certificate.")
-	flags.StringVar(&given.CertFile, "cert-file", "", "PEM `file` of the client certificate.")
-	flags.StringVar(&given.KeyFile, "key-file", "", "PEM `file` of the key of --cert-file.")
-	flags.StringVar(&given.TokenFile, "token-file", "", "The `file` that holds the token.")
+	flags.StringVar(&given.Server, "server", "", "The `URL` of the hub's REST API.")
+	flags.StringVarP(&given.Project, "project", "p", "", "The `project` in which commands resolve short names. It does not filter lists or affect documents.")
+	flags.StringVar(&given.CAFile, "ca-file", "", "PEM `file` with the CA certificates used to verify the hub's certificate.")
+	flags.StringVar(&given.CertFile, "cert-file", "", "PEM `file` with the client certificate.")
+	flags.StringVar(&given.KeyFile, "key-file", "", "PEM `file` with the private key for --cert-file.")
+	flags.StringVar(&given.TokenFile, "token-file", "", "The `file` that contains the token.")
 	return cmd
 }
 
-// mergeContext returns a context with those settings of given that have a flag on the command line.
+// mergeContext returns c, updated with the fields of given whose flags were set on the command line.
 func mergeContext(c, given contexts.Context, flags *pflag.FlagSet) (contexts.Context, error) {
 	if flags.Changed("server") {
 		u, err := contexts.ParseServer(given.Server)
@@ -175,9 +180,9 @@ func mergeContext(c, given contexts.Context, flags *pflag.FlagSet) (contexts.Con
 	}
 	switch {
 	case c.Server == "":
-		return c, errors.New("a new context needs --server")
+		return c, errors.New("--server is required for a new context")
 	case (c.CertFile == "") != (c.KeyFile == ""):
-		return c, errors.New("a context needs both --cert-file and --key-file, or neither")
+		return c, errors.New("--cert-file and --key-file must be set together")
 	}
 	return c, nil
 }
@@ -185,8 +190,8 @@ func mergeContext(c, given contexts.Context, flags *pflag.FlagSet) (contexts.Con
 func newContextDelete(conn *cli.Connection) *cobra.Command {
 	return &cobra.Command{
 		Use:               "delete NAME",
-		Short:             "Delete a context, and sign out of it",
-		Long:              "Delete a context, and sign out of it. If it was the current one, no context is current afterward.",
+		Short:             "Sign out of a context and delete it",
+		Long:              "Sign out of a context and delete it. If you delete the current context, no context is current afterward.",
 		Example:           "  meshwright context delete lab",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: conn.CompleteContext,
@@ -202,13 +207,14 @@ func newContextDelete(conn *cli.Connection) *cobra.Command {
 			}); err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.OutOrStdout(), "The context %s is deleted.\n", name)
+			fmt.Fprintf(cmd.OutOrStdout(), "Deleted context %s.\n", name)
 			return nil
 		},
 	}
 }
 
-// updateContext changes the file, and revokes the session of a context that has lost it.
+// updateContext applies change to the contexts file. If that removes the named context's session, it revokes
+// the session.
 func updateContext(cmd *cobra.Command, conn *cli.Connection, name string, change func(*contexts.Set) error) error {
 	flags, _, err := conn.Flags()
 	if err != nil {
@@ -233,14 +239,17 @@ func updateContext(cmd *cobra.Command, conn *cli.Connection, name string, change
 	return nil
 }
 
-// findOverrides returns a warning for each variable that keeps later commands from using a context.
+// findOverrides returns a warning for each environment variable that would override context c in later
+// commands.
 func findOverrides(conn *cli.Connection, name string, c contexts.Context) []string {
 	var warnings []string
 	for _, flag := range []string{"context", "server", "token", "token-file", "cert-file", "key-file"} {
 		variable := cli.VariableName(flag)
 		value := strings.TrimSpace(conn.Variable(variable))
-		if isHarmless := value == "" || flag == "context" && value == name || flag == "server" && c.IsFor(value); !isHarmless {
-			warnings = append(warnings, "the variable "+variable+" conflicts with this context: unset it")
+		isSameContext := flag == "context" && value == name
+		isSameServer := flag == "server" && c.IsFor(value)
+		if value != "" && !isSameContext && !isSameServer {
+			warnings = append(warnings, "environment variable "+variable+" conflicts with this context; unset it")
 		}
 	}
 	return warnings
@@ -251,12 +260,12 @@ var contextName = regexp.MustCompile(`^[\w\[][\w.:@\[\]-]*$`)
 
 func checkName(name string) error {
 	if !contextName.MatchString(name) {
-		return fmt.Errorf("%q can't be the name of a context: use letters, digits, dots and hyphens", name)
+		return fmt.Errorf("invalid context name %q: use letters, digits, dots and hyphens", name)
 	}
 	return nil
 }
 
-// absolute returns a path that holds in any working directory. It keeps "".
+// absolute returns the absolute form of path, or "" if path is "".
 func absolute(path string) string {
 	if full, err := filepath.Abs(path); path != "" && err == nil {
 		return full

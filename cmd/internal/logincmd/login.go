@@ -21,27 +21,29 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-const loginLong = `Sign in at the OIDC provider of a server. Later commands go to this server, and renew the sign-in by themselves.
+const loginLong = `Sign in to a hub through its OIDC provider. Later commands use this hub, and renew the session automatically.
 
-SERVER is the server's URL. Without it, you sign in to the current context again. The command opens a browser, which the
-variable BROWSER can choose. On a machine without one, use --device.
+SERVER is the hub's URL. If you omit it, you sign in to the current context again. The context is named after the
+hub's host, unless you specify a name with --context.
 
-The context is named after the server's host, unless --context names it. Sign in only to servers that you trust: a
-server chooses the provider and the client, and gets your ID token.`
+The command opens a browser, which you can choose with the BROWSER environment variable. On a machine without a
+browser, use --device.
+
+Sign in only to hubs that you trust. The hub chooses the OIDC provider and client, and receives your ID token.`
 
 func newLogin(conn *cli.Connection) *cobra.Command {
 	var useDevice bool
 	cmd := &cobra.Command{
 		Use:   "login [SERVER]",
-		Short: "Sign in to a server, and make it the current context",
+		Short: "Sign in to a hub and make it the current context",
 		Long:  loginLong,
 		Example: "  meshwright login https://hub.example:9018 --context prod\n" +
-			"  meshwright login --device   # again, with a browser on another machine",
+			"  meshwright login --device   # sign in again, using a browser on another machine",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE:              func(cmd *cobra.Command, args []string) error { return login(cmd, conn, args, useDevice) },
 	}
-	cmd.Flags().BoolVar(&useDevice, "device", false, "Print a code to confirm in a browser on any device.")
+	cmd.Flags().BoolVar(&useDevice, "device", false, "Print a code to confirm in a browser on any device, instead of opening a local browser.")
 	return conn.AddTo(cmd)
 }
 
@@ -59,7 +61,7 @@ func login(cmd *cobra.Command, conn *cli.Connection, args []string, useDevice bo
 		server = args[0]
 	}
 	var target contexts.Context
-	// The write shows now, and not after the user's work in the browser, whether the file is writable.
+	// Write the file now, so that an unwritable file is reported before the user signs in with the browser.
 	if err := file.Update(cmd.Context(), func(set *contexts.Set) (err error) {
 		name, target, err = chooseContext(set, name, server)
 		return err
@@ -81,7 +83,7 @@ func login(cmd *cobra.Command, conn *cli.Connection, args []string, useDevice bo
 	}
 	caller, err := c.Caller(cmd.Context())
 	if p, ok := errors.AsType[*client.Problem](err); ok && !p.IsTemporary() {
-		return fmt.Errorf("the provider has signed you in, but the server refuses its token: %s", p.Detail)
+		return fmt.Errorf("you signed in to the OIDC provider, but the hub rejected its token: %s", p.Detail)
 	}
 	if err != nil {
 		return err
@@ -96,7 +98,7 @@ func login(cmd *cobra.Command, conn *cli.Connection, args []string, useDevice bo
 	fmt.Fprintf(cmd.OutOrStdout(), "Signed in to %s as %s\nThe current context is %s.\n", target.Server, printable(caller.Name), name)
 	var warnings []string
 	if len(caller.Roles) == 0 {
-		warnings = append(warnings, "you have no role yet: send the output of `meshwright whoami` to an admin")
+		warnings = append(warnings, "you have no roles yet; send the output of `meshwright whoami` to an admin")
 	}
 	cli.PrintWarnings(cmd.ErrOrStderr(), append(warnings, findOverrides(conn, name, target)...))
 	return nil
@@ -106,7 +108,7 @@ func login(cmd *cobra.Command, conn *cli.Connection, args []string, useDevice bo
 func chooseContext(set *contexts.Set, name, server string) (string, contexts.Context, error) {
 	if server == "" {
 		if name = cmp.Or(name, set.Current); name == "" {
-			return "", contexts.Context{}, errors.New("there is no current context: name the server, as in `meshwright login https://hub.example:9018`")
+			return "", contexts.Context{}, errors.New("no current context is set; specify the hub's URL, as in `meshwright login https://hub.example:9018`")
 		}
 		c, err := set.Get(name)
 		return name, c, err
@@ -125,16 +127,16 @@ func chooseContext(set *contexts.Set, name, server string) (string, contexts.Con
 	}
 	c, exists := set.Contexts[name]
 	if exists && !c.IsFor(server) {
-		return "", c, fmt.Errorf("the context %s is for %s: choose another name with --context", name, c.Server)
+		return "", c, fmt.Errorf("context %s already uses %s; choose another name with --context", name, c.Server)
 	}
 	c.Server = server
 	return name, c, checkName(name)
 }
 
-// signIn asks the server for its provider, and runs one of the flows.
+// signIn fetches the OIDC settings from the hub, and runs the browser flow or the device flow.
 func signIn(cmd *cobra.Command, config client.Config, useDevice bool, browser string) (*oidc.Session, error) {
 	ctx, stderr := cmd.Context(), cmd.ErrOrStderr()
-	// Over plain HTTP, anybody on the way could name another provider, or read the token.
+	// Over plain HTTP, an on-path attacker could substitute another provider or read the token.
 	if err := access.CheckURL(config.Server); err != nil {
 		return nil, cli.Usagef("%w", err)
 	}
@@ -144,7 +146,7 @@ func signIn(cmd *cobra.Command, config client.Config, useDevice bool, browser st
 	}
 	settings, err := c.Login(ctx)
 	if p, ok := errors.AsType[*client.Problem](err); ok && client.IsNotFound(err) {
-		return nil, fmt.Errorf("%s: %s\n`meshwright context set` stores a server without signing in", config.Server, p.Detail)
+		return nil, fmt.Errorf("%s: %s\nTo save a hub's URL without signing in, use `meshwright context set`", config.Server, p.Detail)
 	}
 	if err != nil {
 		return nil, err
@@ -157,19 +159,19 @@ func signIn(cmd *cobra.Command, config client.Config, useDevice bool, browser st
 	if err != nil {
 		return nil, err
 	}
-	fmt.Fprintf(stderr, "Signing in at %s with the client %s.\n", printable(settings.Issuer), printable(settings.ClientID))
+	fmt.Fprintf(stderr, "Signing in to %s with OIDC client %s.\n", printable(settings.Issuer), printable(settings.ClientID))
 	if useDevice {
 		return provider.SignInWithDevice(ctx, func(page, code string) {
 			fmt.Fprintf(stderr, "Open this page on any device, and confirm the code %s:\n  %s\n", printable(code), printable(page))
 		})
 	}
 	return provider.SignInWithBrowser(ctx, func(page string) {
-		fmt.Fprintf(stderr, "If no browser opens, open this page on this machine, or start again with --device:\n  %s\n", printable(page))
+		fmt.Fprintf(stderr, "If no browser opens, open this page on this machine, or run the command again with --device:\n  %s\n", printable(page))
 		openBrowser(ctx, browser, page)
 	})
 }
 
-// openBrowser tries to open a web page. The user has its URL, so a failure needs no message.
+// openBrowser tries to open page in a browser. It ignores failures, because the URL has already been printed.
 func openBrowser(ctx context.Context, browser, page string) {
 	if u, err := url.Parse(page); err != nil || u.Host == "" {
 		return // The programs below would also open a file.
@@ -189,7 +191,7 @@ func openBrowser(ctx context.Context, browser, page string) {
 	go func() { _ = process.Run() }()
 }
 
-// printable removes the characters of another party's text that could command the terminal.
+// printable removes control characters from untrusted text, so that it can't inject terminal escape sequences.
 func printable(text string) string {
 	return strings.Join(strings.FieldsFunc(text, unicode.IsControl), " ")
 }

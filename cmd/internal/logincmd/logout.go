@@ -11,14 +11,17 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/oidc"
 )
 
-const logoutLong = `Remove the tokens of the context from this machine, and ask the provider to revoke the refresh token.
+const logoutLong = `Sign out of a hub.
 
-The context stays, so ` + "`meshwright login`" + ` signs in again. A copy of the ID token would be valid until it expires.`
+The command removes the context's tokens from this machine, and asks the OIDC provider to revoke the refresh token.
+Any copy of the ID token remains valid until it expires.
+
+The context is kept, so you can sign in again with ` + "`meshwright login`" + `.`
 
 func newLogout(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(&cobra.Command{
 		Use:     "logout",
-		Short:   "Sign out of a server",
+		Short:   "Sign out of a hub",
 		Long:    logoutLong,
 		Example: "  meshwright logout\n  meshwright logout --context prod",
 		Args:    cobra.NoArgs,
@@ -28,7 +31,7 @@ func newLogout(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			if name == "" {
-				return cli.Usagef("no context applies to this command: name one with --context, as `meshwright context list` shows them")
+				return cli.Usagef("no context is selected; specify one with --context (see `meshwright context list`)")
 			}
 			if selected.Session == nil {
 				fmt.Fprintf(cmd.OutOrStdout(), "You are not signed in to %s\n", selected.Server)
@@ -48,14 +51,14 @@ func newLogout(conn *cli.Connection) *cobra.Command {
 	})
 }
 
-// revoke ends the session of a context at its provider. The tokens have left the file already,
-// so a failure is only a warning.
+// revoke revokes c's session at the OIDC provider. A failure is only a warning, because the tokens have already
+// been removed from the file.
 func revoke(cmd *cobra.Command, c contexts.Context, timeout time.Duration) {
 	client, err := oidc.NewHTTPClient(c.CAFile, timeout)
 	if err == nil {
 		err = c.Session.Revoke(cmd.Context(), client)
 	}
 	if err != nil {
-		cli.PrintWarnings(cmd.ErrOrStderr(), []string{fmt.Sprintf("the refresh token is deleted here, but not revoked: %v", err)})
+		cli.PrintWarnings(cmd.ErrOrStderr(), []string{fmt.Sprintf("the refresh token was deleted locally, but could not be revoked: %v", err)})
 	}
 }

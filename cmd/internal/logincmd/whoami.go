@@ -7,13 +7,16 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const whoamiLong = `Print the server, and the name, the groups and the roles that it gives you. A role binding must spell a name or a group
-exactly so. The expiry is that of the token or the certificate. Commands renew the token of a sign-in before then.`
+const whoamiLong = `Show the hub's URL, and your name, groups and roles on that hub.
+
+A role binding must spell your name or group exactly as it is shown here. The expiry time is when your token or
+certificate expires. If you signed in with "meshwright login", commands renew the token before then.`
 
 // identity is the output of whoami.
 type identity struct {
@@ -26,7 +29,7 @@ func newWhoami(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable
 	cmd := &cobra.Command{
 		Use:     "whoami",
-		Short:   "Print your name, groups and roles at a server",
+		Short:   "Show your name, groups and roles on a hub",
 		Long:    whoamiLong,
 		Example: "  meshwright whoami\n  meshwright whoami --context prod -o json",
 		Args:    cobra.NoArgs,
@@ -55,13 +58,13 @@ func (id identity) writeRows(w io.Writer) {
 		case r.Project != "":
 			role += " of project " + r.Project
 		case r.Cluster != "":
-			role += " of cluster " + r.Cluster
+			role += " of cluster " + intent.FormatClusters(r.Cluster)
 		}
 		roles = append(roles, role)
 	}
 	cli.WriteRow(w, "Server:", id.Server)
 	cli.WriteRow(w, "Context:", id.Context)
-	cli.WriteRow(w, "Name:", cmp.Or(id.Name, "none: this server does not authenticate callers"))
+	cli.WriteRow(w, "Name:", cmp.Or(id.Name, "none (this hub does not authenticate callers)"))
 	cli.WriteRow(w, "Groups:", strings.Join(id.Groups, ", "))
 	cli.WriteRow(w, "Roles:", strings.Join(roles, ", "))
 	cli.WriteRow(w, "Expires:", cli.FormatTime(id.ExpiresAt))

@@ -19,10 +19,13 @@ import (
 	"github.com/meshwright/meshwright/internal/atomicfile"
 )
 
-const backupLong = `Write everything that is stored to a file. The file holds the state of one moment, while others go on writing. It
-appears under its name only when it is complete and was read back from the disk.
+const backupLong = `Write a backup of the whole store to a file.
 
-The file holds private keys. Whoever has it can read them, unless the server was started with --encryption-key-file.`
+The backup is a consistent, point-in-time copy, and does not block writes. The file appears under its final name only
+after it has been completely written and verified.
+
+The backup contains private keys. Anyone who has the file can read them, unless the hub runs with
+--encryption-key-file.`
 
 const backupMediaType = "application/octet-stream"
 
@@ -39,7 +42,7 @@ func newBackup(conn *cli.Connection) *cobra.Command {
 			return backUp(cmd.Context(), c, file, cmd.OutOrStdout(), cmd.ErrOrStderr())
 		}),
 	}
-	cmd.Flags().StringVarP(&file, "output", "o", "", "The `file` to write, or - for standard output. The default is meshwright-rREVISION.backup in this directory.")
+	cmd.Flags().StringVarP(&file, "output", "o", "", "The `file` to write, or - for standard output. Defaults to meshwright-rREVISION.backup in the current directory.")
 	return conn.AddTo(cmd)
 }
 
@@ -68,12 +71,12 @@ func backUp(ctx context.Context, c *client.Client, file string, stdout, stderr i
 		return err
 	}
 	finish()
-	fmt.Fprintf(stdout, "%s holds revision %s of store %s\n", file, revision, resp.Header.Get("Meshwright-Store"))
+	fmt.Fprintf(stdout, "%s contains revision %s of store %s\n", file, revision, resp.Header.Get("Meshwright-Store"))
 	return nil
 }
 
-// writeToDevice writes a backup to a pipe or a device. It must not be replaced by a
-// file: the machine needs its /dev/null.
+// writeToDevice writes a backup directly to a pipe or a device. The usual atomic rename would replace a path
+// such as /dev/null with a regular file.
 func writeToDevice(path string, data io.Reader) error {
 	f, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
@@ -82,23 +85,23 @@ func writeToDevice(path string, data io.Reader) error {
 	return errors.Join(copyBackup(f, data), f.Close())
 }
 
-// writeBackupFile writes a backup to a file that exists only when it is complete.
+// writeBackupFile writes and verifies a backup in a temporary file, and then renames the file to path.
 func writeBackupFile(path string, data io.Reader) error {
 	return atomicfile.Replace(path, path+"."+rand.Text()+".partial", 0o600, func(f *os.File) error {
 		if err := copyBackup(f, data); err != nil {
 			return err
 		}
 		if err := copyBackup(io.Discard, io.NewSectionReader(f, 0, math.MaxInt64)); err != nil {
-			return fmt.Errorf("read %s back: %w", path, err)
+			return fmt.Errorf("verify %s: %w", path, err)
 		}
 		return nil
 	})
 }
 
-var errIncomplete = errors.New("the backup is incomplete or damaged: its checksum is not that of its content")
+var errIncomplete = errors.New("the backup is incomplete or corrupt: checksum mismatch")
 
-// copyBackup copies a backup and verifies it: the last 32 bytes are the SHA-256 of
-// all before them.
+// copyBackup copies a backup from r to w and verifies its checksum. The last 32 bytes are the SHA-256 hash of
+// the preceding bytes.
 func copyBackup(w io.Writer, r io.Reader) error {
 	c := &checksumWriter{hash: sha256.New()}
 	if _, err := io.Copy(io.MultiWriter(w, c), r); err != nil {

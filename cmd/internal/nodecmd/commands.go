@@ -1,5 +1,5 @@
-// Package nodecmd has the commands that ask running nodes about their store, or change it.
-// Each is in the file of its name.
+// Package nodecmd implements the commands that inspect or change the store of running nodes. Each command is in
+// the file with its name.
 package nodecmd
 
 import (

@@ -14,16 +14,16 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const membersLong = `Print the members of the store: which one leads, which vote, which can't be reached, and which are behind.
+const membersLong = `List the store's members, and show which member is the leader and which members are voters, unreachable or behind.
 
-A node that is started with --join becomes a member by itself. It is the same member as long as it keeps its data
+A node that is started with --join becomes a member automatically. It keeps its identity as long as it keeps its data
 directory.`
 
 func newMembers(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable
 	cmd := &cobra.Command{
 		Use:   "members",
-		Short: "Print, promote or remove the members of the store",
+		Short: "List, promote or remove the store's members",
 		Long:  membersLong,
 		Example: "  meshwright members\n" +
 			"  meshwright members remove hub-3.example:9019",
@@ -38,19 +38,19 @@ func newMembers(conn *cli.Connection) *cobra.Command {
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format.")
 	cmd.AddCommand(
-		conn.AddTo(newMemberChange(conn, "remove", (*client.Client).RemoveMember, "Remove a member for good",
-			"Its node stops, and its data directory is of no more use. If it is the leader, it hands over first.")),
-		conn.AddTo(newMemberChange(conn, "promote", (*client.Client).PromoteMember, "Make a read replica a voter",
-			"A member that was started without --read-replica becomes a voter by itself when it has caught up.")))
+		conn.AddTo(newMemberChange(conn, "remove", (*client.Client).RemoveMember, "Permanently remove a member from the store",
+			"\nThe member's node stops, and its data directory can't be reused. A leader first transfers its leadership.")),
+		conn.AddTo(newMemberChange(conn, "promote", (*client.Client).PromoteMember, "Promote a read replica to a voter",
+			"\nA member that was started without --read-replica becomes a voter automatically once it has caught up.")))
 	return conn.AddTo(cmd)
 }
 
-// newMemberChange makes a command that sends one request about one member.
+// newMemberChange returns a command that calls change for one member.
 func newMemberChange(conn *cli.Connection, name string, change func(*client.Client, context.Context, string) error, short, more string) *cobra.Command {
 	return &cobra.Command{
 		Use:     name + " ADDRESS",
 		Short:   short,
-		Long:    short + ".\n" + more + "\n\nADDRESS is the member's address or id, as `meshwright members` prints them.",
+		Long:    short + ".\n" + more + "\n\nADDRESS is the member's address or ID, as listed by `meshwright members`.",
 		Example: "  meshwright members " + name + " hub-3.example:9019",
 		Args:    cobra.ExactArgs(1),
 		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
@@ -63,7 +63,7 @@ func newMemberChange(conn *cli.Connection, name string, change func(*client.Clie
 					return change(c, cmd.Context(), m.ID)
 				}
 			}
-			return fmt.Errorf("no member has the address or id %s: `meshwright members` lists them", args[0])
+			return fmt.Errorf("no member with address or ID %s; run `meshwright members` to list them", args[0])
 		}),
 	}
 }

@@ -16,13 +16,19 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const restoreLong = `Restore the clusters and intents of a backup. The server reads and verifies the whole backup, and then commits
-one write. If this would undo later changes, the command lists them, and requires --confirm. They remain in the history.
+const restoreLong = `Restore clusters and intents from a backup.
 
-On the store that the backup is from, a restore is an ordinary write, which all clusters receive. Role bindings,
-projects, quarantines and revoked credentials stay as they are. On a new store, the backup also provides role bindings
-and projects. Agents and installers that have later changes then keep them, until you write them again or run
-` + "`meshwright cluster accept`" + `.
+The hub verifies the whole backup, and then restores it in a single write. If that would undo later changes, the
+command lists them and requires --confirm. The undone changes remain in the history.
+
+To avoid overwriting the wrong store, you must specify the ID of the store to replace with --store. If you omit
+--store, the command prints the ID of the hub's store.
+
+On the store that the backup was taken from, a restore is an ordinary write that all clusters receive. Role bindings,
+projects, quarantines and revoked credentials are left unchanged.
+
+On a new store, role bindings and projects are restored too. Agents and installers that received changes after the
+backup was taken keep those changes until you write them again or run ` + "`meshwright cluster accept`" + `.
 
 --store must name the store to replace, so that the wrong one is not overwritten. Without it, the command prints the
 id of the server's store.`
@@ -46,8 +52,8 @@ func newRestore(conn *cli.Connection) *cobra.Command {
 			return restore(cmd.Context(), c, file, store, options, cmd.OutOrStdout(), cmd.ErrOrStderr())
 		}),
 	}
-	cmd.Flags().StringVar(&store, "store", "", "The `id` of the store to replace.")
-	cmd.Flags().BoolVar(&options.DryRun, "dry-run", false, "Change nothing. The server verifies the backup and says how many objects would change.")
+	cmd.Flags().StringVar(&store, "store", "", "The `ID` of the store to replace.")
+	cmd.Flags().BoolVar(&options.DryRun, "dry-run", false, "Verify the backup and show how many objects would change, without changing anything.")
 	cli.AddConfirmFlag(cmd.Flags(), &options.Confirm)
 	cmd.Flags().Lookup("confirm").Usage = "Restore even if that undoes later changes."
 	return conn.AddTo(cmd)
@@ -69,7 +75,7 @@ func openBackup(path string) (*os.File, error) {
 	return f, nil
 }
 
-// restore uploads a backup to the server whose store has this id.
+// restore uploads a backup to the hub, after checking that store is the ID of the hub's store.
 func restore(ctx context.Context, c *client.Client, file *os.File, store string, o client.WriteOptions, stdout, stderr io.Writer) error {
 	resp, err := c.Send(ctx, client.Request{Method: http.MethodHead, Path: "/v2/backup", Accept: backupMediaType})
 	if err != nil {
@@ -78,7 +84,7 @@ func restore(ctx context.Context, c *client.Client, file *os.File, store string,
 	resp.Body.Close()
 	id := resp.Header.Get("Meshwright-Store")
 	if store != id && !(o.DryRun && store == "") {
-		return cli.Usagef("--store %q: %s has the store %s, at revision %s. To replace its content, give --store %s",
+		return cli.Usagef("--store %q does not match: the hub at %s has store %s, at revision %s; to replace its content, specify --store %s",
 			store, c.URL(), id, resp.Header.Get("Meshwright-Revision"), id)
 	}
 	info, err := file.Stat()
@@ -110,13 +116,13 @@ func restore(ctx context.Context, c *client.Client, file *os.File, store string,
 func printRestored(w io.Writer, body []byte, dryRun bool) error {
 	var result response.Restore
 	if err := json.Unmarshal(body, &result); err != nil {
-		return fmt.Errorf("read the server's answer: %w", err)
+		return fmt.Errorf("read the hub's response: %w", err)
 	}
 	verb := "restored"
 	if dryRun {
 		verb = "would restore"
 	}
-	_, err := fmt.Fprintf(w, "%s revision %d of store %s as revision %d: %d objects created, %d replaced, %d deleted\n",
+	_, err := fmt.Fprintf(w, "%s revision %d of store %s as revision %d (objects: %d created, %d replaced, %d deleted)\n",
 		verb, result.Backup.Revision, result.Backup.Store, result.Revision, result.Created, result.Replaced, result.Deleted)
 	for _, warning := range result.Warnings {
 		fmt.Fprintln(w, "warning: "+warning)

@@ -20,11 +20,11 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-// ErrUnavailable says that the provider has not answered, or has failed. A retry may succeed.
-var ErrUnavailable = errors.New("the provider is unavailable")
+// ErrUnavailable indicates that the provider did not respond or returned a server error. A retry may succeed.
+var ErrUnavailable = errors.New("the OIDC provider is unavailable")
 
-// NewHTTPClient returns a client for providers. It trusts the system's CAs and those in caFile,
-// because a private CA often issues the certificates of both a server and its provider.
+// NewHTTPClient returns an HTTP client for OIDC providers. It trusts the system's CAs and the CAs in caFile,
+// because one private CA often issues both the hub's and the provider's certificates.
 func NewHTTPClient(caFile string, timeout time.Duration) (*http.Client, error) {
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	if caFile != "" {
@@ -44,7 +44,7 @@ func NewHTTPClient(caFile string, timeout time.Duration) (*http.Client, error) {
 	return &http.Client{Transport: transport, Timeout: timeout, CheckRedirect: refuseRedirect}, nil
 }
 
-// Provider is an OpenID Connect provider, with the client that a server has there.
+// Provider is an OpenID Connect provider, together with the hub's client registration at that provider.
 type Provider struct {
 	http    *http.Client
 	config  oauth2.Config
@@ -53,11 +53,11 @@ type Provider struct {
 
 const maxDiscoveryBytes = 1 << 20
 
-// Discover reads the provider's endpoints from the provider itself. If a server could name them,
-// it could collect the refresh tokens of its users.
+// Discover fetches the provider's endpoints from its discovery document. The hub does not supply the endpoints,
+// because it could then collect its users' refresh tokens.
 func Discover(ctx context.Context, client *http.Client, login response.Login) (*Provider, error) {
 	if err := access.CheckURL(login.Issuer); err != nil {
-		return nil, fmt.Errorf("the server's issuer: %w", err)
+		return nil, fmt.Errorf("invalid OIDC issuer from the hub: %w", err)
 	}
 	url := strings.TrimSuffix(login.Issuer, "/") + "/.well-known/openid-configuration"
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
@@ -78,33 +78,33 @@ func Discover(ctx context.Context, client *http.Client, login response.Login) (*
 		Scopes        []string `json:"scopes_supported"`
 	}
 	if resp.StatusCode != http.StatusOK || json.NewDecoder(io.LimitReader(resp.Body, maxDiscoveryBytes)).Decode(&metadata) != nil {
-		return nil, fmt.Errorf("%s answered with the status %d and no discovery document: check the server's --oidc-issuer", url, resp.StatusCode)
+		return nil, fmt.Errorf("%s returned status %d and no discovery document; check the hub's --oidc-issuer", url, resp.StatusCode)
 	}
 	if metadata.Issuer != login.Issuer {
-		return nil, fmt.Errorf("the provider calls itself %q, and the server calls it %q: correct the server's --oidc-issuer", metadata.Issuer, login.Issuer)
+		return nil, fmt.Errorf("the OIDC provider's issuer is %q, but the hub is configured with %q; correct the hub's --oidc-issuer", metadata.Issuer, login.Issuer)
 	}
 	for _, endpoint := range []string{metadata.Authorization, metadata.Token, metadata.Device, metadata.Revocation} {
 		if err := access.CheckURL(endpoint); endpoint != "" && err != nil {
-			return nil, fmt.Errorf("an endpoint of the provider: %w", err)
+			return nil, fmt.Errorf("invalid OIDC provider endpoint: %w", err)
 		}
 	}
 	p := &Provider{http: client, session: Session{Issuer: login.Issuer, ClientID: login.ClientID, TokenURL: metadata.Token, RevocationURL: metadata.Revocation}}
 	p.config = p.session.config()
 	p.config.Endpoint.AuthURL, p.config.Endpoint.DeviceAuthURL = metadata.Authorization, metadata.Device
-	// Some providers refuse a request with a scope that they don't know.
+	// Some providers reject requests with unknown scopes.
 	p.config.Scopes = slices.DeleteFunc(slices.Concat(login.Scopes, []string{"offline_access"}), func(scope string) bool {
 		return scope != "openid" && metadata.Scopes != nil && !slices.Contains(metadata.Scopes, scope)
 	})
 	return p, nil
 }
 
-// withClient makes package oauth2 use an HTTP client.
+// withClient returns a context that makes package oauth2 use client.
 func withClient(ctx context.Context, client *http.Client) context.Context {
 	return context.WithValue(ctx, oauth2.HTTPClient, client)
 }
 
-// explain describes a failed request to the provider. It leaves out the body of the response,
-// which may repeat a token.
+// explain returns the error for a failed request to the provider. It omits the response body, which may contain
+// a token.
 func explain(err error) error {
 	answer, ok := errors.AsType[*oauth2.RetrieveError](err)
 	switch {
@@ -113,17 +113,18 @@ func explain(err error) error {
 	case !ok:
 		return fmt.Errorf("%w: %w", ErrUnavailable, err)
 	case answer.Response.StatusCode >= http.StatusInternalServerError || answer.Response.StatusCode == http.StatusTooManyRequests:
-		return fmt.Errorf("%w: it answered with the status %d", ErrUnavailable, answer.Response.StatusCode)
+		return fmt.Errorf("%w: it returned status %d", ErrUnavailable, answer.Response.StatusCode)
 	case answer.ErrorCode == "":
-		return fmt.Errorf("the provider answered with the status %d", answer.Response.StatusCode)
+		return fmt.Errorf("the OIDC provider returned status %d", answer.Response.StatusCode)
 	}
 	return rejection(answer.ErrorCode, answer.ErrorDescription)
 }
 
-// rejection is the error for an OAuth error response. The quotes keep control characters from the terminal.
+// rejection returns the error for an OAuth error response. The text is quoted so that control characters can't
+// reach the terminal.
 func rejection(code, description string) error {
 	if description != "" {
 		code += ": " + description
 	}
-	return fmt.Errorf("the provider answered %q", code)
+	return fmt.Errorf("the OIDC provider returned %q", code)
 }

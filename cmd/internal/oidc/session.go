@@ -23,17 +23,17 @@ type Session struct {
 	RevocationURL string    `json:"revocationUrl,omitempty"`
 	IDToken       string    `json:"idToken"`
 	RefreshToken  string    `json:"refreshToken,omitempty"`
-	ExpiresAt     time.Time `json:"expiresAt"` // of the ID token
+	ExpiresAt     time.Time `json:"expiresAt"` // when the ID token expires
 }
 
 func (s *Session) config() oauth2.Config {
-	// Without a style, package oauth2 would repeat a refused request in the other style.
+	// Without an AuthStyle, package oauth2 would retry a rejected request with the other style.
 	return oauth2.Config{ClientID: s.ClientID, Endpoint: oauth2.Endpoint{TokenURL: s.TokenURL, AuthStyle: oauth2.AuthStyleInParams}}
 }
 
-// accept takes the tokens of a response. nonce is "" for the flows that have none.
+// accept validates and stores the tokens from a token response. nonce is "" for flows that don't use one.
 func (s *Session) accept(token *oauth2.Token, nonce string) error {
-	s.RefreshToken = token.RefreshToken // even if the rest is wrong: the old one is spent
+	s.RefreshToken = token.RefreshToken // keep it even if validation fails, because the old one is used up
 	text, _ := token.Extra("id_token").(string)
 	var claims struct {
 		jwt.Claims
@@ -42,11 +42,11 @@ func (s *Session) accept(token *oauth2.Token, nonce string) error {
 	parsed, err := jwt.ParseSigned(text, access.TokenAlgorithms)
 	switch {
 	case err != nil || parsed.UnsafeClaimsWithoutVerification(&claims) != nil:
-		return errors.New("the provider has sent no valid ID token")
+		return errors.New("the OIDC provider did not return a valid ID token")
 	case claims.Issuer != s.Issuer || !claims.Audience.Contains(s.ClientID):
-		return errors.New("the provider has sent an ID token of another issuer or for another client")
+		return errors.New("the OIDC provider returned an ID token with the wrong issuer or audience")
 	case nonce != "" && claims.Nonce != nonce:
-		return errors.New("the provider has sent an ID token of another sign-in: its nonce is wrong")
+		return errors.New("the OIDC provider returned an ID token with the wrong nonce")
 	}
 	s.IDToken, s.ExpiresAt = text, claims.Expiry.Time().UTC()
 	return nil
@@ -56,7 +56,7 @@ func (s *Session) accept(token *oauth2.Token, nonce string) error {
 // store the session afterward, even after an error.
 func (s *Session) Refresh(ctx context.Context, client *http.Client) error {
 	if s.RefreshToken == "" {
-		return errors.New("the provider has given no refresh token")
+		return errors.New("the OIDC provider did not issue a refresh token")
 	}
 	config := s.config()
 	token, err := config.TokenSource(withClient(ctx, client), &oauth2.Token{RefreshToken: s.RefreshToken}).Token()
@@ -66,13 +66,13 @@ func (s *Session) Refresh(ctx context.Context, client *http.Client) error {
 	return s.accept(token, "")
 }
 
-// Revoke makes the refresh token worthless (RFC 7009). The ID token stays valid until it expires.
+// Revoke revokes the refresh token (RFC 7009). The ID token remains valid until it expires.
 func (s *Session) Revoke(ctx context.Context, client *http.Client) error {
 	if s.RefreshToken == "" {
 		return nil
 	}
 	if s.RevocationURL == "" {
-		return errors.New("the provider has no endpoint for that")
+		return errors.New("the OIDC provider has no revocation endpoint")
 	}
 	form := url.Values{"client_id": {s.ClientID}, "token": {s.RefreshToken}, "token_type_hint": {"refresh_token"}}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.RevocationURL, strings.NewReader(form.Encode()))
@@ -86,7 +86,7 @@ func (s *Session) Revoke(ctx context.Context, client *http.Client) error {
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("the provider answered with the status %d", resp.StatusCode)
+		return fmt.Errorf("the OIDC provider returned status %d", resp.StatusCode)
 	}
 	return nil
 }

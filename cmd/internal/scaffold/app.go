@@ -8,6 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/meshwright/meshwright/api/intent/field"
 )
 
 // app is a set of pods that share their policies and their identity.
@@ -15,7 +17,7 @@ type app struct {
 	name, account string
 	labels        labels.Set
 	services      []*service
-	statefulPods  int // the replicas of its StatefulSets
+	statefulPods  int // the total replicas of the app's StatefulSets
 	allowsPeers   bool
 }
 
@@ -47,8 +49,8 @@ func (g *group) addApp(name string, selector labels.Set, workloads ...*workload)
 	}
 }
 
-// addServices adds the Services and their apps. Policies apply to pods, so Services that share pods must share an app.
-// The widest Service comes first and defines the app.
+// addServices adds the Services and their apps. Policies apply to pods, so Services that share pods must share
+// an app. The Service that selects the most workloads is processed first and defines the app.
 func (g *group) addServices(m *manifests) {
 	selected := map[*corev1.Service][]*workload{}
 	for _, s := range m.services {
@@ -63,6 +65,7 @@ func (g *group) addServices(m *manifests) {
 		workloads := selected[source]
 		if reason := reasonToSkip(source, workloads); reason != "" {
 			g.todos.add("Service %s was skipped, because %s.", source.Name, reason)
+			g.warnings = append(g.warnings, field.SanitizeText(fmt.Sprintf("Service %s was skipped and stays unprotected, because %s", source.Name, reason)))
 			continue
 		}
 		if workloads[0].app == nil {
@@ -78,7 +81,8 @@ func (g *group) addServices(m *manifests) {
 	}
 }
 
-// reasonToSkip returns why no document can describe a Service that selects the workloads, or "".
+// reasonToSkip returns why Service s, which selects workloads, can't be described by a document, or "" if it
+// can.
 func reasonToSkip(s *corev1.Service, workloads []*workload) string {
 	switch {
 	case s.Spec.Type == corev1.ServiceTypeExternalName:
@@ -125,24 +129,26 @@ func (g *group) appsWithAccount(account string) (apps []*app) {
 	return apps
 }
 
-// hasOwnAccount reports whether the pods of an app may call each other by default.
+// hasOwnAccount reports whether a has a dedicated service account, in which case its pods may call each other
+// by default.
 func (g *group) hasOwnAccount(a *app) bool {
 	return a.account != "default" && len(g.appsWithAccount(a.account)) == 1
 }
 
-// addPeers keeps replication working for StatefulSets without a service account of their own. The audit log
-// is not enough for this, because some members call each other only after a failover.
+// addPeers sets "peers: allow" to keep replication working for StatefulSets without a dedicated service
+// account. The audit log can't reveal these calls, because some replicas call each other only after a failover.
 func (g *group) addPeers() {
 	for _, a := range g.apps {
 		if g.hasOwnAccount(a) || a.statefulPods == 0 || len(a.services) == 0 {
 			continue
 		}
 
-		// Charts give a primary and its replicas one account. The default account implies no such relation.
+		// Helm charts often give a primary and its replicas the same service account. Sharing the default
+		// account implies no such relationship.
 		hasSibling := a.account != "default" && slices.ContainsFunc(g.appsWithAccount(a.account), func(other *app) bool { return other != a && other.statefulPods > 0 })
 		if a.statefulPods > 1 || hasSibling {
 			a.allowsPeers = true
-			a.services[0].todos.add("peers: allow admits every pod with service account %s. Check that no unrelated app uses it.", a.account)
+			a.services[0].todos.add("\"peers: allow\" allows calls from every pod with service account %s. Check that no unrelated app uses that account.", a.account)
 		} else {
 			a.services[0].todos.add("If replicas with service account %s connect to these pods, set peers: allow.", a.account)
 		}

@@ -20,9 +20,9 @@ const maxLogLine = 1 << 20
 
 // call is an undeclared call to an app of the group.
 type call struct {
-	namespace, account string // of the caller; empty if it has no Istio identity
+	namespace, account string // the caller's; empty if it has no Istio identity
 	app                string
-	port               int // of the pod
+	port               int // the pod's port
 }
 
 // addClients adds the callers in a log as clients. Methods and paths are ignored, because callers choose them freely.
@@ -46,7 +46,8 @@ func (g *group) addClients(log io.Reader) error {
 	return lines.Err()
 }
 
-// addClient admits a caller only if it is an app of the group. Any other caller is left to the user.
+// addClient adds the caller as a client if it is an app in the group. For any other caller, it adds a TODO
+// comment.
 func (g *group) addClient(c call) {
 	server := g.apps[c.app]
 	if server == nil {
@@ -62,14 +63,14 @@ func (g *group) addClient(c call) {
 	for _, s := range services {
 		switch {
 		case c.account == "":
-			s.todos.add("Port %d was called without an Istio identity. Give the callers sidecars, or admit them by their cidrs.", c.port)
+			s.todos.add("Port %d was called without an Istio identity. Add sidecars to the callers, or allow their addresses with cidrs.", c.port)
 		case c.namespace != g.namespace || len(callers) == 0:
-			s.todos.add("The caller with service account %s/%s is not in this group. To admit it, add a client with its app and group.", c.namespace, c.account)
+			s.todos.add("The caller with service account %s/%s is not in this group. To allow it, add a client with its app and group.", c.namespace, c.account)
 		case c.account == server.account && g.hasOwnAccount(server): // A client entry would replace the default for peers.
-			s.todos.add("The app called itself from another cluster. To admit that, add it as a client and set peers: allow.")
+			s.todos.add("The app called itself from another cluster. To allow that, add the app as a client and set peers: allow.")
 		default:
 			if len(callers) > 1 {
-				s.todos.add("Several apps use service account %s, so the log can't tell which of them called. All were added.", c.account)
+				s.todos.add("Several apps use service account %s, so the log doesn't show which of them called. All were added.", c.account)
 			}
 			for _, caller := range callers {
 				s.clients = append(s.clients, caller.name)
@@ -78,8 +79,8 @@ func (g *group) addClient(c call) {
 	}
 }
 
-// servicesAt returns the services that lead to a port of the pods. A headless service usually exists for
-// the peers and has further ports, so it is returned only if no other service matches.
+// servicesAt returns the services whose target port is podPort. A headless service usually exists for peer
+// traffic and exposes additional ports, so it is returned only if no other service matches.
 func (a *app) servicesAt(podPort int) []*service {
 	var regular, headless []*service
 	for _, s := range a.services {

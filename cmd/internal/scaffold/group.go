@@ -17,12 +17,12 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Options contains what manifests don't say.
+// Options contains the settings that can't be derived from the manifests.
 type Options struct {
 	Project   string
 	Group     string    // default: the namespace
 	Namespace string    // default: the only namespace in the manifests
-	Clusters  []string  // on which all apps are placed
+	Clusters  []string  // the clusters on which all apps are placed
 	AuditLog  io.Reader // the logs of sidecars, or nil
 }
 
@@ -31,13 +31,16 @@ type group struct {
 	namespace string
 	apps      map[string]*app
 	todos     todos
+	warnings  []string
 }
 
-// Generate returns a YAML stream with one Group, and an audited Service for each Kubernetes Service that it can describe.
-func Generate(objects []unstructured.Unstructured, options Options) ([]byte, error) {
+// Generate returns a YAML stream with one Group, and a Service in audit mode for each supported Kubernetes
+// Service.
+// It also returns a warning for each Kubernetes Service that it skipped.
+func Generate(objects []unstructured.Unstructured, options Options) (documents []byte, warnings []string, err error) {
 	m, err := decodeManifests(objects, options.Namespace)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	g := &group{namespace: cmp.Or(m.namespace, "default"), apps: map[string]*app{}}
 	if m.namespace == "" {
@@ -52,10 +55,11 @@ func Generate(objects []unstructured.Unstructured, options Options) ([]byte, err
 	g.addPeers()
 	if options.AuditLog != nil {
 		if err := g.addClients(options.AuditLog); err != nil {
-			return nil, fmt.Errorf("read the audit log: %w", err)
+			return nil, nil, fmt.Errorf("read the audit log: %w", err)
 		}
 	}
-	return g.marshal(options)
+	documents, err = g.marshal(options)
+	return documents, g.warnings, err
 }
 
 // object is a YAML mapping for [document.WriteYAML].
@@ -101,7 +105,8 @@ func sequence(names []string) (items []any) {
 // todos are the comments above a document.
 type todos []string
 
-// add adds a comment. Its arguments come from manifests and logs, so they must not be able to end the comment.
+// add adds a comment. It sanitizes the text, because args come from manifests and logs and must not be able to
+// break out of the comment.
 func (t *todos) add(format string, args ...any) {
 	*t = append(*t, field.SanitizeText(fmt.Sprintf(format, args...)))
 }

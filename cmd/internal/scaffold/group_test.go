@@ -2,6 +2,7 @@ package scaffold
 
 import (
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -27,17 +28,23 @@ func TestGenerate(t *testing.T) {
 	for name, options := range map[string]Options{
 		"databases": {Namespace: "shop", Group: "prod", Clusters: clusters},
 		"versions":  {},
+		"helm":      {Namespace: "shop", Clusters: clusters},
 		"live":      {Clusters: clusters},
 		"unusual":   {Namespace: "shop", Clusters: clusters},
 		"audit":     {Namespace: "shop", Clusters: clusters, AuditLog: strings.NewReader(testfile.Read(t, "testdata/audit/log.txt"))},
 	} {
 		t.Run(name, func(t *testing.T) {
 			options.Project = "shop"
-			got, err := Generate(parseManifests(t, testfile.Read(t, filepath.Join("testdata", name, "manifests.yaml"))), options)
+			got, warnings, err := Generate(parseManifests(t, testfile.Read(t, filepath.Join("testdata", name, "manifests.yaml"))), options)
 			if err != nil {
 				t.Fatal(err)
 			}
 			golden.Check(t, filepath.Join("testdata", name, "out.yaml"), string(got))
+
+			skipped := regexp.MustCompile(`# TODO: Service \S+ was skipped`).FindAll(got, -1)
+			if len(warnings) != len(skipped) {
+				t.Errorf("got the warnings %q, want one for each of %q", warnings, skipped)
+			}
 		})
 	}
 }
@@ -54,7 +61,7 @@ func TestGenerateErrors(t *testing.T) {
 		{pod, Options{AuditLog: strings.NewReader(strings.Repeat("x", maxLogLine+1))}, "read the audit log: bufio.Scanner: token too long"},
 		{"{apiVersion: v1, kind: Service, metadata: {name: web}, spec: 1}", Options{}, `Service "web": json: cannot unmarshal number into Go struct field Service.spec of type v1.ServiceSpec`},
 	} {
-		if _, err := Generate(parseManifests(t, c.manifests), c.options); err == nil || err.Error() != c.want {
+		if _, _, err := Generate(parseManifests(t, c.manifests), c.options); err == nil || err.Error() != c.want {
 			t.Errorf("got the error %v, want %s", err, c.want)
 		}
 	}

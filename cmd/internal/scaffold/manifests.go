@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -37,7 +38,7 @@ func decodeManifests(objects []unstructured.Unstructured, namespace string) (*ma
 	var pods []*workload
 	for _, o := range objects {
 		isElsewhere := o.GetNamespace() != "" && o.GetNamespace() != cmp.Or(m.namespace, o.GetNamespace())
-		if isElsewhere && namespace != "" || isRedundant(&o) {
+		if isElsewhere && namespace != "" || isRedundant(&o) || isHelmTest(&o) {
 			continue
 		}
 
@@ -78,6 +79,18 @@ func isRedundant(o *unstructured.Unstructured) bool {
 	return owner != nil && slices.Contains([]string{"Deployment", "Rollout", "CronJob", "Job"}, owner.Kind)
 }
 
+// isHelmTest reports whether an object exists only during `helm test`. Test pods often have the labels of the app
+// but not its service account, so they would be mistaken for pods that serve the app's Service.
+// See https://helm.sh/docs/topics/chart_tests/.
+func isHelmTest(o *unstructured.Unstructured) bool {
+	for hook := range strings.SplitSeq(o.GetAnnotations()["helm.sh/hook"], ",") {
+		if hook = strings.TrimSpace(hook); hook != "test" && hook != "test-success" {
+			return false
+		}
+	}
+	return true
+}
+
 func decodeField(o *unstructured.Unstructured, into any, path ...string) error {
 	value, _, err := unstructured.NestedFieldNoCopy(o.Object, path...)
 	if err != nil {
@@ -90,7 +103,8 @@ func decodeField(o *unstructured.Unstructured, into any, path ...string) error {
 	return json.Unmarshal(text, into)
 }
 
-// selectedBy returns the workloads that serve a Service, in any version. Jobs often share their labels, but serve nothing.
+// selectedBy returns the workloads behind Service s, in any version. It excludes Jobs, which often have the
+// same labels but serve no traffic.
 func (m *manifests) selectedBy(s *corev1.Service) (selected []*workload) {
 	selector := stableLabels(s.Spec.Selector)
 	for _, w := range m.workloads {
@@ -109,7 +123,8 @@ var volatileLabels = []string{
 	"statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index", "controller-uid", "batch.kubernetes.io/controller-uid",
 }
 
-// stableLabels removes the labels that would leave an app's next version without policies.
+// stableLabels returns all without the volatile labels. A selector that included them would leave the app's
+// next version without policies.
 func stableLabels(all labels.Set) labels.Set {
 	stable := maps.Clone(all)
 	for _, key := range volatileLabels {
@@ -135,7 +150,7 @@ func (w *workload) account() string {
 	return cmp.Or(w.Template.Spec.ServiceAccountName, w.Template.Spec.DeprecatedServiceAccount, "default")
 }
 
-// skipsInjection reports whether the pods get no sidecar, whatever the labels of their namespace.
+// skipsInjection reports whether the pods run without a sidecar, regardless of their namespace's labels.
 func (w *workload) skipsInjection() bool {
 	const inject = "sidecar.istio.io/inject"
 	return w.Template.Spec.HostNetwork || cmp.Or(w.Template.Labels[inject], w.Template.Annotations[inject]) == "false"

@@ -25,7 +25,7 @@ func newService(source *corev1.Service, workloads []*workload) *service {
 	s := &service{name: source.Name, isHeadless: source.Spec.ClusterIP == corev1.ClusterIPNone}
 	hasNodePorts := source.Spec.Type == corev1.ServiceTypeNodePort || source.Spec.Type == corev1.ServiceTypeLoadBalancer
 	if hasNodePorts || len(source.Spec.ExternalIPs) > 0 {
-		s.todos.add("This Service is exposed outside the cluster. Admit those callers by their cidrs before you end the audit.")
+		s.todos.add("This Service is exposed outside the cluster. Allow the external callers' addresses with cidrs before you turn off audit mode.")
 	}
 
 	for _, p := range source.Spec.Ports {
@@ -38,7 +38,7 @@ func newService(source *corev1.Service, workloads []*workload) *service {
 			s.todos.add("Port %d has no targetPort, because the container port %q is missing or differs between the pods.", p.Port, p.TargetPort.StrVal)
 		}
 		if port.Protocol == "" {
-			s.todos.add("Port %d declares no protocol that Istio knows, and is treated as TCP. Set protocol if it serves HTTP or gRPC.", p.Port)
+			s.todos.add("Port %d declares no protocol that Istio recognizes, so it is treated as TCP. Set protocol if it serves HTTP or gRPC.", p.Port)
 		}
 		s.ports = append(s.ports, port)
 	}
@@ -59,7 +59,8 @@ func declaredProtocol(p corev1.ServicePort) intent.Protocol {
 	return ""
 }
 
-// resolveTargetPort returns the pods' port number, or 0 unless there is exactly one.
+// resolveTargetPort returns the pods' port number for p. It returns 0 if a named port is missing or has
+// different numbers in different pods.
 func resolveTargetPort(p corev1.ServicePort, workloads []*workload) int {
 	if p.TargetPort.StrVal == "" {
 		return int(cmp.Or(p.TargetPort.IntVal, p.Port))

@@ -15,8 +15,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
-// TestAccess starts a node whose callers need credentials, and calls it as each kind of
-// caller.
+// TestAccess starts a node that requires credentials, and calls it as each kind of caller.
 func TestAccess(t *testing.T) {
 	authority, issuer := accesstest.NewCA(t), accesstest.NewIssuer(t)
 	c := testConfig(t)
@@ -29,7 +28,7 @@ func TestAccess(t *testing.T) {
 	n := start(t, c)
 
 	root := authority.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: "root"}})
-	edge, token := authority.EdgeCertificate("edge/a"), issuer.Token("alice")
+	certificate, token := authority.ClusterCertificate("edge/a"), issuer.Token("alice")
 	call := func(method, path, body, token string, pairs ...tls.Certificate) int {
 		t.Helper()
 		client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: authority.Pool, Certificates: pairs}}}
@@ -45,9 +44,9 @@ func TestAccess(t *testing.T) {
 		call("GET", "/v2/status", "", ""),
 		call("PUT", clusterURL, cluster, token),
 		call("PUT", clusterURL, cluster, "", root),
-		call("GET", statusURL(clusterURL), "", "", edge),
-		call("GET", "/v2/status/clusters/edge/b", "", "", edge),
-		call("GET", "/v2/status", "", "", edge),
+		call("GET", statusURL(clusterURL), "", "", certificate),
+		call("GET", "/v2/status/clusters/edge/b", "", "", certificate),
+		call("GET", "/v2/status", "", "", certificate),
 		call("GET", "/metrics", "", token),
 	}
 	if diff := cmp.Diff([]int{200, 401, 403, 201, 200, 403, 403, 200}, got); diff != "" {
@@ -58,8 +57,8 @@ func TestAccess(t *testing.T) {
 		{Method: "GET", Path: "/v2/status", Status: 401},
 		{By: issuer.URL + "#alice", Method: "PUT", Path: clusterURL, Status: 403},
 		{By: "root", Method: "PUT", Path: clusterURL, Status: 201, Revision: 1, Changes: []string{"PUT " + clusterURL}},
-		{By: "spiffe://mesh.example/edge/edge/a", Method: "GET", Path: "/v2/status/clusters/edge/b", Status: 403},
-		{By: "spiffe://mesh.example/edge/edge/a", Method: "GET", Path: "/v2/status", Status: 403},
+		{By: "spiffe://mesh.example/cluster/edge/a", Method: "GET", Path: "/v2/status/clusters/edge/b", Status: 403},
+		{By: "spiffe://mesh.example/cluster/edge/a", Method: "GET", Path: "/v2/status", Status: 403},
 	}, parseAudit(t, log.String())); diff != "" {
 		t.Errorf("audit events (-want +got):\n%s", diff)
 	}
@@ -68,7 +67,7 @@ func TestAccess(t *testing.T) {
 	}
 }
 
-// auditEvent is an event of the audit in the log.
+// auditEvent is an audit event in the log.
 type auditEvent struct {
 	By, Method, Path string
 	Status           int
@@ -93,7 +92,7 @@ func parseAudit(t *testing.T, log string) (out []auditEvent) {
 	return out
 }
 
-// TestCertificateMetrics checks that metrics tell when each certificate expires.
+// TestCertificateMetrics checks that the metrics report when each certificate expires.
 func TestCertificateMetrics(t *testing.T) {
 	authority := accesstest.NewCA(t)
 	c := testConfig(t)

@@ -11,15 +11,16 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// acknowledgmentInterval is the time between two writes of acknowledgments to the
-// log. After a crash, a cluster's status may be this much behind.
+// acknowledgmentInterval is the interval at which acknowledgments are written to the Raft log. After a crash, a
+// cluster's status may be stale by this much.
 const acknowledgmentInterval = 5 * time.Second
 
-// maxBatchBytes bounds the acknowledgments of one log entry, as JSON. The log's encoding is shorter.
+// maxBatchBytes limits the JSON size of the acknowledgments in one log entry. The log's own encoding is
+// smaller.
 const maxBatchBytes = raftstore.MaxEntryBytes / 2
 
-// recordAcknowledgments writes the acknowledgments of clusters to the log, so that
-// their status survives a restart.
+// recordAcknowledgments periodically writes the clusters' acknowledgments to the Raft log, so that their status
+// survives a restart.
 func (n *Node) recordAcknowledgments(ctx context.Context) error {
 	tick := time.NewTicker(acknowledgmentInterval)
 	defer tick.Stop()
@@ -41,7 +42,7 @@ func (n *Node) writeAcknowledgments(ctx context.Context) {
 		return
 	}
 	pending := n.tracker.TakeAcknowledgments()
-	// An agent may have its configuration from a node that is ahead of this one.
+	// An agent may have received its configuration from a node that is ahead of this node.
 	st := n.store.State()
 	if slices.ContainsFunc(pending, func(a intent.ClusterStatus) bool { return a.LatestRevision() > st.Revision() }) && n.store.Barrier(ctx) != nil {
 		n.tracker.ReturnAcknowledgments(pending)
@@ -54,7 +55,7 @@ func (n *Node) writeAcknowledgments(ctx context.Context) {
 		if _, err := rules.Commit(ctx, n.store, command); err != nil {
 			n.tracker.ReturnAcknowledgments(pending)
 			if ctx.Err() == nil {
-				n.log.Warn("storing acknowledgments failed, the node will try again", "error", err.Error())
+				n.log.Warn("failed to store acknowledgments; will retry", "error", err.Error())
 			}
 			return
 		}
@@ -62,11 +63,11 @@ func (n *Node) writeAcknowledgments(ctx context.Context) {
 	}
 }
 
-// nextBatch returns as many of the first acknowledgments as fit into one log entry.
+// nextBatch returns the longest prefix of pending that fits in one log entry, and at least one element.
 func nextBatch(pending []intent.ClusterStatus) []intent.ClusterStatus {
 	size := 0
 	for i, a := range pending {
-		text, _ := json.Marshal(a) // it has only texts, numbers and times
+		text, _ := json.Marshal(a) // can't fail: a contains only strings, numbers and times
 		if size += len(text); size > maxBatchBytes && i > 0 {
 			return pending[:i]
 		}

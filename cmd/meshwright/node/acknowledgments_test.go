@@ -16,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestAcknowledgmentsSurviveRestart checks that a node knows after a restart which versions
-// an istiod acknowledged, before that istiod is back.
+// TestAcknowledgmentsSurviveRestart checks that a restarted node reports the versions that an istiod
+// acknowledged, even before that istiod reconnects.
 func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 	c := testConfig(t)
 	n := start(t, c)
@@ -25,7 +25,7 @@ func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 	istiod := xdstest.NewIstiod(t.Context(), t, xdstest.Dial(t, n.XDSAddr()))
 	istiod.Ask("networking.istio.io/v1alpha3/VirtualService")
 	istiod.Ack(istiod.Next())
-	istiod.Close() // The server has handled the acknowledgment when it ends the stream.
+	istiod.Close() // The server has processed the acknowledgment by the time it closes the stream.
 	mustStop(t, n)
 	status, text := call(t, start(t, c), "GET", statusURL(clusterURL), "")
 	var got struct {
@@ -68,7 +68,7 @@ func TestInstallerReportSurvivesRestart(t *testing.T) {
 	}
 }
 
-// TestLargeAcknowledgments checks that reports are stored which together exceed a log entry.
+// TestLargeAcknowledgments checks that reports are stored even if together they exceed the size of a log entry.
 func TestLargeAcknowledgments(t *testing.T) {
 	n := start(t, testConfig(t))
 	facts := &intent.ClusterFacts{Errors: []string{strings.Repeat("x", intent.MaxFactsBytes)}}
@@ -87,13 +87,14 @@ func TestLargeAcknowledgments(t *testing.T) {
 	})
 }
 
-// TestAgentConfirmsOnlyWhatWasSent lets an agent report configurations that its cluster never had, and then real ones.
-func TestAgentConfirmsOnlyWhatWasSent(t *testing.T) {
+// TestAgentAcknowledgesOnlyWhatWasSent has an agent report configurations that its cluster never had, and then real
+// configurations.
+func TestAgentAcknowledgesOnlyWhatWasSent(t *testing.T) {
 	servers, c := accesstest.NewCA(t), testConfig(t)
 	c.XDSCert, c.XDSKey = servers.ServerFiles()
 	n := start(t, c)
 	putFirstEntry(t, n, "one")
-	agent := newEdge(t, servers)
+	agent := newSimulatedAgent(t, servers)
 	if answer := agent.join(n, joinToken(t, n)); answer != "OK" {
 		t.Fatalf("join: %s", answer)
 	}

@@ -24,7 +24,7 @@ func (n *Node) newEnrollment(context.Context) error {
 	return nil
 }
 
-// serveAgents makes the xDS server a hub.
+// serveAgents configures the xDS server to serve agents.
 func (n *Node) serveAgents(c *server.Config) {
 	c.Checkpoints = &checkpoint.Issuer{Store: n.store, Authorities: &n.authorities, Now: time.Now}
 	c.AgentCA, c.Degraded = n.agentCA, n.store.Degraded
@@ -35,11 +35,11 @@ func (n *Node) serveAgents(c *server.Config) {
 	}
 }
 
-// agentCA returns the current agent authority, or nil if the store has none.
+// agentCA returns the current agent CA, or nil if the store has none.
 func (n *Node) agentCA() *access.CA {
 	authority, err := n.authorities.CA(n.store.State())
 	if err != nil {
-		n.log.Error("agents are not served", "error", err)
+		n.log.Error("cannot serve agents", "error", err)
 	}
 	return authority
 }
@@ -55,7 +55,7 @@ func (n *Node) agentHubs() []string {
 	return nil
 }
 
-// isDialable reports whether an address has a port, and names a host and not all of this machine's.
+// isDialable reports whether addr has a port and a specific host, rather than a wildcard address.
 func isDialable(addr string) bool {
 	host, err := access.ParseHost(addr)
 	return err == nil && host != "" && !net.ParseIP(host).IsUnspecified()

@@ -30,20 +30,20 @@ import (
 	"github.com/meshwright/meshwright/server/enrollment"
 )
 
-// edge is an agent in the cluster a.
-type edge struct {
+// simulatedAgent is a simulated agent in cluster "a".
+type simulatedAgent struct {
 	t           *testing.T
 	servers     *accesstest.CA
 	key         *ecdsa.PrivateKey
 	certificate [][]byte // empty before the agent has joined
 }
 
-func newEdge(t *testing.T, servers *accesstest.CA) *edge {
-	return &edge{t: t, servers: servers, key: accesstest.NewKey(t)}
+func newSimulatedAgent(t *testing.T, servers *accesstest.CA) *simulatedAgent {
+	return &simulatedAgent{t: t, servers: servers, key: accesstest.NewKey(t)}
 }
 
-// dial connects to a hub with the certificate that the agent has.
-func (e *edge) dial(n *Node) *grpc.ClientConn {
+// dial connects to n with the agent's certificate, if it has one.
+func (e *simulatedAgent) dial(n *Node) *grpc.ClientConn {
 	e.t.Helper()
 	config := &tls.Config{RootCAs: e.servers.Pool, ServerName: "localhost"}
 	if len(e.certificate) > 0 {
@@ -52,14 +52,14 @@ func (e *edge) dial(n *Node) *grpc.ClientConn {
 	return grpctest.Dial(e.t, n.XDSTLSAddr(), grpc.WithTransportCredentials(credentials.NewTLS(config)))
 }
 
-// join exchanges a token for a certificate, and returns the status of the answer.
-func (e *edge) join(n *Node, token string) string {
+// join exchanges a token for a certificate, and returns the response's status.
+func (e *simulatedAgent) join(n *Node, token string) string {
 	e.t.Helper()
 	return e.prepareJoin(n, token)()
 }
 
-// prepareJoin returns a function that joins, and may run in any goroutine.
-func (e *edge) prepareJoin(n *Node, token string) func() string {
+// prepareJoin returns a function that performs the join. The function may be called from any goroutine.
+func (e *simulatedAgent) prepareJoin(n *Node, token string) func() string {
 	e.t.Helper()
 	request := accesstest.CertificateRequest(e.t, e.key)
 	client := agentpb.NewEnrollmentClient(e.dial(n))
@@ -72,20 +72,20 @@ func (e *edge) prepareJoin(n *Node, token string) func() string {
 	}
 }
 
-// subscribe opens an xDS stream. It returns the status with which the hub refuses it, or OK
-// after the first response.
-func (e *edge) subscribe(n *Node) (discovery.AggregatedDiscoveryService_StreamAggregatedResourcesClient, string) {
+// subscribe opens an xDS stream. It returns the stream and its status code, which is OK if the hub sends a
+// first response.
+func (e *simulatedAgent) subscribe(n *Node) (discovery.AggregatedDiscoveryService_StreamAggregatedResourcesClient, string) {
 	e.t.Helper()
 	stream, err := discovery.NewAggregatedDiscoveryServiceClient(e.dial(n)).StreamAggregatedResources(e.t.Context())
 	if err != nil {
 		e.t.Fatal(err)
 	}
-	_ = stream.Send(&discovery.DiscoveryRequest{TypeUrl: "networking.istio.io/v1/VirtualService", Node: &core.Node{Id: "agent"}}) // Recv tells why not
+	_ = stream.Send(&discovery.DiscoveryRequest{TypeUrl: "networking.istio.io/v1/VirtualService", Node: &core.Node{Id: "agent"}}) // on error, Recv returns the reason
 	_, err = stream.Recv()
 	return stream, status.Code(err).String()
 }
 
-// joinToken asks for a join token for the cluster a.
+// joinToken requests a join token for cluster "a".
 func joinToken(t *testing.T, n *Node) string {
 	t.Helper()
 	return joinTokenOf(t, n, clusterURL)
@@ -100,19 +100,19 @@ func joinTokenOf(t *testing.T, n *Node, cluster string) string {
 	return answer.Token
 }
 
-// TestAgent lets an agent join, quarantines its cluster, lets it join again, and deletes its cluster.
+// TestAgent joins an agent, quarantines its cluster, joins the agent again, and deletes the cluster.
 func TestAgent(t *testing.T) {
 	servers := accesstest.NewCA(t)
 	c, log := testConfig(t), &process.Log{}
 	c.XDSCert, c.XDSKey = servers.ServerFiles()
-	c.XDSTLSAddr, c.LogOutput = "0.0.0.0:0", log // which others can reach, so that the server serves only clients with credentials
+	c.XDSTLSAddr, c.LogOutput = "0.0.0.0:0", log // not a loopback address, so the xDS server requires credentials
 	n := start(t, c)
 	putCluster(t, n)
 	token := joinToken(t, n)
-	first, second := newEdge(t, servers), newEdge(t, servers)
+	first, second := newSimulatedAgent(t, servers), newSimulatedAgent(t, servers)
 	var got []string
 	note := func(what, answer string) { got = append(got, what+": "+answer) }
-	subscribe := func(what string, e *edge) discovery.AggregatedDiscoveryService_StreamAggregatedResourcesClient {
+	subscribe := func(what string, e *simulatedAgent) discovery.AggregatedDiscoveryService_StreamAggregatedResourcesClient {
 		stream, answer := e.subscribe(n)
 		note(what, answer)
 		return stream
@@ -156,7 +156,7 @@ func TestAgent(t *testing.T) {
 	}
 }
 
-// TestAgentProgram runs the program itself, which joins and then keeps its certificate.
+// TestAgentProgram runs the real agent, which joins and then keeps its certificate.
 func TestAgentProgram(t *testing.T) {
 	servers := accesstest.NewCA(t)
 	c := testConfig(t)
@@ -180,8 +180,8 @@ func TestAgentProgram(t *testing.T) {
 	}
 }
 
-// TestRefusedStream checks that the status says why the hub does not serve an agent whose
-// certificate is good, until it does.
+// TestRefusedStream checks that while the hub refuses an agent that has a valid certificate, the cluster's
+// status shows the reason.
 func TestRefusedStream(t *testing.T) {
 	servers := accesstest.NewCA(t)
 	c := testConfig(t)
@@ -208,23 +208,23 @@ func TestRefusedStream(t *testing.T) {
 	first := startAgent(joinToken(t, n))
 	waitForStatus(t, n, statusURL(clusterURL), `"connectivity":"Connected"`)
 	startAgent(added.Token)
-	waitForStatus(t, n, statusURL(other), "the hub refuses its agent: this node has reached its limit of streams")
+	waitForStatus(t, n, statusURL(other), "the hub refuses the cluster's agent: this node has reached its stream limit")
 	if err := first.Stop(); err != nil {
 		t.Fatal(err)
 	}
 	wait.True(t, "the status has no refusal", func() bool {
-		return !strings.Contains(mustCall(t, n, 200, "GET", statusURL(other), ""), "limit of streams")
+		return !strings.Contains(mustCall(t, n, 200, "GET", statusURL(other), ""), "stream limit")
 	})
 }
 
-// TestAgentOfSeveralHubs lets two agents join with one token at different nodes, and revokes
-// the winner at a third one.
+// TestAgentOfSeveralHubs has two agents race to join with the same token at different nodes, and revokes the
+// winner at a third node.
 func TestAgentOfSeveralHubs(t *testing.T) {
 	servers := accesstest.NewCA(t)
 	nodes := threeNodesOf(t, servers)
 	putCluster(t, nodes[0])
 	token := joinToken(t, nodes[0])
-	agents := []*edge{newEdge(t, servers), newEdge(t, servers)}
+	agents := []*simulatedAgent{newSimulatedAgent(t, servers), newSimulatedAgent(t, servers)}
 	answers := make([]string, len(agents))
 	var joining sync.WaitGroup
 	for i, r := range agents {
@@ -240,7 +240,7 @@ func TestAgentOfSeveralHubs(t *testing.T) {
 		t.Fatalf("the agents got %s, want one of them to join", all)
 	}
 	for _, n := range nodes {
-		waitForStatus(t, n, statusURL(clusterURL), "the hub refuses its agent: the join token was used at ")
+		waitForStatus(t, n, statusURL(clusterURL), "the hub refuses the cluster's agent: the join token was already used at ")
 	}
 	stream, answer := winner.subscribe(nodes[2])
 	if answer != "OK" {
@@ -252,8 +252,8 @@ func TestAgentOfSeveralHubs(t *testing.T) {
 	}
 }
 
-// TestAgentReport checks that the status of a cluster shows its agent's report, also
-// after a restart, and that no other client can report on it.
+// TestAgentReport checks that a cluster's status shows its agent's report, even after a restart, and that no
+// other client can report for the cluster.
 func TestAgentReport(t *testing.T) {
 	servers := accesstest.NewCA(t)
 	c := testConfig(t)
@@ -261,14 +261,14 @@ func TestAgentReport(t *testing.T) {
 	n := start(t, c)
 	putCluster(t, n)
 	mustCall(t, n, 201, "PUT", "/v2/cluster-providers/edge/clusters/b", `{"metadata":{"name":"b"}}`)
-	agent := newEdge(t, servers)
+	agent := newSimulatedAgent(t, servers)
 	if answer := agent.join(n, joinToken(t, n)); answer != "OK" {
 		t.Fatalf("join: %s", answer)
 	}
-	send := func(e *edge, change func(*agentpb.ReportRequest)) string {
+	send := func(e *simulatedAgent, change func(*agentpb.ReportRequest)) string {
 		t.Helper()
 		report := &agentpb.ReportRequest{
-			Cluster: "edge/a", Revision: 2, AgentVersion: "1.4.0", Resources: 40, Accepted: 15, ClockSkewSeconds: -90 * 86400, HeldBack: strings.Repeat("x", 1000),
+			Cluster: "edge/a", Revision: 2, AgentVersion: "1.4.0", Resources: 40, Accepted: 15, ClockSkewSeconds: -90 * 86400, PauseReason: strings.Repeat("x", 1000),
 			Istiods: []*agentpb.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}},
 		}
 		for range 25 {
@@ -280,7 +280,7 @@ func TestAgentReport(t *testing.T) {
 	}
 	got := []string{
 		send(agent, func(*agentpb.ReportRequest) {}),
-		send(newEdge(t, servers), func(*agentpb.ReportRequest) {}),
+		send(newSimulatedAgent(t, servers), func(*agentpb.ReportRequest) {}),
 		send(agent, func(r *agentpb.ReportRequest) { r.Cluster = "edge/b" }),
 		send(agent, func(r *agentpb.ReportRequest) { r.Cluster = "" }),
 		send(agent, func(r *agentpb.ReportRequest) { r.Accepted = 41 }),
@@ -296,7 +296,7 @@ func TestAgentReport(t *testing.T) {
 	mustGet(t, n, statusURL(clusterURL), &status)
 	want := &intent.AgentReport{
 		Version: "1.4.0", Istiods: []intent.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}}, Objects: 40, Used: 15,
-		HeldBack: strings.Repeat("x", 300), ClockSkewSeconds: -90 * 86400,
+		PauseReason: strings.Repeat("x", 300), ClockSkewSeconds: -90 * 86400,
 	}
 	for range intent.MaxFailures {
 		want.Unused = append(want.Unused, intent.UnusedObject{FailedObject: intent.FailedObject{Kind: "Gateway", Namespace: "shop", Name: "web", Message: "why"}, State: intent.Shadowed})
@@ -306,35 +306,36 @@ func TestAgentReport(t *testing.T) {
 	}
 }
 
-// startWithAgent starts a node, and returns a stranger and an agent that has joined.
-func startWithAgent(t *testing.T) (n *Node, stranger, joined *edge) {
+// startWithAgent starts a node. It also returns an unauthenticated client and an agent that has joined.
+func startWithAgent(t *testing.T) (n *Node, stranger, joined *simulatedAgent) {
 	t.Helper()
 	servers, c := accesstest.NewCA(t), testConfig(t)
 	c.XDSCert, c.XDSKey = servers.ServerFiles()
 	n = start(t, c)
 	putCluster(t, n)
-	joined = newEdge(t, servers)
+	joined = newSimulatedAgent(t, servers)
 	if answer := joined.join(n, joinToken(t, n)); answer != "OK" {
 		t.Fatalf("join: %s", answer)
 	}
-	return n, newEdge(t, servers), joined
+	return n, newSimulatedAgent(t, servers), joined
 }
 
-// TestLargeCalls sends requests that would take much memory. Each error shows how far the node has read.
+// TestLargeCalls sends requests that would use a lot of memory. Each error shows how much of the request the
+// node read.
 func TestLargeCalls(t *testing.T) {
 	n, stranger, joined := startWithAgent(t)
 	const (
 		report   = agentpb.Reports_Report_FullMethodName
-		notSmall = "an enrollment request must be uncompressed, and have at most 16384 bytes"
+		notSmall = "an enrollment request must be uncompressed and at most 16384 bytes"
 	)
 	long := &agentpb.ReportRequest{Cluster: "edge/a", Facts: make([]byte, 5<<20)}
-	nested := &agentpb.ReportRequest{Cluster: "edge/a", Hold: &agentpb.Hold{Resources: slices.Repeat([]*agentpb.HeldResource{{}}, 10_000)}}
+	nested := &agentpb.ReportRequest{Cluster: "edge/a", PausedUpdate: &agentpb.PausedUpdate{Resources: slices.Repeat([]*agentpb.PausedResource{{}}, 10_000)}}
 	honest := &agentpb.ReportRequest{
 		Cluster: "edge/a", FactsDigest: "1", Facts: []byte("{}" + strings.Repeat(" ", intent.MaxFactsBytes-2)),
 		Istiods: slices.Repeat([]*agentpb.Istiod{{Name: "istiod", Version: "1.29.6", Proxies: 9, SyncedProxies: 9, Sidecars: 8, Ztunnels: 1}}, 1000),
 	}
 	for name, test := range map[string]struct {
-		caller             *edge
+		caller             *simulatedAgent
 		method, compressor string
 		request            any
 		want               string
@@ -353,7 +354,7 @@ func TestLargeCalls(t *testing.T) {
 	}
 }
 
-// TestConcurrentCalls starts one call more than a caller may, and never sends the requests.
+// TestConcurrentCalls starts one call more than the per-caller limit, and never sends the requests.
 func TestConcurrentCalls(t *testing.T) {
 	n, stranger, joined := startWithAgent(t)
 	const other = "/v2/cluster-providers/edge/clusters/other"
@@ -372,11 +373,11 @@ func TestConcurrentCalls(t *testing.T) {
 				ended <- err
 			}()
 		}
-		const want = "this caller already has 4 calls in progress: try again when they have ended"
+		const want = "this caller already has 4 calls in progress: try again when they have finished"
 		if got := status.Convert(<-ended).Message(); got != want {
 			t.Errorf("%s: got %q, want %q", method, got, want)
 		}
-		if answer := newEdge(t, joined.servers).join(n, joinTokenOf(t, n, other)); answer != "OK" {
+		if answer := newSimulatedAgent(t, joined.servers).join(n, joinTokenOf(t, n, other)); answer != "OK" {
 			t.Errorf("%s: another agent's join: %s", method, answer)
 		}
 		cancel()

@@ -19,16 +19,16 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// BenchmarkRestart starts a node with a million intents: services, their clients and
-// access points. "store-s" is the time until the store is ready, and "node-s" until the
-// whole node is. "store-B" and "node-B" are their memory for each intent, for the node
-// once it has the snapshots of all clusters.
+// BenchmarkRestart starts a node with a million intents: services, their clients and access points. "store-s"
+// is the time until the store is ready, and "node-s" is the time until the whole node is ready. "store-B" and
+// "node-B" are the memory used per intent. "node-B" is measured after the node has built the snapshots of all
+// clusters.
 func BenchmarkRestart(b *testing.B) {
 	const n = 1_000_000
 	c := testConfig(b)
 	fillStore(b, c, n)
 	per := func(bytes int64) float64 { return float64(bytes) / n }
-	withoutNode := metricstest.HeapSize() // later, a stopped node is on the heap until the next one starts
+	withoutNode := metricstest.HeapSize() // measured up front, because a stopped node stays on the heap until the next one starts
 	for b.Loop() {
 		empty, start := metricstest.HeapSize(), time.Now()
 		store := openReadyStore(b, c, raftstore.DefaultConfig())
@@ -51,7 +51,7 @@ func BenchmarkRestart(b *testing.B) {
 		seconds, size := time.Since(start).Seconds(), per(restingHeapSize(b)-withoutNode)
 		b.ReportMetric(seconds, "node-s")
 		b.ReportMetric(size, "node-B")
-		b.Logf("ready after %.2f s, with %.0f B for each intent", seconds, size) // test/bench reads it
+		b.Logf("ready after %.2f s, with %.0f B for each intent", seconds, size) // test/bench parses this line
 		if err := node.Stop(); err != nil {
 			b.Fatal(err)
 		}
@@ -87,8 +87,8 @@ type counting struct{ n int }
 
 func (c *counting) Write(p []byte) (int, error) { c.n += len(p); return len(p), nil }
 
-// BenchmarkRestore restores a backup of 100,000 intents into an empty store, with and
-// without other writes at the same time.
+// BenchmarkRestore restores a backup of 100,000 intents into an empty store, with and without concurrent
+// writes.
 func BenchmarkRestore(b *testing.B) {
 	st := newIntentState(b, 100_000)
 	for _, writing := range []bool{false, true} {
@@ -154,7 +154,8 @@ func measureSlowestWrite(b *testing.B, store *raftstore.Store) (stop func() time
 	return func() time.Duration { cancel(); return <-out }
 }
 
-// restingHeapSize waits until the process is idle. The heap can also be steady in the middle of a build.
+// restingHeapSize waits until the process is idle, and returns the heap size. It watches CPU time, because the
+// heap size can also be steady in the middle of a build.
 func restingHeapSize(b *testing.B) int64 {
 	for {
 		before := metricstest.CPUTime(b)
@@ -177,7 +178,7 @@ func openReadyStore(b *testing.B, c Config, rc raftstore.Config) *raftstore.Stor
 	return store
 }
 
-// fillStore restores a made-up backup with n intents, and waits for a snapshot of it.
+// fillStore restores a synthetic backup with n intents, and waits for a Raft snapshot of it.
 func fillStore(b *testing.B, c Config, n int) {
 	store := openReadyStore(b, c, raftstore.DefaultConfig())
 	if _, err := rules.Commit(b.Context(), store, rules.Command{Kind: rules.Restore, At: time.Now(), Backup: newIntentState(b, n)}); err != nil {
@@ -187,7 +188,7 @@ func fillStore(b *testing.B, c Config, n int) {
 		b.Fatal(err)
 	}
 	rc := raftstore.DefaultConfig()
-	rc.SnapshotThreshold, rc.SnapshotInterval = 1, time.Hour // so that it takes one only when it has applied everything
+	rc.SnapshotThreshold, rc.SnapshotInterval = 1, time.Hour // so that the store takes a snapshot only after it has applied everything
 	store = openReadyStore(b, c, rc)
 	for {
 		if found, _ := filepath.Glob(filepath.Join(c.DataDir, "snapshots", "*[0-9]", "meta.json")); len(found) > 0 {

@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot"
 )
 
-// startComponents starts the components in the order in which they need each other.
-// Each registers with onStop how it stops.
+// startComponents starts the components in dependency order. Each component registers its shutdown function
+// with onStop.
 func (n *Node) startComponents(ctx context.Context) error {
 	for _, start := range []func(context.Context) error{
 		n.startTracing,
@@ -47,7 +47,7 @@ func (n *Node) newSnapshots(context.Context) error {
 	return nil
 }
 
-// runComponents runs the components that have work of their own.
+// runComponents starts the components that run in the background.
 func (n *Node) runComponents(ctx context.Context) error {
 	rollouts, err := rollout.NewController(rollout.Config{
 		Store: n.store, Delivery: n.delivery, PrometheusURL: n.config.PrometheusURL,
@@ -83,7 +83,7 @@ func (n *Node) runComponents(ctx context.Context) error {
 	return nil
 }
 
-// The topics of queries between members.
+// Topics for queries between members.
 const (
 	clustersTopic   = "clusters"
 	dnsTopic        = "dns"

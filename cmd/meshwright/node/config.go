@@ -14,156 +14,148 @@ import (
 	"github.com/meshwright/meshwright/snapshot"
 )
 
-// Config says how a node runs. Each field is a flag of `meshwright server`. Lists
-// are separated by commas, and certificates, keys and authorities are PEM files.
+// Config configures a node. Each field corresponds to a flag of `meshwright server`. Lists are comma-separated.
+// Certificates, keys and CAs are paths of PEM files.
 type Config struct {
-	// DataDir has the replicated log and its snapshots.
+	// DataDir is the directory that stores the Raft log and its snapshots.
 	DataDir string
 
 	// RESTAddr is the host:port of the REST API.
 	RESTAddr string
-	// XDSAddr has one or more host:port for istiods without TLS.
+	// XDSAddr lists the host:port addresses that serve istiods without TLS.
 	XDSAddr string
-	// XDSTLSAddr is the host:port for agents and istiods over TLS. It is open if there is an
-	// XDSCert.
+	// XDSTLSAddr is the host:port that serves agents and istiods over TLS. It is used only if XDSCert is set.
 	XDSTLSAddr string
-	// XDSAdvertiseAddr has the host:port at which agents reach XDSTLSAddr of the nodes.
+	// XDSAdvertiseAddr lists the host:port addresses at which agents reach the nodes' XDSTLSAddr.
 	XDSAdvertiseAddr string
-	// RaftAddr is the host:port for the other members of the store.
+	// RaftAddr is the host:port on which the node listens for the store's other members.
 	RaftAddr string
 
 	// AdvertiseAddr is the host:port at which the other members reach RaftAddr. The
 	// default is RaftAddr itself.
 	AdvertiseAddr string
-	// Join has the host:port of members whose store a new node joins.
+	// Join lists the host:port addresses of members whose store a new node joins.
 	Join string
-	// BootstrapExpect is the number of nodes that bootstrap a store together, if none
-	// of them has one. Join must list each of them, including this node.
+	// BootstrapExpect is the number of nodes that bootstrap a new store together, if none of them has an
+	// existing store. Join must list all of them, including this node.
 	BootstrapExpect int
-	// Replace makes a new node take the place of the member that has its address.
+	// Replace makes a new node replace the member that has the same address.
 	Replace bool
-	// ReadReplica makes a node that never votes or leads.
+	// ReadReplica prevents the node from voting or becoming the leader.
 	ReadReplica bool
 
-	// RaftCert and RaftKey identify this node to the other members, and RaftCA
-	// issues the certificates of all of them.
+	// RaftCert and RaftKey identify this node to the other members. RaftCA is the CA that issues all members'
+	// certificates.
 	RaftCert, RaftKey, RaftCA string
 
-	// EncryptionKeyFile has the keys that encrypt the data directory and backups. Without
-	// it they are readable.
+	// EncryptionKeyFile contains the keys that encrypt the data directory and backups. If it is empty, they are
+	// not encrypted.
 	EncryptionKeyFile string
-	// BackupDir is where the leader makes backups. Without it there are none.
+	// BackupDir is the directory to which the leader writes scheduled backups. If it is empty, they are
+	// disabled.
 	BackupDir string
-	// BackupInterval is the time between two backups.
+	// BackupInterval is the interval between backups.
 	BackupInterval time.Duration
 	// BackupKeep is the number of backups to keep.
 	BackupKeep int
 
-	// RESTCert and RESTKey make the REST API speak https.
+	// RESTCert and RESTKey enable HTTPS for the REST API.
 	RESTCert, RESTKey string
-	// SigningKeyFile has the Ed25519 key that signs bundles. Without it they are not
-	// signed. All members of a store share it.
+	// SigningKeyFile contains the Ed25519 key that signs bundles. If it is empty, bundles are not signed. All
+	// members must use the same key.
 	SigningKeyFile string
-	// RESTClientCA issues certificates to REST clients.
+	// RESTClientCA is the CA that issues the certificates of REST clients.
 	RESTClientCA string
-	// XDSCert and XDSKey are for XDSTLSAddr.
+	// XDSCert and XDSKey are the certificate and private key for XDSTLSAddr.
 	XDSCert, XDSKey string
-	// XDSClientCA issues certificates to clusters.
+	// XDSClientCA is the CA that issues client certificates to clusters.
 	XDSClientCA string
 
-	// OIDCIssuer has the URLs of the issuers whose tokens are accepted.
+	// OIDCIssuer lists the URLs of the issuers whose tokens are accepted.
 	OIDCIssuer string
-	// OIDCAudience has the audiences for which tokens must be issued.
+	// OIDCAudience lists the audiences that are accepted in tokens.
 	OIDCAudience string
-	// OIDCKeys is the URL or file of the issuer's JWKS. By default the issuer says
-	// where they are.
+	// OIDCKeys is the URL or file of the issuer's JWKS. It defaults to the URL in the issuer's discovery
+	// document.
 	OIDCKeys string
-	// OIDCClientID is the public client with which people sign in at the first issuer.
+	// OIDCClientID is the public client that users sign in with at the first issuer.
 	OIDCClientID string
-	// OIDCNameClaim and OIDCGroupsClaim replace the claims sub and groups of the first issuer.
+	// OIDCNameClaim and OIDCGroupsClaim override the default claims, sub and groups, for the first issuer.
 	OIDCNameClaim, OIDCGroupsClaim string
-	// Admin has the names of callers that may do everything.
+	// Admin lists the names of the callers that have full access.
 	Admin string
-	// RateLimit is the number of REST requests that one caller may send in a second.
-	// 0 sets no limit.
+	// RateLimit is the maximum number of REST requests per second from one caller. 0 disables the limit.
 	RateLimit int
 
-	// MaxStreams is the number of xDS streams that the node serves at most.
+	// MaxStreams is the maximum number of xDS streams that the node serves.
 	MaxStreams int
-	// A change is pushed when no other has followed for DebounceAfter, or when it has waited
-	// for DebounceMax.
+	// Changes are pushed once no further change has occurred for DebounceAfter, or after DebounceMax at the
+	// latest.
 	DebounceAfter, DebounceMax time.Duration
 
-	// DefaultCluster is the provider/cluster of connections whose host name belongs to
-	// no cluster.
+	// DefaultCluster is the provider/cluster to assume for connections whose host name is not assigned to any
+	// cluster.
 	DefaultCluster string
-	// Insecure has the names of the [Risks] that the operator accepts.
+	// Insecure lists the names of the [Risks] that the operator accepts.
 	Insecure string
 
-	// HostSuffix ends the global names of services that ask for no other name. All
-	// members of a store share it, as they do the next three. By default the store keeps
-	// its current values.
+	// HostSuffix is the default DNS suffix of services' global names. Like VIPv4 and VIPv6, it is shared by all
+	// members of a store. If it is empty, the store keeps its current value.
 	HostSuffix string
-	// VIPv4 and VIPv6 are the ranges of the virtual addresses of global names and outside hosts.
+	// VIPv4 and VIPv6 are the ranges for the virtual addresses of global names and external hosts.
 	VIPv4, VIPv6 string
 
-	// OrchestratorURL has the URLs of orchestrators that are told when the node is ready
-	// and when it stops.
+	// OrchestratorURL lists the URLs of the orchestrators to notify when the node becomes ready and when it
+	// stops.
 	OrchestratorURL string
-	// OrchestratorCA issues the certificates of all orchestrators, and of EMCO's etcd. By
-	// default the system's authorities do.
+	// OrchestratorCA is the CA used to verify orchestrators and EMCO's etcd. It defaults to the system's CAs.
 	OrchestratorCA string
-	// OrchestratorCert and OrchestratorKey identify the node to them.
+	// OrchestratorCert and OrchestratorKey identify the node to orchestrators and EMCO's etcd.
 	OrchestratorCert, OrchestratorKey string
-	// OrchestratorTokenFile has the token that the node sends to orchestrators.
+	// OrchestratorTokenFile contains the token that the node sends to orchestrators.
 	OrchestratorTokenFile string
 
-	// EMCOEtcd has the URLs of the etcd in which EMCO's orchestrator keeps its app
-	// contexts. With it, RESTAddr also takes that orchestrator's gRPC calls.
+	// EMCOEtcd lists the URLs of the etcd in which EMCO's orchestrator stores its app contexts. If it is set,
+	// RESTAddr also serves that orchestrator's gRPC calls.
 	EMCOEtcd string
-	// EMCOEtcdUser reads the etcd with the password in EMCOEtcdPasswordFile.
+	// EMCOEtcdUser and EMCOEtcdPasswordFile are the credentials for reading that etcd.
 	EMCOEtcdUser, EMCOEtcdPasswordFile string
-	// EMCOURL is the URL of EMCO's orchestrator, at which the node registers as a
-	// controller.
+	// EMCOURL is the URL of EMCO's orchestrator, with which the node registers as a controller.
 	EMCOURL string
 	// EMCOController is the name of the controller.
 	EMCOController string
 	// EMCOControllerAddr is the host:port at which the orchestrator reaches RESTAddr.
 	EMCOControllerAddr string
-	// EMCOPriority orders the controllers: the orchestrator calls a lower one first.
+	// EMCOPriority is the controller's priority. The orchestrator calls controllers with lower values first.
 	EMCOPriority int
 
-	// DNSConfigFile says which name servers get the external names of services. Without
-	// it the server updates none.
+	// DNSConfigFile lists the DNS servers on which services' external names are published. If it is empty, no
+	// names are published.
 	DNSConfigFile string
 
-	// JWKSRefreshInterval is the time between two fetches of the jwksUri of an intent.
+	// JWKSRefreshInterval is the interval at which an intent's jwksUri is refetched.
 	JWKSRefreshInterval time.Duration
-	// JWKSNetworks are the CIDRs, separated by commas, in which a jwksUri may be although they
-	// are not public.
+	// JWKSNetworks lists the non-public CIDRs from which a jwksUri may be fetched.
 	JWKSNetworks string
 
-	// PrometheusURL is where the leader evaluates the metrics of rollouts. It may have a
-	// user and a password.
+	// PrometheusURL is the Prometheus server on which the leader evaluates rollout metrics. It may include a
+	// user name and password.
 	PrometheusURL string
 
 	// LogLevel is the lowest level that is logged: debug, info, warn or error.
 	LogLevel string
-	// OTLPEndpoint is the URL of an OTLP/gRPC collector that gets traces. Without it
-	// there are none.
+	// OTLPEndpoint is the URL of an OTLP/gRPC collector to send traces to. If it is empty, no traces are sent.
 	OTLPEndpoint string
-	// PprofAddr is the host:port of Go's profiles, on loopback. Without it there are none.
+	// PprofAddr is the loopback host:port that serves Go profiles. If it is empty, profiling is disabled.
 	PprofAddr string
 
-	// LogOutput takes the log, one JSON object a line. It is no flag, and nil means
-	// standard output.
+	// LogOutput receives the log, one JSON object per line. It has no flag. nil means standard output.
 	LogOutput io.Writer
-	// Network opens the connections for REST, xDS and Raft. It is no flag, and nil means TCP.
+	// Network opens the connections for REST, xDS and Raft. It has no flag. nil means TCP.
 	Network *network.Network
 }
 
-// DefaultConfig is the configuration of a single node that only its own machine can
-// reach.
+// DefaultConfig returns the configuration for a single node that listens only on loopback.
 func DefaultConfig() Config {
 	return Config{
 		DataDir:    "./data",
@@ -191,13 +183,14 @@ func DefaultConfig() Config {
 // requiresRESTCredentials reports whether REST clients must have credentials.
 func (c Config) requiresRESTCredentials() bool { return c.RESTClientCA != "" || c.OIDCIssuer != "" }
 
-// requiresXDSCredentials reports whether xDS clients need a credential, unless the record of their
-// cluster allows them without. They do not if each of them could write that record anyway.
+// requiresXDSCredentials reports whether xDS clients must authenticate, unless their cluster record allows
+// unauthenticated clients. They need not if the node is local and has no authentication, because any client
+// could then edit that record anyway.
 func (c Config) requiresXDSCredentials() bool {
 	return c.requiresRESTCredentials() || c.XDSClientCA != "" || !c.isLocal()
 }
 
-// access returns the credentials that the node accepts.
+// access returns the configuration for the credentials that the node accepts.
 func (c Config) access() access.Config {
 	return access.Config{
 		Issuers: splitList(c.OIDCIssuer), Audiences: splitList(c.OIDCAudience), JWKS: c.OIDCKeys, Admins: splitList(c.Admin),

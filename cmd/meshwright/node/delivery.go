@@ -23,8 +23,8 @@ func (n *Node) newDelivery(context.Context) error {
 	return n.registry.Register(delivery.NewCollector(n.delivery, n.store))
 }
 
-// Reports asks the other members for their reports on some clusters, nil for all. It
-// also returns the members that did not answer.
+// Reports queries the other members for their reports on the clusters in only, or on all clusters if only is
+// nil. It also returns the members that did not respond.
 func (n *Node) Reports(ctx context.Context, only []intent.Path) (reports []clusters.MemberReport, silent []string) {
 	return raftstore.QueryMembers[clusters.MemberReport](ctx, n.store, clustersTopic, only)
 }

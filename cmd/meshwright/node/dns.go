@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// newDNSUpdater creates the DNS updater. Without settings it publishes none,
-// and says so in the status of an intent that needs it.
+// newDNSUpdater creates the DNS updater. Without --dns-config, the updater publishes no names, and reports this
+// in the status of each intent that needs one.
 func (n *Node) newDNSUpdater(context.Context) error {
 	dc := dnsupdate.Config{Store: n.store, Logger: n.componentLogger("dnsupdate"), Registerer: n.registry}
 	if file := n.config.DNSConfigFile; file != "" {

@@ -56,7 +56,8 @@ func followCluster(t *testing.T, n *Node, name string) *followingIstiod {
 	return f
 }
 
-// describe lists the hosts of the Gateways, the subsets of the DestinationRules, and the accounts in the policies.
+// describe lists the Gateways' hosts, the DestinationRules' subsets, and the service accounts in the
+// authorization policies.
 func (f *followingIstiod) describe() (out []string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -73,8 +74,8 @@ func (f *followingIstiod) describe() (out []string) {
 	return slices.Compact(out)
 }
 
-// TestRoutesStayForOfflineCaller changes the version of a service and moves it from cluster a to b, while the
-// cluster c of its clients is offline.
+// TestRoutesStayForOfflineCaller changes a service's version and moves the service from cluster a to cluster b,
+// while its clients' cluster, c, is offline.
 func TestRoutesStayForOfflineCaller(t *testing.T) {
 	t.Parallel()
 	const host, serviceURL = "catalog.shop.svc.cluster.local", tgURL + "/inbound-intents/catalog"
@@ -102,7 +103,8 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 			t.Errorf("%s (-want +got):\n%s", what, diff)
 		}
 	}
-	// await waits until an istiod has exactly its cluster's configuration, and so nothing that only its stream keeps.
+	// await waits until an istiod has exactly its cluster's configuration, without any objects that only its
+	// stream retains.
 	await := func(cluster string, want ...string) {
 		t.Helper()
 		wait.Until(t, "the configuration of cluster "+cluster, func() error {
@@ -133,7 +135,7 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 		put(serviceURL+"/clients/"+account, `"app":"till","appLabel":"app=`+account+`","namespaces":[],"cidrs":[],"serviceAccount":"`+account+`"`)
 	}
 	split("v1", "")
-	expect("the plan while no cluster has confirmed anything", []string{}, split("v2", "dryRun=true"))
+	expect("the plan while no cluster has acknowledged anything", []string{}, split("v2", "dryRun=true"))
 	for _, name := range []string{"a", "b", "c"} {
 		istiods[name] = followCluster(t, n, name)
 	}
@@ -141,19 +143,19 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 	istiods["c"].disconnect()
 	n.writeAcknowledgments(t.Context())
 
-	const limit = " until the change is confirmed by edge/c, at most for 72 hours"
+	const limit = " until the change is acknowledged by c, for at most 72 hours"
 	waits := []string{"service catalog: gateways keep the routes to subset version-v1" + limit}
 	expect("the plan", waits, split("v2", "dryRun=true"))
 	expect("the write", waits, split("v2", ""))
 	await("a", host, "sa/batch", "sa/till", "version-v1", "version-v2")
-	expect("the move", []string{"service p/a/v1/g/t/catalog: gateways keep the routes to the instances on edge/a" + limit}, placeOn("b"))
+	expect("the move", []string{"service p/a/v1/g/t/catalog: gateways keep the routes to the instances on a" + limit}, placeOn("b"))
 	await("a", host, "sa/batch", "sa/till", "version-v1", "version-v2")
 	istiods["a"].disconnect()
 	n.writeAcknowledgments(t.Context())
 	mustCall(t, n, 204, "DELETE", serviceURL+"/clients/batch", "")
 	var revocation response.IntentStatus
 	mustGet(t, n, statusURL(serviceURL+"/clients/batch"), &revocation)
-	if !slices.ContainsFunc(revocation.Clusters, func(d response.IntentDelivery) bool { return d.Cluster == "edge/a" && len(d.StillInForce) == 1 }) {
+	if !slices.ContainsFunc(revocation.Clusters, func(d response.IntentDelivery) bool { return d.Cluster == "edge/a" && len(d.StillInEffect) == 1 }) {
 		t.Errorf("the status of the revocation does not say that the former server lacks it: %+v", revocation.Clusters)
 	}
 	istiods["a"] = followCluster(t, n, "a")
@@ -161,8 +163,8 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 	await("b", host, "sa/till", "version-v1", "version-v2")
 	for _, path := range []string{serviceURL, "/v2/cluster-providers/edge/clusters/c"} {
 		expect("the status of "+path, []string{
-			"gateways keep the routes to subset version-v1 until revision 10 is confirmed by edge/c, at most until TIME",
-			"gateways keep the routes to the instances on edge/a until revision 11 is confirmed by edge/c, at most until TIME",
+			"gateways keep the routes to subset version-v1 until revision 10 is acknowledged by c, at most until TIME",
+			"gateways keep the routes to the instances on a until revision 11 is acknowledged by c, at most until TIME",
 		}, warningsOf(path))
 	}
 	for _, path := range []string{"/v2/export", "/v2/audit"} {

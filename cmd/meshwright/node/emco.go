@@ -8,15 +8,14 @@ import (
 	"github.com/meshwright/meshwright/intentapi/emco/contextupdate"
 )
 
-// serveEMCO makes the server of the REST API answer the gRPC calls of EMCO's orchestrator
-// too, if its etcd is configured.
+// serveEMCO makes srv also serve the gRPC calls of EMCO's orchestrator, if --emco-etcd is set.
 func (n *Node) serveEMCO(srv *http.Server) {
 	c := n.config
 	if c.EMCOEtcd == "" {
 		return
 	}
 	if c.EMCOEtcdUser != "" && slices.ContainsFunc(splitList(c.EMCOEtcd), func(address string) bool { return strings.HasPrefix(address, "http:") }) && !c.isLocal() {
-		n.log.Warn("the password of --emco-etcd-user is sent to the orchestrator's etcd without TLS: a mesh or a tunnel has to protect it")
+		n.log.Warn("the password for --emco-etcd-user is sent to the orchestrator's etcd without TLS; protect the connection with a mesh or a tunnel")
 	}
 	calls := contextupdate.NewServer(contextupdate.Config{
 		API:    n.api,

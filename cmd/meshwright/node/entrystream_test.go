@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
-// entryStream is a stream on which an istiod gets ServiceEntries.
+// entryStream is a stream on which an istiod receives ServiceEntries.
 type entryStream struct {
 	*xdstest.Istiod
 	t *testing.T
@@ -23,8 +23,8 @@ func watchEntries(t *testing.T, n *Node) *entryStream {
 	return &entryStream{istiod, t}
 }
 
-// waitFor reads responses until one has exactly the wanted entries. Each response must
-// have the entry in always.
+// waitFor reads responses until one contains exactly the entries in want. Every response must contain the entry
+// named by always.
 func (e *entryStream) waitFor(always string, want ...string) {
 	e.t.Helper()
 	for {

@@ -13,9 +13,9 @@ import (
 	"github.com/meshwright/meshwright/raftstore/archive"
 )
 
-// CheckFiles reads every file that a valid configuration names, and returns everything that
-// is wrong, each with the name of its flag. Without it, a mistake would show only after the
-// node has created its store, or when it first needs the file.
+// CheckFiles reads every file that a valid configuration refers to, and returns all errors, each with its
+// flag's name. Otherwise a mistake would surface only after the node has created its store, or when it first
+// needs the file.
 func (c Config) CheckFiles() error {
 	var v violations
 	for _, pair := range []struct{ prefix, cert, key string }{

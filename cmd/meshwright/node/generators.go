@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plugin"
 )
 
-// newGenerators creates the updater that asks the external generators.
+// newGenerators creates the updater that calls the external generators.
 func (n *Node) newGenerators(context.Context) error {
 	gc := plugin.DefaultConfig()
 	gc.Store, gc.Logger, gc.Registerer = n.store, n.componentLogger("generators"), n.registry

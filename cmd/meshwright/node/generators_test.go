@@ -35,7 +35,7 @@ type (
 	answerer = func(context.Context, question) (*generatorpb.GenerateResponse, error)
 )
 
-// testGenerator is a real generator whose answer a test can change.
+// testGenerator is a real generator whose response a test can change.
 type testGenerator struct {
 	generatorpb.UnimplementedGeneratorServer
 	answer atomic.Pointer[answerer]
@@ -49,12 +49,12 @@ func (g *testGenerator) Generate(ctx context.Context, q question) (*generatorpb.
 	return (*g.answer.Load())(ctx, q)
 }
 
-// startGenerator starts a generator at a port, 0 for any.
+// startGenerator starts a generator on port, or on a free port if port is 0.
 func startGenerator(t *testing.T, port int, answer answerer, options ...grpc.ServerOption) *testGenerator {
 	t.Helper()
 	addr := fmt.Sprint("127.0.0.1:", port)
 	if port == 0 {
-		addr = process.FreeAddr(t) // A test may start another generator there later.
+		addr = process.FreeAddr(t) // A test may later start another generator on the same port.
 	}
 	listener, err := net.Listen("tcp", addr)
 	if err != nil {
@@ -63,12 +63,12 @@ func startGenerator(t *testing.T, port int, answer answerer, options ...grpc.Ser
 	g := &testGenerator{port: listener.Addr().(*net.TCPAddr).Port, server: grpc.NewServer(options...)}
 	g.answer.Store(&answer)
 	generatorpb.RegisterGeneratorServer(g.server, g)
-	go func() { _ = g.server.Serve(listener) }() // ends with the test
+	go func() { _ = g.server.Serve(listener) }() // stops when the test ends
 	t.Cleanup(g.server.Stop)
 	return g
 }
 
-// entries answers with ServiceEntries of these names, for every cluster.
+// entries returns an answerer that responds with the named ServiceEntries for every cluster.
 func entries(names ...string) answerer {
 	return func(context.Context, question) (*generatorpb.GenerateResponse, error) {
 		response := &generatorpb.GenerateResponse{}
@@ -84,7 +84,7 @@ func entryManifest(name, more string) string {
 		"spec":{"hosts":["` + name + `.generated.example"],"ports":[{"number":80,"name":"http","protocol":"HTTP"}],"resolution":"DNS"` + more + `},"status":{}}`
 }
 
-// register registers a generator.
+// register registers g with n at url.
 func (g *testGenerator) register(t *testing.T, n *Node, url string, priority int, more string) {
 	t.Helper()
 	name := url[strings.LastIndexByte(url, '/')+1:]
@@ -97,7 +97,7 @@ func (g *testGenerator) register(t *testing.T, n *Node, url string, priority int
 // statusURL returns the URL path of the status of the object at path.
 func statusURL(path string) string { return document.URLPath("status", intent.Path(path)) }
 
-// waitForStatus waits until a status has a text.
+// waitForStatus waits until the status at url contains want.
 func waitForStatus(t *testing.T, n *Node, url, want string) {
 	t.Helper()
 	wait.ForText(t, time.Minute, want, func() string { return mustCall(t, n, 200, "GET", url, "") })
@@ -131,13 +131,13 @@ func TestGenerator(t *testing.T) {
 	}
 	waitForStatus(t, n, statusURL(generatorURL), `"state":"InSync"`)
 
-	// A change of an intent is a question, and the answer may differ.
+	// A change to an intent causes a new request to the generator, which may respond differently.
 	answer := entries("one", "two")
 	g.answer.Store(&answer)
 	mustCall(t, n, 200, "PUT", groupURL, `{"metadata":{"name":"g","labels":{"a":"b"}},"spec":{"namespace":"shop"}}`)
 	istiod.waitFor("own", "one", "own", "two")
 
-	// The same answer changes nothing in the store.
+	// An identical response changes nothing in the store.
 	before, asked := n.store.State().Revision(), g.asked.Load()
 	mustCall(t, n, 200, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
 	wait.True(t, "the generator is asked again", func() bool { return g.asked.Load() != asked })
@@ -167,8 +167,8 @@ func TestGeneratorGetsNoPrivateKey(t *testing.T) {
 	}
 }
 
-// TestGeneratorNotAnswered checks that a generator is pending until its first answer, and that its
-// failure makes the cluster need attention.
+// TestGeneratorNotAnswered checks that a generator is pending until its first response, and that the cluster
+// needs attention if the generator fails.
 func TestGeneratorNotAnswered(t *testing.T) {
 	n, _ := startWithEntry(t, testConfig(t), "own")
 	fail := make(chan struct{})
@@ -180,21 +180,21 @@ func TestGeneratorNotAnswered(t *testing.T) {
 		return nil, errors.New("it is broken")
 	})
 	g.register(t, n, generatorURL, 1, `,"timeout":"1m"`)
-	const pending = `"clusters":[{"cluster":"edge/a","sync":{"state":"Pending","message":"the generator has not answered yet"},"health":{"state":"Unknown","reason":"Facts","message":"no agent reports on the cluster"},"objects":[],"problems":[]}]`
+	const pending = `"clusters":[{"cluster":"edge/a","sync":{"state":"Pending","message":"the generator has not responded yet"},"health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"},"objects":[],"problems":[]}]`
 	if got := mustCall(t, n, 200, "GET", statusURL(generatorURL), ""); !strings.Contains(got, pending) {
 		t.Errorf("the status before the first answer is %s", got)
 	}
 	close(fail)
-	waitForStatus(t, n, "/v2/status", `"needsAttention":[{"cluster":"edge/a","sync":{"state":"Incomplete","message":"it has 1 generation problem"},"health":{"state":"Unknown","reason":"Facts","message":"no agent reports on the cluster"}`)
+	waitForStatus(t, n, "/v2/status", `"needsAttention":[{"cluster":"edge/a","sync":{"state":"Incomplete","message":"the cluster has 1 generation problem"},"health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"}`)
 	empty := entries()
 	g.answer.Store(&empty)
 	waitForStatus(t, n, statusURL(generatorURL), `"clusters":[]`)
-	mustCall(t, n, 200, "GET", statusURL(generatorURL)+"?wait=true", "") // as `meshwright wait` asks
+	mustCall(t, n, 200, "GET", statusURL(generatorURL)+"?wait=true", "") // the same request as `meshwright wait`
 	waitForStatus(t, n, "/v2/status", `"needsAttention":[]`)
 }
 
-// TestFailingGenerator checks that a cluster keeps a generator's last objects, whatever the
-// generator does, and that the status says why.
+// TestFailingGenerator checks that a cluster keeps a generator's last objects no matter how the generator
+// fails, and that the status shows the reason.
 func TestFailingGenerator(t *testing.T) {
 	n, istiod := startWithEntry(t, testConfig(t), "own")
 	g := startGenerator(t, 0, entries("one"))
@@ -210,7 +210,7 @@ func TestFailingGenerator(t *testing.T) {
 		}
 	}
 	changes := 0
-	change := func() { // of an intent, so that the generator is asked
+	change := func() { // changes an intent, so that the generator is called
 		changes++
 		mustCall(t, n, 200, "PUT", groupURL, fmt.Sprintf(`{"metadata":{"name":"g","description":"%d"},"spec":{"namespace":"shop"}}`, changes))
 	}
@@ -221,22 +221,22 @@ func TestFailingGenerator(t *testing.T) {
 	}{
 		{"error", func(context.Context, question) (*generatorpb.GenerateResponse, error) {
 			return nil, errors.New("no\nidea")
-		}, "it answered Unknown: no idea"},
+		}, "the generator returned Unknown: no idea"},
 		{"slow", func(ctx context.Context, _ question) (*generatorpb.GenerateResponse, error) {
 			<-ctx.Done()
 			return nil, ctx.Err()
-		}, "it did not answer within 1s"},
+		}, "the generator did not respond within 1s"},
 		{"no JSON", manifest("rubbish"), "the manifest of object 0 is not JSON"},
 		{"unknown field", manifest(entryManifest("one", `,"color":"red"`)), `unknown field`},
-		{"refused by Istio", manifest(entryManifest("one", `,"addresses":["x"]`)), "is refused by Istio"},
-		{"Secret", manifest(`{"apiVersion":"v1","kind":"Secret","metadata":{"name":"a","namespace":"shop"}}`), "Secret of v1 can't be delivered"},
-		{"generated name", manifest(entryManifest("mw-one", "")), "is kept for generated objects"},
+		{"rejected by Istio", manifest(entryManifest("one", `,"addresses":["x"]`)), "is rejected by Istio"},
+		{"Secret", manifest(`{"apiVersion":"v1","kind":"Secret","metadata":{"name":"a","namespace":"shop"}}`), "Secret (v1) is not supported by this release"},
+		{"generated name", manifest(entryManifest("mw-one", "")), "is reserved for generated objects"},
 		{"twice", manifest(entryManifest("one", ""), entryManifest("one", "")), "is already at index 0"},
 		{"huge", manifest(entryManifest("one", `,"exportTo":["`+strings.Repeat("x", 2<<20)+`"]`)), "too large"},
 		{"many", entries(strings.Split(strings.Repeat("x,", 1001), ",")...), "must have at most 1000 entries"},
 		{"other intents", func(context.Context, question) (*generatorpb.GenerateResponse, error) {
 			return &generatorpb.GenerateResponse{Objects: []*generatorpb.GeneratedObject{{Manifest: entryManifest("one", ""), Intents: []string{"/v2/x"}}}}, nil
-		}, "was not in the question"},
+		}, "was not in the request"},
 	} {
 		g.answer.Store(&test.answer)
 		change()
@@ -248,36 +248,36 @@ func TestFailingGenerator(t *testing.T) {
 	}
 	g.server.Stop()
 	change()
-	waitForStatus(t, n, statusURL(clusterURL), "it can't be reached")
+	waitForStatus(t, n, statusURL(clusterURL), "the generator is unreachable")
 	startGenerator(t, g.port, entries("two"))
 	istiod.waitFor("own", "own", "two") // the first change since the failures began
-	// The failure is cleared after the objects are stored, so the istiod may get them first.
+	// The failure is cleared after the objects are stored, so istiod may receive them first.
 	waitForStatus(t, n, statusURL(clusterURL), `"problems":[]`)
 }
 
-// TestOwnershipOfGeneratedObjects checks that an object belongs to the intent that claims it,
-// and else to the generator with the lowest priority number.
+// TestOwnershipOfGeneratedObjects checks that an object belongs to the intent that claims it, or otherwise to
+// the generator with the lowest priority number.
 func TestOwnershipOfGeneratedObjects(t *testing.T) {
 	n, istiod := startWithEntry(t, testConfig(t), "own")
 	const second = "/v2/generators/second"
 	startGenerator(t, 0, entries("own", "shared", "one")).register(t, n, generatorURL, 5, "")
 	istiod.waitFor("own", "one", "own", "shared")
-	waitForStatus(t, n, statusURL(generatorURL), "its ServiceEntry shop/own is left out, because that belongs to istioresource")
+	waitForStatus(t, n, statusURL(generatorURL), "ServiceEntry shop/own is omitted because an object with that name already belongs to istioresource")
 
 	startGenerator(t, 0, entries("shared", "two")).register(t, n, second, 6, "")
 	istiod.waitFor("own", "one", "own", "shared", "two")
-	waitForStatus(t, n, statusURL(second), "its ServiceEntry shop/shared is left out, because that belongs to generator limits")
+	waitForStatus(t, n, statusURL(second), "ServiceEntry shop/shared is omitted because an object with that name already belongs to generator limits")
 	mustCall(t, n, 204, "DELETE", generatorURL, "")
 	istiod.waitFor("own", "own", "shared", "two")
 
-	putEntry(t, n, "two") // an intent takes the place of a generated object
-	waitForStatus(t, n, statusURL(second), "its ServiceEntry shop/two is left out")
+	putEntry(t, n, "two") // an intent replaces a generated object
+	waitForStatus(t, n, statusURL(second), "ServiceEntry shop/two is omitted")
 	mustCall(t, n, 204, "DELETE", tgURL+"/istio-resources/own", "")
 	istiod.waitFor("two", "shared", "two")
 }
 
-// TestGeneratorAfterLeaderChange checks that another leader goes on asking, and that all nodes
-// know its results.
+// TestGeneratorAfterLeaderChange checks that a new leader continues to call the generator, and that all nodes
+// have the results.
 func TestGeneratorAfterLeaderChange(t *testing.T) {
 	nodes := threeNodes(t)
 	putCluster(t, nodes[0])
@@ -300,12 +300,12 @@ func TestGeneratorAfterLeaderChange(t *testing.T) {
 	g.server.Stop()
 	mustCall(t, rest[0], 200, "PUT", clusterURL, `{"metadata":{"name":"a"},"spec":{"authorities":["127.0.0.1"],"region":"r"}}`)
 	for _, n := range rest {
-		waitForStatus(t, n, statusURL(clusterURL), "it can't be reached")
+		waitForStatus(t, n, statusURL(clusterURL), "the generator is unreachable")
 	}
 }
 
-// TestGeneratorOverTLS checks that the certificates of both sides are checked, and that nobody
-// can read the key.
+// TestGeneratorOverTLS checks that both sides' certificates are verified, and that the private key can't be
+// read back.
 func TestGeneratorOverTLS(t *testing.T) {
 	n, istiod := startWithEntry(t, testConfig(t), "own")
 	authority := accesstest.NewCA(t)
@@ -313,7 +313,7 @@ func TestGeneratorOverTLS(t *testing.T) {
 		Certificates: []tls.Certificate{authority.ServerCertificate()}, ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: authority.Pool,
 	})))
 	g.register(t, n, generatorURL, 1, `,"tls":{}`)
-	waitForStatus(t, n, statusURL(generatorURL), "the TLS handshake with it failed: tls: failed to verify certificate: x509:")
+	waitForStatus(t, n, statusURL(generatorURL), "the TLS handshake with the generator failed: tls: failed to verify certificate: x509:")
 	certificate, key := authority.WriteFiles(authority.ClientCertificate(&x509.Certificate{}))
 	g.register(t, n, generatorURL, 1, fmt.Sprintf(`,"tls":{"caCertificate":%q,"clientCertificate":%q,"clientPrivateKey":%q}`,
 		inBase64(t, authority.CAFile), inBase64(t, certificate), inBase64(t, key)))
@@ -329,7 +329,7 @@ func TestGeneratorOverTLS(t *testing.T) {
 	}
 }
 
-// inBase64 returns a file in the form that a registration has.
+// inBase64 returns the file's content in base64, as a generator registration requires.
 func inBase64(t *testing.T, file string) string {
 	t.Helper()
 	return base64.StdEncoding.EncodeToString([]byte(testfile.Read(t, file)))

@@ -7,9 +7,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/jwks"
 )
 
-// newJWKSUpdater creates the updater that fetches the keys of end-user tokens.
+// newJWKSUpdater creates the updater that fetches the keys for verifying end-user tokens.
 func (n *Node) newJWKSUpdater() *jwks.Updater {
-	networks, _ := n.config.jwksNetworks() // validated at the start
+	networks, _ := n.config.jwksNetworks() // validated at startup
 	return jwks.New(jwks.Config{Store: n.store, Logger: n.componentLogger("jwks"), RefreshInterval: n.config.JWKSRefreshInterval, Networks: networks})
 }
 

@@ -6,10 +6,10 @@ import (
 	"github.com/meshwright/meshwright/internal/logging"
 )
 
-// newLogger returns a logger that adds trace_id to an event that belongs to a trace. It
-// sets level to the configured one; later changes of level count at once.
+// newLogger returns a logger that adds trace_id to records that belong to a trace. It sets level to the
+// configured level. Later changes to level take effect immediately.
 func newLogger(c Config, level *slog.LevelVar) *slog.Logger {
-	if configured, err := c.logLevel(); err == nil { // Validate refuses other levels
+	if configured, err := c.logLevel(); err == nil { // Validate rejects invalid levels
 		level.Set(configured)
 	}
 	return slog.New(logging.WithTraceID(logging.NewJSONHandler(c.logOutput(), level)))

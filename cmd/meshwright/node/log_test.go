@@ -51,8 +51,8 @@ func TestLogFormat(t *testing.T) {
 	}
 }
 
-// TestLogLevel changes the level while the node runs. The log has each change, even if the
-// new level hides all other events.
+// TestLogLevel changes the level while the node runs. Each change is logged, even if the new level hides all
+// other events.
 func TestLogLevel(t *testing.T) {
 	c := testConfig(t)
 	log := &process.Log{}

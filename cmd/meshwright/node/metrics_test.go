@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// startWithTraffic starts a node that has done everything that metrics count.
+// startWithTraffic starts a node and exercises everything that its metrics count.
 func startWithTraffic(t *testing.T) *Node {
 	t.Helper()
 	authority := accesstest.NewCA(t)
@@ -37,8 +37,7 @@ func startWithTraffic(t *testing.T) *Node {
 	return n
 }
 
-// writeDNSSettings writes DNS settings with a name server that is not there, and returns
-// their file.
+// writeDNSSettings writes DNS settings that point to an unreachable name server, and returns the file's path.
 func writeDNSSettings(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -60,7 +59,7 @@ func TestMetrics(t *testing.T) {
 	metricstest.CheckTable(t, n.registry, "meshwright_", "../../../docs/tasks/monitoring.md")
 }
 
-// TestMonitoringFiles checks the alerts and the dashboard of servers.
+// TestMonitoringFiles checks the hub's alerts and dashboard.
 func TestMonitoringFiles(t *testing.T) {
 	metricstest.CheckFiles(t, startWithTraffic(t).registry, "../../../deploy/monitoring/*.*", "../../../docs/tasks/troubleshooting.md")
 }

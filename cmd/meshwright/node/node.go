@@ -1,5 +1,5 @@
-// Package node builds a Meshwright server from its components, starts it and stops it.
-// Tests import it to run the real thing.
+// Package node assembles a Meshwright node from its components, and starts and stops it.
+// Tests import it to run a complete node.
 //
 //	     REST                        other members
 //	       │                               ▲
@@ -15,8 +15,8 @@
 //	acknowledgments                        ▼
 //	                                    istiods
 //
-// Settings are in config.go, the order in which the components start in
-// components.go.
+// config.go defines the settings, and components.go defines the order in which
+// the components start.
 package node
 
 import (
@@ -44,12 +44,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plugin"
 )
 
-// Node is a running server.
+// Node is a running `meshwright server` process.
 type Node struct {
 	config   Config
-	logger   *slog.Logger // the components' loggers come from it
+	logger   *slog.Logger // the parent of the components' loggers
 	logLevel *slog.LevelVar
-	log      *slog.Logger // the node's own
+	log      *slog.Logger // the node's own logger
 	registry *prometheus.Registry
 
 	store         *raftstore.Store
@@ -65,11 +65,11 @@ type Node struct {
 	reporter      *lifecycle.Reporter
 	api           *intentapi.API
 	rest          net.Listener
-	ready         chan struct{} // is closed when the node has become ready
+	ready         chan struct{} // closed when the node becomes ready
 
 	cancel   context.CancelFunc
 	running  sync.WaitGroup
-	teardown []func(context.Context) error // in the order of starting; run backwards
+	teardown []func(context.Context) error // in start order; run in reverse
 	stopped  chan struct{}
 
 	mu  sync.Mutex // guards err
@@ -79,11 +79,10 @@ type Node struct {
 // stopTimeout bounds how long a stop takes.
 const stopTimeout = 15 * time.Second
 
-// requestGrace is how long a stop lets REST requests finish.
+// requestGrace is how long in-flight REST requests may continue during shutdown.
 const requestGrace = 2 * time.Second
 
-// Run starts a node, and returns when ctx has ended or a component has failed,
-// and the node has stopped.
+// Run starts a node, and returns after the node has stopped because ctx is done or a component failed.
 func Run(ctx context.Context, c Config) error {
 	n, err := Start(ctx, c)
 	if err != nil {
@@ -92,8 +91,8 @@ func Run(ctx context.Context, c Config) error {
 	return n.Wait()
 }
 
-// Start starts a node. It runs until ctx ends, a component fails, or
-// [Node.Stop] is called. The caller must call Wait or Stop.
+// Start starts a node, which runs until ctx is done, a component fails, or [Node.Stop] is called. The caller
+// must call Wait or Stop.
 func Start(ctx context.Context, c Config) (*Node, error) {
 	if err := c.Validate(); err != nil {
 		return nil, fmt.Errorf("configuration: %w", err)
@@ -115,7 +114,8 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	return n, nil
 }
 
-// Wait returns when the node has stopped: nil if it was asked to, else the reason.
+// Wait blocks until the node has stopped. It returns nil after a requested stop, and otherwise the error that
+// stopped the node.
 func (n *Node) Wait() error {
 	<-n.stopped
 	n.mu.Lock()
@@ -129,10 +129,10 @@ func (n *Node) Stop() error {
 	return n.Wait()
 }
 
-// onStop registers how to stop a component that has started.
+// onStop registers the shutdown function of a started component.
 func (n *Node) onStop(stop func(context.Context) error) { n.teardown = append(n.teardown, stop) }
 
-// stopComponents stops the components, the last one first.
+// stopComponents stops the components in reverse start order.
 func (n *Node) stopComponents() error {
 	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
@@ -143,10 +143,10 @@ func (n *Node) stopComponents() error {
 	return errors.Join(errs...)
 }
 
-// run runs a component until ctx ends. If it fails, the node stops.
+// run runs component in the background until ctx is done. If it fails, the node stops.
 func (n *Node) run(ctx context.Context, name string, component func(context.Context) error) {
 	n.running.Go(func() {
-		// A removal is not a failure, and watchStore logs it.
+		// Removal from the store is not a failure. watchStore logs it.
 		if err := component(ctx); err != nil && !errors.Is(err, raftstore.ErrRemoved) {
 			n.fail(fmt.Errorf("%s: %w", name, err))
 		}
@@ -158,7 +158,7 @@ func (n *Node) runWhileLeader(ctx context.Context, name string, component func(c
 	n.run(ctx, name, func(ctx context.Context) error { return leader.Run(ctx, n.store, component) })
 }
 
-// fail stops the node, and keeps the first error.
+// fail stops the node and records the first error. It does nothing if err is nil.
 func (n *Node) fail(err error) {
 	if err == nil {
 		return
@@ -166,19 +166,19 @@ func (n *Node) fail(err error) {
 	n.mu.Lock()
 	if n.err == nil {
 		n.err = err
-		n.log.Error("node stops after a failure", "error", err.Error())
+		n.log.Error("stopping node after a failure", "error", err.Error())
 	}
 	n.mu.Unlock()
 	n.cancel()
 }
 
-// RESTAddr is the address of the REST API, with the port that it really has.
+// RESTAddr returns the address that the REST API listens on, including the actual port.
 func (n *Node) RESTAddr() string { return n.rest.Addr().String() }
 
-// XDSAddr is the first address for istiods without TLS, "" if there is none.
+// XDSAddr returns the first address that serves istiods without TLS, or "" if there is none.
 func (n *Node) XDSAddr() string { return formatAddr(n.xds.Addr()) }
 
-// XDSTLSAddr is the address for istiods over TLS, "" if there is none.
+// XDSTLSAddr returns the address that serves xDS over TLS, or "" if there is none.
 func (n *Node) XDSTLSAddr() string { return formatAddr(n.xds.TLSAddr()) }
 
 func formatAddr(a net.Addr) string {

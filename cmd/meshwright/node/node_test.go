@@ -22,7 +22,7 @@ func testConfig(t testing.TB) Config {
 	return c
 }
 
-// launch starts a node, which is stopped with the test.
+// launch starts a node, which is stopped when the test ends.
 func launch(t *testing.T, c Config) *Node {
 	t.Helper()
 	n, err := Start(t.Context(), c)
@@ -33,7 +33,7 @@ func launch(t *testing.T, c Config) *Node {
 	return n
 }
 
-// start is like launch, and waits until the node serves.
+// start is like launch, but also waits until the node is ready.
 func start(t *testing.T, c Config) *Node {
 	t.Helper()
 	n := launch(t, c)
@@ -57,7 +57,7 @@ func call(t *testing.T, n *Node, method, path, body string, headers ...string) (
 	return r.Status, r.Body
 }
 
-// mustCall is like call, but the request must get a certain status.
+// mustCall is like call, but fails the test unless the response's status is want.
 func mustCall(t *testing.T, n *Node, want int, method, path, body string, headers ...string) string {
 	t.Helper()
 	status, text := call(t, n, method, path, body, headers...)
@@ -67,7 +67,7 @@ func mustCall(t *testing.T, n *Node, want int, method, path, body string, header
 	return text
 }
 
-// mustGet decodes the JSON at a path into a pointer.
+// mustGet fetches path and decodes the JSON response into the value that into points to.
 func mustGet(t *testing.T, n *Node, path string, into any) {
 	t.Helper()
 	if err := process.GetJSON("http://"+n.RESTAddr()+path, into); err != nil {
@@ -93,7 +93,7 @@ func TestRestart(t *testing.T) {
 	}
 }
 
-// TestFailedStart checks that a node that can't start frees its directory and ports.
+// TestFailedStart checks that a node that fails to start releases its directory and ports.
 func TestFailedStart(t *testing.T) {
 	for name, test := range map[string]struct {
 		spoil func(*Config)
@@ -146,7 +146,7 @@ func threeNodes(t *testing.T) []*Node {
 	return threeNodesOf(t, accesstest.NewCA(t))
 }
 
-// threeNodesOf is threeNodes with certificates of an authority.
+// threeNodesOf is like threeNodes, but uses certificates issued by authority.
 func threeNodesOf(t *testing.T, authority *accesstest.CA) []*Node {
 	t.Helper()
 	cert, key := authority.ServerFiles()
@@ -179,7 +179,7 @@ func putFirstEntry(t *testing.T, n *Node, name string) {
 	putEntry(t, n, name)
 }
 
-// startWithEntry starts a node whose cluster has one ServiceEntry, and an istiod that has got it.
+// startWithEntry starts a node whose cluster has one ServiceEntry, and an istiod that has received it.
 func startWithEntry(t *testing.T, c Config, name string) (*Node, *entryStream) {
 	t.Helper()
 	n := start(t, c)

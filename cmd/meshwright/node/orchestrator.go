@@ -14,8 +14,8 @@ import (
 	"github.com/meshwright/meshwright/internal/lifecycle"
 )
 
-// newReporter creates the reporter that tells orchestrators about this node. Without any, it does
-// nothing.
+// newReporter creates the reporter that notifies orchestrators about this node. The reporter does nothing if no
+// orchestrator is configured.
 func (n *Node) newReporter(context.Context) error {
 	observers, err := n.config.observers()
 	if err != nil {
@@ -30,7 +30,7 @@ func (n *Node) newReporter(context.Context) error {
 	return nil
 }
 
-// generatorNames returns the generators that are built in, and those that are registered.
+// generatorNames returns the names of the built-in and registered generators.
 func (n *Node) generatorNames() []string {
 	names := []string{"istio", "kubernetes"}
 	for o := range n.store.State().List(intent.KindGenerator, "") {
@@ -39,7 +39,7 @@ func (n *Node) generatorNames() []string {
 	return names
 }
 
-// observers returns those who hear of the life cycle of the node.
+// observers returns the observers to notify of the node's lifecycle events.
 func (c Config) observers() ([]lifecycle.Observer, error) {
 	var out []lifecycle.Observer
 	for _, address := range splitList(c.OrchestratorURL) {
@@ -62,10 +62,10 @@ func (c Config) orchestratorCredentials() lifecycle.Credentials {
 	return lifecycle.Credentials{CAFile: c.OrchestratorCA, CertFile: c.OrchestratorCert, KeyFile: c.OrchestratorKey, TokenFile: c.OrchestratorTokenFile}
 }
 
-// validateOrchestrator checks how the node and orchestrators know each other.
+// validateOrchestrator validates the orchestrator and EMCO settings.
 func (c Config) validateOrchestrator(v *violations) {
 	if (c.OrchestratorCert == "") != (c.OrchestratorKey == "") {
-		v.add("orchestrator-cert", "must be given together with --orchestrator-key")
+		v.add("orchestrator-cert", "must be specified together with --orchestrator-key")
 	}
 	for _, f := range []struct {
 		flag      string
@@ -79,25 +79,28 @@ func (c Config) validateOrchestrator(v *violations) {
 	} {
 		for _, address := range f.urls {
 			u, err := lifecycle.ParseURL(address, f.schemes...)
-			switch {
-			case err != nil:
+			if err != nil {
 				v.add(f.flag, "%v", err)
-			case f.getsToken && c.OrchestratorTokenFile != "" && !c.accepts(plaintextOrchestrator) && !strings.HasSuffix(u.Scheme, "s") && !access.IsLocalHost(u.Hostname()):
-				v.add(f.flag, "%s would get the token of --orchestrator-token-file without TLS: use %ss, or %s", lifecycle.DisplayURL(u), u.Scheme, plaintextOrchestrator.Acceptance())
+				continue
+			}
+			sendsToken := f.getsToken && c.OrchestratorTokenFile != ""
+			isExposed := !strings.HasSuffix(u.Scheme, "s") && !access.IsLocalHost(u.Hostname())
+			if sendsToken && isExposed && !c.accepts(plaintextOrchestrator) {
+				v.add(f.flag, "the token in --orchestrator-token-file would be sent to %s without TLS: use %ss, or %s", lifecycle.DisplayURL(u), u.Scheme, plaintextOrchestrator.Acceptance())
 			}
 		}
 	}
 	if len(splitList(c.EMCOURL)) > 1 {
-		v.add("emco-url", "must be one URL")
+		v.add("emco-url", "must be a single URL")
 	}
 	if (c.EMCOEtcdUser == "") != (c.EMCOEtcdPasswordFile == "") {
-		v.add("emco-etcd-user", "must be given together with --emco-etcd-password-file")
+		v.add("emco-etcd-user", "must be specified together with --emco-etcd-password-file")
 	}
 	if c.EMCOURL == "" {
 		return
 	}
 	if c.EMCOEtcd == "" {
-		v.add("emco-url", "needs --emco-etcd, where the orchestrator keeps its app contexts")
+		v.add("emco-url", "requires --emco-etcd, where the orchestrator stores its app contexts")
 	}
 	if err := checkControllerAddr(c.EMCOControllerAddr); err != nil {
 		v.add("emco-controller-addr", "%v", err)
@@ -107,10 +110,10 @@ func (c Config) validateOrchestrator(v *violations) {
 func checkControllerAddr(addr string) error {
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil || host == "" {
-		return fmt.Errorf("must be the host:port at which EMCO reaches the REST API, is %q", addr)
+		return fmt.Errorf("must be the host:port at which EMCO reaches the REST API, got %q", addr)
 	}
 	if _, err := strconv.ParseUint(port, 10, 16); err != nil {
-		return fmt.Errorf("must have a number as the port, has %q", port)
+		return fmt.Errorf("the port must be a number, got %q", port)
 	}
 	return nil
 }

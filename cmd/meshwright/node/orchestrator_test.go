@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// startOrchestrator starts an HTTP server that sends its requests on the channel.
+// startOrchestrator starts an HTTP server that forwards the requests it receives to the returned channel.
 func startOrchestrator(t *testing.T) (string, <-chan string) {
 	t.Helper()
 	requests := make(chan string, 10)
@@ -26,8 +26,8 @@ func startOrchestrator(t *testing.T) (string, <-chan string) {
 	return server.URL, requests
 }
 
-// TestTellOrchestrators checks that orchestrators hear that a node is ready when /readyz
-// says so, that EMCO's gets the controller, and that the status shows both.
+// TestTellOrchestrators checks that orchestrators are notified when /readyz reports the node as ready, that the
+// controller is registered with EMCO's orchestrator, and that the status shows both.
 func TestTellOrchestrators(t *testing.T) {
 	c := testConfig(t)
 	var events, registrations <-chan string
@@ -75,8 +75,7 @@ func TestTellOrchestrators(t *testing.T) {
 	}
 }
 
-// TestTellOrchestratorsNothing checks that orchestrators hear nothing of a node that never
-// was ready.
+// TestTellOrchestratorsNothing checks that orchestrators are not notified about a node that was never ready.
 func TestTellOrchestratorsNothing(t *testing.T) {
 	c := testConfig(t)
 	var events <-chan string

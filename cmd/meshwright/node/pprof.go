@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// listenPprof serves Go's profiles. It leaves out the command line, which may have a password.
+// listenPprof serves Go profiles. It omits the cmdline endpoint, because the command line may contain a
+// password.
 func (n *Node) listenPprof(context.Context) error {
 	if n.config.PprofAddr == "" {
 		return nil

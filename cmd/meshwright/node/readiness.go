@@ -9,8 +9,8 @@ import (
 	"github.com/meshwright/meshwright/internal/backoff"
 )
 
-// watchReadiness closes n.ready as soon as /readyz says that the node is ready. systemd
-// and orchestrators hear of it then.
+// watchReadiness closes n.ready as soon as /readyz reports that the node is ready, which triggers the
+// notifications to systemd and orchestrators.
 func (n *Node) watchReadiness(ctx context.Context) error {
 	start := time.Now()
 	for !n.api.IsReady() {
@@ -23,11 +23,11 @@ func (n *Node) watchReadiness(ctx context.Context) error {
 	return nil
 }
 
-// registerReadiness exports whether the node is ready.
+// registerReadiness registers the metric that reports whether the node is ready.
 func (n *Node) registerReadiness() {
 	n.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "meshwright_node_ready",
-		Help: "1 while /readyz says that this node is ready, else 0.",
+		Help: "1 if /readyz reports that this node is ready, otherwise 0.",
 	}, func() float64 {
 		if n.api.IsReady() {
 			return 1
@@ -36,7 +36,7 @@ func (n *Node) registerReadiness() {
 	}))
 }
 
-// healthURL says whether the REST API answers.
+// healthURL returns the URL of the REST API's health check.
 func (n *Node) healthURL() string {
 	if n.config.RESTCert != "" {
 		return "https://" + n.RESTAddr() + "/healthz"

@@ -45,7 +45,7 @@ func (n *Node) listenREST(context.Context) error {
 	if c := n.config; c.RESTCert != "" {
 		files, err := access.NewCertificateReloader(access.CertificateConfig{
 			Listener: "rest", CertFile: c.RESTCert, KeyFile: c.RESTKey, ClientCAFile: c.RESTClientCA,
-			// A client may show a token instead, and probes need neither.
+			// A client may present a token instead, and probes need no credential.
 			ClientAuth: tls.VerifyClientCertIfGiven, Logger: n.componentLogger("intentapi"), Registerer: n.registry,
 		})
 		if err != nil {
@@ -67,7 +67,8 @@ func (n *Node) listenREST(context.Context) error {
 	})
 	n.onStop(func(ctx context.Context) error {
 		defer endRequests()
-		// Requests may finish for a moment. Watches never end by themselves.
+		// Give in-flight requests a grace period, and then cancel them, because watches never finish on their
+		// own.
 		defer time.AfterFunc(requestGrace, endRequests).Stop()
 		if err := srv.Shutdown(ctx); err != nil {
 			return errors.Join(fmt.Errorf("stop REST: %w", err), srv.Close())
@@ -77,8 +78,8 @@ func (n *Node) listenREST(context.Context) error {
 	return nil
 }
 
-// closeConnectionsUnlessReady ends each connection after its response while the node is not
-// ready. A load balancer steers only new connections away from such a node.
+// closeConnectionsUnlessReady closes each connection after its response while the node is not ready, because a
+// load balancer diverts only new connections from an unready node.
 func (n *Node) closeConnectionsUnlessReady(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !n.api.IsReady() {

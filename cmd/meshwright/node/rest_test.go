@@ -16,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// TestSignedBundle checks the signature of each format of a bundle, with OpenSSL and cosign
-// if they are installed.
+// TestSignedBundle checks the signature of each bundle format, also with OpenSSL and cosign if they are
+// installed.
 func TestSignedBundle(t *testing.T) {
 	key, keyFile, publicFile := accesstest.NewSigningKey(t)
 	public := key.Public().(ed25519.PublicKey)
@@ -65,8 +65,8 @@ func TestSignedBundle(t *testing.T) {
 	}
 }
 
-// TestDNSRebinding checks that a node without authentication refuses requests for host
-// names that are not its own: a web page could have such a name resolve to this machine.
+// TestDNSRebinding checks that a node without authentication refuses requests for host names other than its
+// own, because a web page could make such a name resolve to this machine.
 func TestDNSRebinding(t *testing.T) {
 	for _, insecure := range []bool{false, true} {
 		c := testConfig(t)
@@ -90,10 +90,10 @@ func TestDNSRebinding(t *testing.T) {
 	}
 }
 
-// TestConsole checks that the console is served beside the API.
+// TestConsole checks that the console is served alongside the API.
 func TestConsole(t *testing.T) {
 	n := start(t, testConfig(t))
-	for path, want := range map[string]string{"/": "<title>Meshwright", "/ui/activity": "<title>Meshwright", "/v2/caller": `{"roles":[{"role":"admin"}]}`, "/uix": "there is no such path"} {
+	for path, want := range map[string]string{"/": "<title>Meshwright", "/ui/activity": "<title>Meshwright", "/v2/caller": `{"roles":[{"role":"admin"}]}`, "/uix": "path not found"} {
 		if _, body := call(t, n, "GET", path, ""); !strings.Contains(body, want) {
 			t.Errorf("GET %s: %s, want %s", path, body, want)
 		}

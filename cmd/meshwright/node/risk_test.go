@@ -17,7 +17,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
-// TestEachRejectionNamesItsRisk checks that the risk in a rejection lifts it, and that all others together do not.
+// TestEachRejectionNamesItsRisk checks that an insecure configuration is allowed by accepting the risk that its
+// error names, and not by accepting all other risks.
 func TestEachRejectionNamesItsRisk(t *testing.T) {
 	authenticate := func(c *Config) { c.OIDCIssuer, c.OIDCAudience = "https://login.example", "a" }
 	for _, test := range []struct {
@@ -49,7 +50,7 @@ func TestEachRejectionNamesItsRisk(t *testing.T) {
 	}
 	c := DefaultConfig()
 	c.Insecure = "true"
-	want := `--insecure: "true" is not a risk: name one or more of unauthenticated-rest, plaintext-rest, any-host, plaintext-xds, ` +
+	want := `--insecure: unknown risk "true": specify one or more of unauthenticated-rest, plaintext-rest, any-host, plaintext-xds, ` +
 		"unauthenticated-raft, plaintext-generators, plaintext-orchestrator"
 	if got := fmt.Sprint(c.Validate()); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
@@ -75,8 +76,8 @@ func TestAcceptedRisksAreLogged(t *testing.T) {
 	}
 }
 
-// authenticatedConfig returns the configuration of a node on loopback whose REST callers need tokens,
-// and a function that returns the header of a user. The user root is an admin.
+// authenticatedConfig returns the configuration for a loopback node whose REST API requires tokens, and a
+// function that returns the Authorization header for a user. The user "root" is an admin.
 func authenticatedConfig(t *testing.T) (c Config, as func(user string) string, issuerURL string) {
 	t.Helper()
 	issuer := accesstest.NewIssuer(t)
@@ -85,8 +86,9 @@ func authenticatedConfig(t *testing.T) (c Config, as func(user string) string, i
 	return c, func(user string) string { return "Authorization: Bearer " + issuer.Token(user) }, issuer.URL
 }
 
-// TestLocalUserCannotBecomeAdmin starts a node without authentication that tries to join one with
-// authentication, to write a role binding into their store. That works only if the risk is accepted.
+// TestLocalUserCannotBecomeAdmin starts a node without authentication that tries to join a node with
+// authentication, in order to write a role binding into the shared store. This must work only if the risk has
+// been accepted.
 func TestLocalUserCannotBecomeAdmin(t *testing.T) {
 	c, as, issuer := authenticatedConfig(t)
 	c.RaftAddr = process.FreeAddr(t)
@@ -94,11 +96,11 @@ func TestLocalUserCannotBecomeAdmin(t *testing.T) {
 	own, log := testConfig(t), &process.Log{}
 	own.Join, own.LogOutput = c.RaftAddr, log
 	intruder := launch(t, own)
-	const rejection = "this node authenticates REST callers, so it takes no other nodes without certificates: " +
-		"give --raft-cert, --raft-key and --raft-ca, or accept the risk with --insecure unauthenticated-raft"
+	const rejection = "this node authenticates REST callers, so other nodes can't join it without Raft certificates: " +
+		"specify --raft-cert, --raft-key and --raft-ca, or accept the risk with --insecure unauthenticated-raft"
 	wait.ForText(t, wait.Limit, rejection, log.String)
 
-	// A program of the user's own need not ask for the status first, and may know the store's id.
+	// A custom client does not have to request the status first, and may already know the store's ID.
 	var http2 http.Protocols
 	http2.SetUnencryptedHTTP2(true)
 	client := &http.Client{Transport: &http.Transport{Protocols: &http2}}
@@ -126,14 +128,14 @@ func TestLocalUserCannotBecomeAdmin(t *testing.T) {
 	})
 	mustStop(t, n)
 
-	// The first node of a store needs no --join, so only its data tells that it has other members.
+	// A store's first node does not need --join, so only its data shows that there are other members.
 	_, err := Start(t.Context(), c)
 	if got, want := fmt.Sprint(err), "open store: the store has other members, and "+rejection; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
 
-// TestLocalUserNeedsCredential tries the other addresses of a node whose REST callers need tokens.
+// TestLocalUserNeedsCredential tries the other addresses of a node whose REST API requires tokens.
 func TestLocalUserNeedsCredential(t *testing.T) {
 	c, as, _ := authenticatedConfig(t)
 	n := start(t, c)

@@ -18,16 +18,16 @@ func (n *Node) openStore(context.Context) error {
 		return err
 	}
 	if suffix := lint.PublicSuffix(settings.HostSuffix); suffix != "" {
-		n.log.Warn("--host-suffix is under a public suffix: a pod whose proxy does not know a global name asks public DNS, and sends its calls in plain text to the domain's owner; use a suffix under internal", "suffix", suffix)
+		n.log.Warn("--host-suffix is under a public suffix: if a proxy has no entry for a global name, its pod queries public DNS and sends plaintext calls to the domain's owner; use a suffix under .internal", "suffix", suffix)
 	}
 	rc := raftstore.DefaultConfig()
 	rc.Dir, rc.Addr, rc.Settings, rc.Logger, rc.Registerer = c.DataDir, c.RaftAddr, settings, log, n.registry
 	rc.Advertise, rc.Join, rc.BootstrapExpect, rc.ReadReplica = c.AdvertiseAddr, splitList(c.Join), c.BootstrapExpect, c.ReadReplica
 	rc.Replace, rc.EncryptionKeyFile, rc.Network = c.Replace, c.EncryptionKeyFile, c.Network.OrTCP()
 	if c.mustStayAlone() {
-		// --join can only have this node's own address.
+		// --join can contain only this node's own address.
 		rc.Join, rc.BootstrapExpect = nil, 0
-		rc.StayAlone = "this node authenticates REST callers, so it takes no other nodes without certificates: " + raftRemedy
+		rc.StayAlone = "this node authenticates REST callers, so other nodes can't join it without Raft certificates: " + raftRemedy
 	}
 	if c.RaftCert != "" {
 		files, err := access.NewCertificateReloader(access.CertificateConfig{
@@ -46,13 +46,13 @@ func (n *Node) openStore(context.Context) error {
 	return nil
 }
 
-// watchStore returns when the store has failed. If this member was removed, the node
-// stops without an error, so that whoever supervises it need not start it again.
+// watchStore blocks until the store fails or ctx is done. If this member was removed, the node stops without an
+// error, so that its supervisor need not restart it.
 func (n *Node) watchStore(ctx context.Context) error {
 	select {
 	case err := <-n.store.Failed():
 		if errors.Is(err, raftstore.ErrRemoved) {
-			n.log.Warn("node stops: it was removed from its store")
+			n.log.Warn("stopping node because it was removed from the store")
 			n.cancel()
 			return nil
 		}
@@ -62,8 +62,8 @@ func (n *Node) watchStore(ctx context.Context) error {
 	}
 }
 
-// Recover makes a stopped node the only member of its store, after most of the
-// members were lost. See [raftstore.Recover].
+// Recover makes a stopped node the only member of its store, after a majority of the members were lost. See
+// [raftstore.Recover].
 func Recover(c Config, dryRun bool) (raftstore.Recovery, error) {
 	rc := raftstore.DefaultConfig()
 	rc.Dir, rc.Addr, rc.EncryptionKeyFile = c.DataDir, c.RaftAddr, c.EncryptionKeyFile

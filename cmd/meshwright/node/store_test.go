@@ -16,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// TestRemovedNodeStops checks that a removed node stops without an error, also when it is
-// started again, so that a supervisor does not go on trying.
+// TestRemovedNodeStops checks that a removed node exits without an error, even if it is started again, so that
+// a supervisor does not keep restarting it.
 func TestRemovedNodeStops(t *testing.T) {
 	stays := start(t, testConfig(t))
 	c := testConfig(t)
@@ -42,13 +42,13 @@ func TestRemovedNodeStops(t *testing.T) {
 	}
 }
 
-// TestRestoreWithClients restores a backup while an istiod and a watcher are
-// connected. Both stay connected and get the differences.
+// TestRestoreWithClients restores a backup while an istiod and a watcher are connected. Both stay connected and
+// receive the changes.
 func TestRestoreWithClients(t *testing.T) {
-	n, edge := startWithEntry(t, testConfig(t), "one")
+	n, xdsClient := startWithEntry(t, testConfig(t), "one")
 	backup := mustCall(t, n, 200, "GET", "/v2/backup", "")
 	putEntry(t, n, "two")
-	edge.waitFor("one", "one", "two")
+	xdsClient.waitFor("one", "one", "two")
 
 	resp, err := http.Get("http://" + n.RESTAddr() + "/v2/watch")
 	if err != nil {
@@ -56,9 +56,9 @@ func TestRestoreWithClients(t *testing.T) {
 	}
 	defer resp.Body.Close()
 	mustCall(t, n, 200, "POST", "/v2/backup?confirm=true&store="+n.store.State().StoreID(), backup)
-	edge.waitFor("one", "one")
+	xdsClient.waitFor("one", "one")
 	putEntry(t, n, "three")
-	edge.waitFor("one", "one", "three")
+	xdsClient.waitFor("one", "one", "three")
 
 	want := []string{`"path":"` + tgURL + `/istio-resources/two","type":"DELETE"`, `"path":"` + tgURL + `/istio-resources/three","type":"PUT"`}
 	for lines := bufio.NewScanner(resp.Body); len(want) > 0 && lines.Scan(); {
@@ -74,9 +74,9 @@ func TestRestoreWithClients(t *testing.T) {
 	}
 }
 
-// TestPrivateKeyIsEncrypted writes a private key by REST, and looks for it in the data
-// directory, backups and log. Without an EncryptionKeyFile it must be there: this shows
-// that the search finds keys.
+// TestPrivateKeyIsEncrypted writes a private key through the REST API, and searches for it in the data
+// directory, the backups and the log. Without an EncryptionKeyFile the key must be found, which proves that the
+// search works.
 func TestPrivateKeyIsEncrypted(t *testing.T) {
 	certFile, privateKeyFile := accesstest.NewCA(t).ServerFiles() // a random key, which compression does not hide
 	text := testfile.Read(t, privateKeyFile)

@@ -19,7 +19,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
-// traces is an OTLP collector that keeps its spans.
+// traces is an OTLP collector that stores the spans it receives.
 type traces struct {
 	collector.UnimplementedTraceServiceServer
 
@@ -38,8 +38,8 @@ func (c *traces) Export(_ context.Context, r *collector.ExportTraceServiceReques
 	return &collector.ExportTraceServiceResponse{}, nil
 }
 
-// chains returns the spans of a trace below a parent, each as the names from the parent
-// down, in the order in which they began.
+// chains returns the spans of a trace that descend from parent, in order of start time. Each span is given as
+// the chain of span names that leads to it from parent.
 func (c *traces) chains(traceID, parent string) []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -66,26 +66,26 @@ func startCollector(t *testing.T) (*traces, string) {
 	return got, "http://" + grpctest.Serve(t, server)
 }
 
-// putTraced stores a ServiceEntry as part of a trace of the caller.
+// putTraced stores a ServiceEntry as part of the caller's trace.
 func putTraced(t *testing.T, n *Node, name, traceParent string) {
 	t.Helper()
 	mustCall(t, n, 201, "PUT", tgURL+"/istio-resources/"+name, entryBody(name), "Traceparent: "+traceParent)
 }
 
-// TestTraces checks that one trace shows a write from the request of a caller to the
-// acknowledgment of an istiod, and that the caller decides whether there is one.
+// TestTraces checks that a single trace covers a write from the caller's request to istiod's acknowledgment,
+// and that the caller decides whether the request is traced.
 func TestTraces(t *testing.T) {
 	got, endpoint := startCollector(t)
 	c, log := testConfig(t), &process.Log{}
 	c.OTLPEndpoint, c.LogOutput = endpoint, log
-	n, edge := startWithEntry(t, c, "one")
+	n, xdsClient := startWithEntry(t, c, "one")
 
 	const traced, untraced, caller = "0af7651916cd43dd8448eb211c80319c", "1af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
 	putTraced(t, n, "two", "00-"+traced+"-"+caller+"-01")
-	edge.waitFor("one", "one", "two")
+	xdsClient.waitFor("one", "one", "two")
 	putTraced(t, n, "zero", "00-"+untraced+"-"+caller+"-00")
-	edge.waitFor("one", "one", "two", "zero") // so the acknowledgment before has arrived
-	mustStop(t, n)                            // flushes
+	xdsClient.waitFor("one", "one", "two", "zero") // ensures that the previous acknowledgment has arrived
+	mustStop(t, n)                                 // flushes the spans
 
 	request := "PUT " + intent.KindIstioResource.Template()
 	want := []string{
@@ -126,7 +126,7 @@ func TestTraceHeaders(t *testing.T) {
 	for _, headers := range headersByTrace {
 		mustCall(t, n, 200, "GET", tgURL, "", headers...)
 	}
-	mustStop(t, n) // flushes
+	mustStop(t, n) // flushes the spans
 
 	want := []string{"GET " + intent.KindTrafficGroup.Template()}
 	for id, headers := range headersByTrace {

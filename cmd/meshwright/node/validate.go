@@ -21,7 +21,7 @@ func (v *violations) add(flag, format string, args ...any) {
 	*v = append(*v, fmt.Errorf("--%s: %s", flag, fmt.Sprintf(format, args...)))
 }
 
-// Validate returns everything that is wrong, each with the name of its flag.
+// Validate returns all errors in c, each with its flag's name.
 func (c Config) Validate() error {
 	var v violations
 	if c.DataDir == "" {
@@ -32,28 +32,28 @@ func (c Config) Validate() error {
 	c.validateCallers(&v)
 	c.validateOrchestrator(&v)
 	if c.BackupInterval < time.Second {
-		v.add("backup-interval", "must be at least a second, is %s", c.BackupInterval)
+		v.add("backup-interval", "must be at least 1s, got %s", c.BackupInterval)
 	}
 	if c.JWKSRefreshInterval < time.Second {
-		v.add("jwks-refresh-interval", "must be at least a second, is %s", c.JWKSRefreshInterval)
+		v.add("jwks-refresh-interval", "must be at least 1s, got %s", c.JWKSRefreshInterval)
 	}
 	if _, err := c.jwksNetworks(); err != nil {
 		v.add("jwks-networks", "%v", err)
 	}
 	if c.BackupKeep < 1 {
-		v.add("backup-keep", "must be at least 1, is %d", c.BackupKeep)
+		v.add("backup-keep", "must be at least 1, got %d", c.BackupKeep)
 	}
 	if c.MaxStreams < 1 {
-		v.add("max-streams", "must be at least 1, is %d", c.MaxStreams)
+		v.add("max-streams", "must be at least 1, got %d", c.MaxStreams)
 	}
 	if c.DebounceAfter < 0 || c.DebounceAfter > c.DebounceMax {
-		v.add("debounce-after", "must be between 0 and --debounce-max (%s), is %s", c.DebounceMax, c.DebounceAfter)
+		v.add("debounce-after", "must be between 0 and --debounce-max (%s), got %s", c.DebounceMax, c.DebounceAfter)
 	}
 	if c.DebounceMax > 10*time.Second {
-		v.add("debounce-max", "must be at most 10s, because an istiod that starts waits for it, is %s", c.DebounceMax)
+		v.add("debounce-max", "must be at most 10s, because a starting istiod waits for the push; got %s", c.DebounceMax)
 	}
 	if host, err := access.ParseHost(c.PprofAddr); c.PprofAddr != "" && (err != nil || !access.IsLocalHost(host)) {
-		v.add("pprof-addr", "must be a loopback address with a port, because it asks for no credential, is %q", c.PprofAddr)
+		v.add("pprof-addr", "must be a loopback address with a port, because profiles are served without authentication; got %q", c.PprofAddr)
 	}
 	if err := Risks.Check(splitList(c.Insecure)); err != nil {
 		v.add("insecure", "%v", err)
@@ -61,22 +61,24 @@ func (c Config) Validate() error {
 	c.validateListeners(&v)
 	for _, addr := range splitList(c.XDSAdvertiseAddr) {
 		if !isDialable(addr) {
-			v.add("xds-advertise-addr", "must be the host:port that agents dial, is %q", addr)
+			v.add("xds-advertise-addr", "must be the host:port that agents connect to, got %q", addr)
 		}
 	}
 	if c.DefaultCluster != "" && intent.ParseClusterName(c.DefaultCluster) == "" {
-		v.add("default-cluster", "must be PROVIDER/CLUSTER, is %q", c.DefaultCluster)
+		v.add("default-cluster", "must be PROVIDER/CLUSTER, got %q", c.DefaultCluster)
 	}
 	for _, f := range []struct{ flag, address, example string }{
 		{"prometheus-url", c.PrometheusURL, "http://prometheus:9090"},
 		{"otlp-endpoint", c.OTLPEndpoint, "http://collector:4317"},
 	} {
-		if u, err := url.Parse(f.address); f.address != "" && (err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https") {
-			v.add(f.flag, "must be a URL such as %s", f.example) // the value may have a password
+		u, err := url.Parse(f.address)
+		isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
+		if f.address != "" && (!isHTTP || u.Host == "") {
+			v.add(f.flag, "must be a URL such as %s", f.example) // don't print the value, which may contain a password
 		}
 	}
 	if _, err := c.logLevel(); err != nil {
-		v.add("log-level", "must be debug, info, warn or error, is %q", c.LogLevel)
+		v.add("log-level", "must be debug, info, warn or error, got %q", c.LogLevel)
 	}
 	if _, err := c.settings(); err != nil {
 		v = append(v, err)
@@ -84,7 +86,7 @@ func (c Config) Validate() error {
 	return errors.Join(v...)
 }
 
-// validateFiles checks which files need which others.
+// validateFiles checks that certificate, key and CA flags that depend on each other are set together.
 func (c Config) validateFiles(v *violations) {
 	for _, pair := range []struct{ certFlag, cert, keyFlag, key string }{
 		{"rest-cert", c.RESTCert, "rest-key", c.RESTKey},
@@ -93,7 +95,7 @@ func (c Config) validateFiles(v *violations) {
 		{"raft-cert", c.RaftCert, "raft-ca", c.RaftCA},
 	} {
 		if (pair.cert == "") != (pair.key == "") {
-			v.add(pair.certFlag, "must be given together with --%s", pair.keyFlag)
+			v.add(pair.certFlag, "must be specified together with --%s", pair.keyFlag)
 		}
 	}
 	for _, ca := range []struct{ flag, ca, certFlag, cert string }{
@@ -101,12 +103,12 @@ func (c Config) validateFiles(v *violations) {
 		{"xds-client-ca", c.XDSClientCA, "xds-cert", c.XDSCert},
 	} {
 		if ca.ca != "" && ca.cert == "" {
-			v.add(ca.flag, "needs --%s, because clients show certificates only over TLS", ca.certFlag)
+			v.add(ca.flag, "requires --%s, because clients can present certificates only over TLS", ca.certFlag)
 		}
 	}
 }
 
-// validateMembership checks how the node finds the other members.
+// validateMembership validates the settings for joining the other members.
 func (c Config) validateMembership(v *violations) {
 	for _, f := range []struct{ flag, addrs string }{{"join", c.Join}, {"advertise-addr", c.AdvertiseAddr}} {
 		for _, addr := range splitList(f.addrs) {
@@ -121,50 +123,50 @@ func (c Config) validateMembership(v *violations) {
 	switch join, own := splitList(c.Join), cmp.Or(c.AdvertiseAddr, c.RaftAddr); {
 	case c.BootstrapExpect == 0:
 	case c.BootstrapExpect != len(join):
-		v.add("bootstrap-expect", "is %d, and --join has %d addresses: list each node of the store, so that new nodes can't overlook one that has it", c.BootstrapExpect, len(join))
+		v.add("bootstrap-expect", "is %d, but the number of addresses in --join is %d; list every node, so that new nodes can't overlook a node that already has the store", c.BootstrapExpect, len(join))
 	case !c.ReadReplica && !slices.Contains(join, own):
-		v.add("join", "must have this node's address %s, because --bootstrap-expect is set: to add a node, raise both settings on all nodes (with the Helm chart, upgrade with more replicas)", own)
+		v.add("join", "must include this node's address %s, because --bootstrap-expect is set; to add a node, update both flags on all nodes (with the Helm chart, upgrade with more replicas)", own)
 	}
 	isOther := func(addr string) bool { return c.BootstrapExpect == 0 || addr != cmp.Or(c.AdvertiseAddr, c.RaftAddr) }
 	if c.mustStayAlone() && slices.ContainsFunc(splitList(c.Join), isOther) {
-		v.add("join", "a local user could act as a member, and so get around the authentication of the REST API: %s", raftRemedy)
+		v.add("join", "a local user could impersonate a member and bypass the REST API's authentication: %s", raftRemedy)
 	}
 	if c.Replace && c.Join == "" {
-		v.add("replace", "needs --join with an address of the store that has the member")
+		v.add("replace", "requires --join with an address of the store that contains the member to replace")
 	}
 }
 
-// validateCallers checks who may call the node.
+// validateCallers validates the authentication and rate limit settings.
 func (c Config) validateCallers(v *violations) {
 	if c.Admin != "" && !c.requiresRESTCredentials() {
-		v.add("admin", "needs --rest-client-ca or --oidc-issuer: without them callers have no names")
+		v.add("admin", "requires --rest-client-ca or --oidc-issuer, because callers are anonymous without them")
 	}
 	if c.RateLimit < 0 {
-		v.add("rate-limit", "must not be negative, is %d", c.RateLimit)
+		v.add("rate-limit", "must not be negative, got %d", c.RateLimit)
 	}
 	if err := c.access().Validate(); err != nil {
 		v.add("oidc-issuer", "%v", err)
 	}
 }
 
-// listener is an address that the node listens at.
+// listener is an address that the node listens on.
 type listener struct {
 	flag, addr string
-	lacks      string      // a protection that it needs if other machines can reach it, or ""
-	remedy     string      // how to protect it
-	risk       access.Risk // of leaving it unprotected
+	lacks      string      // the missing protection that is required if other machines can reach addr, or ""
+	remedy     string      // how to add the protection
+	risk       access.Risk // the risk of leaving addr unprotected
 }
 
 func (c Config) listeners() []listener {
 	rest, raft := listener{flag: "rest-addr", addr: c.RESTAddr}, listener{flag: "raft-addr", addr: c.RaftAddr}
 	switch {
 	case !c.requiresRESTCredentials():
-		rest.lacks, rest.remedy, rest.risk = "authentication", "give --rest-cert and --rest-key, and --rest-client-ca or --oidc-issuer", unauthenticatedREST
+		rest.lacks, rest.remedy, rest.risk = "authentication", "specify --rest-cert and --rest-key, and --rest-client-ca or --oidc-issuer", unauthenticatedREST
 	case c.RESTCert == "":
-		rest.lacks, rest.remedy, rest.risk = "TLS", "give --rest-cert and --rest-key", plaintextREST
+		rest.lacks, rest.remedy, rest.risk = "TLS", "specify --rest-cert and --rest-key", plaintextREST
 	}
 	if c.RaftCert == "" {
-		raft.lacks, raft.remedy, raft.risk = "TLS and authentication", "give --raft-cert, --raft-key and --raft-ca", unauthenticatedRaft
+		raft.lacks, raft.remedy, raft.risk = "TLS and authentication", "specify --raft-cert, --raft-key and --raft-ca", unauthenticatedRaft
 	}
 	out := []listener{rest, raft}
 	for _, addr := range splitList(c.XDSAddr) {
@@ -203,7 +205,7 @@ func isWildcard(host string) bool {
 	return host == "" || err == nil && addr.IsUnspecified()
 }
 
-// settingFlags are the flags of the store's settings, by JSON pointer.
+// settingFlags maps the JSON pointer of each store setting to its flag.
 var settingFlags = map[string]string{"/hostSuffix": "host-suffix", "/vipv4": "vip-v4", "/vipv6": "vip-v6"}
 
 // settings returns the settings that all members of the store share.

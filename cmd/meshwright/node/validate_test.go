@@ -7,12 +7,12 @@ import (
 	"time"
 )
 
-// TestInvalidConfig checks that errors name the flag, and that the node refuses to open
-// an address to other machines without protection.
+// TestInvalidConfig checks that errors name the flag, and that the node refuses to expose an unprotected
+// address to other machines.
 func TestInvalidConfig(t *testing.T) {
 	for name, test := range map[string]struct {
 		change func(*Config)
-		flag   string // "" when the configuration is legal
+		flag   string // "" if the configuration is valid
 	}{
 		"default":                  {func(*Config) {}, ""},
 		"no data":                  {func(c *Config) { c.DataDir = "" }, "--data-dir"},
@@ -77,8 +77,8 @@ func TestInvalidConfig(t *testing.T) {
 	}
 }
 
-// TestBootstrapSettings checks that a node refuses settings with which it could bootstrap a
-// second store, such as those of a pod that kubectl scale has added to the Helm chart's.
+// TestBootstrapSettings checks that a node rejects settings that could make it bootstrap a second store, such
+// as the settings of a pod added by running kubectl scale on the Helm chart's StatefulSet.
 func TestBootstrapSettings(t *testing.T) {
 	for _, test := range []struct {
 		join   string
@@ -87,9 +87,9 @@ func TestBootstrapSettings(t *testing.T) {
 	}{
 		{"hub-0.hubs:9019,hub-1.hubs:9019,hub-2.hubs:9019", 3, "<nil>"},
 		{"hubs:9019", 0, "<nil>"},
-		{"hubs:9019", 3, "--bootstrap-expect: is 3, and --join has 1 addresses: list each node of the store, so that new nodes can't overlook one that has it"},
-		{"hub-0.hubs:9019", 1, "--join: must have this node's address hub-1.hubs:9019, because --bootstrap-expect is set: " +
-			"to add a node, raise both settings on all nodes (with the Helm chart, upgrade with more replicas)"},
+		{"hubs:9019", 3, "--bootstrap-expect: is 3, but the number of addresses in --join is 1; list every node, so that new nodes can't overlook a node that already has the store"},
+		{"hub-0.hubs:9019", 1, "--join: must include this node's address hub-1.hubs:9019, because --bootstrap-expect is set; " +
+			"to add a node, update both flags on all nodes (with the Helm chart, upgrade with more replicas)"},
 	} {
 		c := testConfig(t)
 		c.AdvertiseAddr, c.Join, c.BootstrapExpect = "hub-1.hubs:9019", test.join, test.expect

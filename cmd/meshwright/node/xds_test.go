@@ -7,43 +7,44 @@ import (
 	"testing"
 )
 
-// TestLeaderChangeDuringPush stops the leader while edges of all nodes get new objects. No response may lack
-// an object of an earlier one, and an edge that moves to another node gets all that was acknowledged.
+// TestLeaderChangeDuringPush stops the leader while clusters connected to every node are receiving new objects.
+// No response may omit an object from an earlier response, and a cluster that moves to another node must
+// receive every acknowledged write.
 func TestLeaderChangeDuringPush(t *testing.T) {
 	nodes, written := threeNodes(t), []string{"e00"}
 	putFirstEntry(t, nodes[0], written[0])
-	var edges []*entryStream
+	var xdsClients []*entryStream
 	for _, n := range nodes {
-		edges = append(edges, watchEntries(t, n))
+		xdsClients = append(xdsClients, watchEntries(t, n))
 	}
-	for _, e := range edges {
+	for _, e := range xdsClients {
 		e.next()
 	}
 	leader := max(0, slices.IndexFunc(nodes, func(n *Node) bool { return n.store.IsLeader() }))
 	survivor, had := nodes[(leader+1)%3], []int{1, 1, 1}
 	for i := 1; i < 20; i++ {
 		written = append(written, fmt.Sprintf("e%02d", i))
-		if putEntry(t, survivor, written[i]); i == 10 { // no edge has read or acknowledged these yet
+		if putEntry(t, survivor, written[i]); i == 10 { // no cluster has read or acknowledged these entries yet
 			mustStop(t, nodes[leader])
-			edges[leader], had[leader] = watchEntries(t, nodes[(leader+2)%3]), len(written)
+			xdsClients[leader], had[leader] = watchEntries(t, nodes[(leader+2)%3]), len(written)
 		}
 	}
-	for i, e := range edges {
+	for i, e := range xdsClients {
 		for had[i] < len(written) {
 			got := e.next()
 			if len(got) < had[i] || !slices.Equal(got, written[:len(got)]) {
-				t.Fatalf("edge %d had %d objects, and gets %v", i, had[i], got)
+				t.Fatalf("xDS client %d had %d objects, and gets %v", i, had[i], got)
 			}
 			had[i] = len(got)
 		}
 	}
 }
 
-// TestInvalidObjectReachesNoEdge replaces an object with one that istiod would drop.
-func TestInvalidObjectReachesNoEdge(t *testing.T) {
+// TestInvalidObjectReachesNoCluster replaces an object with one that istiod would drop.
+func TestInvalidObjectReachesNoCluster(t *testing.T) {
 	n, e := startWithEntry(t, testConfig(t), "a")
 	invalid := strings.Replace(entryBody("a"), `"hosts":[`, `"hosts":["not a host",`, 1)
-	if status, answer := call(t, n, "PUT", tgURL+"/istio-resources/a", invalid); !strings.Contains(answer, "refused by Istio") {
+	if status, answer := call(t, n, "PUT", tgURL+"/istio-resources/a", invalid); !strings.Contains(answer, "rejected by Istio") {
 		t.Fatalf("%d %s", status, answer)
 	}
 	putEntry(t, n, "b")
@@ -52,9 +53,8 @@ func TestInvalidObjectReachesNoEdge(t *testing.T) {
 	}
 }
 
-// TestIstiodMovesBetweenNodes checks that an istiod gets everything that any node has
-// acknowledged, whichever node it connects to, and that every node knows of its
-// connection.
+// TestIstiodMovesBetweenNodes checks that an istiod receives every write that any node has acknowledged,
+// regardless of the node it connects to, and that every node reports its connection.
 func TestIstiodMovesBetweenNodes(t *testing.T) {
 	nodes := threeNodes(t)
 	putCluster(t, nodes[0])

@@ -9,15 +9,15 @@ import (
 const successorWarning = "an agent reports that a restored or recovered store has replaced this store, so this write may not reach all clusters: " +
 	"see docs/tasks/troubleshooting.md#the-store-may-have-been-replaced"
 
-// drill restores a backup on a second hub, and checks it with a spare agent. The spare agent later
-// reaches production, which must keep delivering writes, and must warn only until that agent is gone.
+// drill restores a backup on a second hub, and checks it with a spare agent. The spare agent later connects to
+// the production hub, which must keep delivering writes, and must warn only until that agent is gone.
 func (w *world) drill() {
 	production, second := w.hub(), w.newHub(w.newDir())
 	second.start()
 	id := second.send("HEAD", "/v2/backup", nil).require().header.Get("Meshwright-Store")
 	second.send("POST", "/v2/backup?confirm=true&store="+id, production.send("GET", "/v2/backup", nil).require().body).require()
 
-	spare := w.newEdge(0)
+	spare := w.newCluster(0)
 	defer spare.stop()
 	spare.config.Token = second.newToken(spare)
 	spare.hubAddrs.Store(&[]string{second.config.XDSTLSAddr})
@@ -40,7 +40,8 @@ func (w *world) drill() {
 	production.checkSuccessorReport("0")
 }
 
-// checkSuccessorReport checks the value of the metric, and the warnings of a write.
+// checkSuccessorReport checks the value of meshwright_xds_successor_reported, and the warnings that a write
+// returns.
 func (h *hub) checkSuccessorReport(value string, warnings ...string) {
 	metric := "meshwright_xds_successor_reported " + value
 	if !bytes.Contains(h.send("GET", "/metrics", nil).require().body, []byte("\n"+metric+"\n")) {

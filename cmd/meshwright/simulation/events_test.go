@@ -16,7 +16,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 )
 
-// An event is something that the admin does or suffers.
+// An event is an admin's action or a fault.
 type event struct {
 	name     string
 	weight   int
@@ -62,7 +62,7 @@ var events = []event{
 	{"accept", 15, true, (*world).accept},
 }
 
-// pick returns a random one of the items that fit.
+// pick returns a random item for which fits returns true.
 func pick[T any](random *rand.Rand, items []T, fits func(T) bool) (item T, exists bool) {
 	items = slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !fits(item) })
 	if len(items) == 0 {
@@ -71,9 +71,9 @@ func pick[T any](random *rand.Rand, items []T, fits func(T) bool) (item T, exist
 	return items[random.IntN(len(items))], true
 }
 
-// onEdge does something to a random one of the edges that fit.
-func (w *world) onEdge(fits func(*edge) bool, format string, do func(*edge)) bool {
-	e, exists := pick(w.random, w.edges, fits)
+// onCluster calls do on a random cluster for which fits returns true, and reports whether there is such a cluster.
+func (w *world) onCluster(fits func(*cluster) bool, format string, do func(*cluster)) bool {
+	e, exists := pick(w.random, w.clusters, fits)
 	if exists {
 		w.notef(format, e.name)
 		do(e)
@@ -81,9 +81,9 @@ func (w *world) onEdge(fits func(*edge) bool, format string, do func(*edge)) boo
 	return exists
 }
 
-func isRunning(e *edge) bool { return e.agent != nil }
+func isRunning(e *cluster) bool { return e.agent != nil }
 
-// edit changes the intents, at once or in waves.
+// edit changes the intents, either immediately or with a rollout.
 func (w *world) edit(title string, change func(*intents)) bool {
 	h := w.hub()
 	next := h.intents.with(write{})
@@ -96,8 +96,8 @@ func (w *world) edit(title string, change func(*intents)) bool {
 	}
 	if h.hasGroup && h.rollout.name == "" && w.random.IntN(4) == 0 {
 		soak, policy := 1+w.random.IntN(15), []string{"wait", "skip", "late"}[w.random.IntN(3)]
-		for _, first := range w.random.Perm(len(w.edges)) {
-			strategy := fmt.Sprintf(`{"waves":[{"clusters":["edge/%s"]}],"soak":"%ds","timeout":"2m","absent":{"policy":%q,"after":"20s"}}`, edgeNames[first], soak, policy)
+		for _, first := range w.random.Perm(len(w.clusters)) {
+			strategy := fmt.Sprintf(`{"waves":[{"clusters":["edge/%s"]}],"soak":"%ds","timeout":"2m","absent":{"policy":%q,"after":"20s"}}`, clusterNames[first], soak, policy)
 			if w.submit(title, next, strategy) {
 				return true
 			}
@@ -106,8 +106,8 @@ func (w *world) edit(title string, change func(*intents)) bool {
 	return w.submit(title, next, "")
 }
 
-// submit sends the write that leads to other intents. It confirms the write if the hub asks for that.
-// It returns false if the hub finds no safe order for the strategy.
+// submit sends the write that changes the hub's intents to next, and confirms it if the hub requires
+// confirmation. It returns false if the hub finds no safe order for the rollout strategy.
 func (w *world) submit(title string, next intents, strategy string) bool {
 	h := w.hub()
 	wr, query := writeBetween(h.intents, next), url.Values{}
@@ -117,7 +117,7 @@ func (w *world) submit(title string, next intents, strategy string) bool {
 	}
 	a := h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))
 	var rejection problem.Problem
-	if a.status == http.StatusConflict && json.Unmarshal(a.body, &rejection) == nil && rejection.Type == problem.UnconfirmedType {
+	if a.status == http.StatusConflict && json.Unmarshal(a.body, &rejection) == nil && rejection.Type == problem.UnacknowledgedType {
 		w.count("outcome: the guard asks for a confirmation")
 		query.Set("confirm", "true")
 		a = h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))
@@ -182,10 +182,10 @@ func (w *world) remove(title string, fits func(rule) bool) bool {
 func (w *world) place() bool {
 	return w.edit("place", func(in *intents) {
 		app := w.random.IntN(len(apps))
-		for i := range w.edges {
+		for i := range w.clusters {
 			in.placement[app][i] = w.random.IntN(4) == 0
 		}
-		in.placement[app][w.random.IntN(len(w.edges))] = true // an app without a cluster is a generation problem
+		in.placement[app][w.random.IntN(len(w.clusters))] = true // an app without a cluster would cause a generation problem
 	})
 }
 
@@ -199,7 +199,7 @@ func (w *world) controlRollout(action string) bool {
 		return false
 	}
 	a := h.send("POST", "/v2/rollouts/"+h.rollout.name+"/"+action, nil)
-	if a.status == http.StatusConflict { // its phase does not allow that
+	if a.status == http.StatusConflict { // the rollout's phase does not allow this action
 		return false
 	}
 	w.notef("%s the rollout", action)
@@ -209,7 +209,7 @@ func (w *world) controlRollout(action string) bool {
 }
 
 func (w *world) cutLink() bool {
-	return w.onEdge(func(e *edge) bool { return !e.isCut() }, "the link of %s is cut", func(e *edge) {
+	return w.onCluster(func(e *cluster) bool { return !e.isCut() }, "the link of %s is cut", func(e *cluster) {
 		e.cutAt = time.Now()
 		w.route()
 		switch n := w.random.IntN(100); {
@@ -224,15 +224,15 @@ func (w *world) cutLink() bool {
 }
 
 func (w *world) mendLink() bool {
-	return w.onEdge((*edge).isCut, "the link of %s is mended", func(e *edge) { e.cutAt = time.Time{} })
+	return w.onCluster((*cluster).isCut, "the link of %s is mended", func(e *cluster) { e.cutAt = time.Time{} })
 }
 
 func (w *world) resetConnection() bool {
-	return w.onEdge(isRunning, "the connection of %s is reset", func(e *edge) { w.links.HangUp(e.name) })
+	return w.onCluster(isRunning, "the connection of %s is reset", func(e *cluster) { w.links.HangUp(e.name) })
 }
 
-// passDays lets days pass, within the lifetime of a certificate. All programs are stopped meanwhile,
-// because their timers would take seconds of real time for each day.
+// passDays advances the clock by a number of days, staying within a certificate's lifetime. All hubs and agents
+// are stopped in the meantime, because their timers would take seconds of real time per simulated day.
 func (w *world) passDays() bool {
 	const day = 24 * time.Hour
 	days := 1 + w.random.IntN(40)
@@ -247,7 +247,7 @@ func (w *world) passDays() bool {
 			starts = append(starts, h.start)
 		}
 	}
-	for _, e := range w.edges {
+	for _, e := range w.clusters {
 		if e.agent != nil {
 			e.stop()
 			starts = append(starts, e.start)
@@ -265,19 +265,21 @@ func (w *world) passDays() bool {
 }
 
 func (w *world) restartAgent() bool {
-	return w.onEdge(isRunning, "the agent of %s restarts", func(e *edge) { e.stop(); e.start() })
+	return w.onCluster(isRunning, "the agent of %s restarts", func(e *cluster) { e.stop(); e.start() })
 }
 
-func (w *world) stopAgent() bool { return w.onEdge(isRunning, "the agent of %s stops", (*edge).stop) }
+func (w *world) stopAgent() bool {
+	return w.onCluster(isRunning, "the agent of %s stops", (*cluster).stop)
+}
 
 func (w *world) startAgent() bool {
-	return w.onEdge(func(e *edge) bool { return e.agent == nil }, "the agent of %s starts", (*edge).start)
+	return w.onCluster(func(e *cluster) bool { return e.agent == nil }, "the agent of %s starts", (*cluster).start)
 }
 
-// loseVolume gives an agent an empty disk and a token. It has nothing to compare an update with, so the
-// token is the admin's request for the hub's configuration.
+// loseVolume gives an agent an empty disk and a new token. The agent has nothing to compare an update with, so
+// the token counts as the admin's request to accept the hub's configuration.
 func (w *world) loseVolume() bool {
-	return w.onEdge(func(*edge) bool { return true }, "%s loses its volume, and joins with a new token", func(e *edge) {
+	return w.onCluster(func(*cluster) bool { return true }, "%s loses its volume, and joins with a new token", func(e *cluster) {
 		e.stop()
 		w.checkChanges(e)
 		e.config.DataDir, e.origin, e.positions = w.newDir(), w.hub().origin, nil
@@ -288,7 +290,7 @@ func (w *world) loseVolume() bool {
 
 func (w *world) rejoin() bool {
 	isNeedless := w.random.IntN(20) == 0
-	return w.onEdge(func(e *edge) bool { return isNeedless || !e.isKnownTo(&w.hub().store) }, "%s joins with a new token", w.join)
+	return w.onCluster(func(e *cluster) bool { return isNeedless || !e.isKnownTo(&w.hub().store) }, "%s joins with a new token", w.join)
 }
 
 func (w *world) stopHub() bool {
@@ -320,7 +322,7 @@ func (w *world) backUp() bool {
 	return true
 }
 
-// pickBackup returns a backup that has an agent authority.
+// pickBackup returns a backup that contains an agent CA.
 func (w *world) pickBackup() (backup, bool) {
 	return pick(w.random, w.backups, func(b backup) bool { return b.authorities != 0 })
 }
@@ -333,7 +335,7 @@ func (w *world) restore() bool {
 	return exists
 }
 
-const newTimelineWarning = "an agent that has later changes keeps them"
+const newTimelineWarning = "an agent that received changes after the backup was taken keeps those changes"
 
 func (w *world) restoreBackup(b backup) {
 	h := w.hub()
@@ -342,7 +344,8 @@ func (w *world) restoreBackup(b backup) {
 	var done response.Restore
 	h.send("POST", "/v2/backup?confirm=true&store="+id, b.data).decode(&done)
 
-	// The model has no revisions, so it can't tell whether a backup from after a fork contains any lost write.
+	// The model has no revisions, so it can't determine whether a backup taken after a fork contains a lost
+	// write.
 	isInPlace := !slices.ContainsFunc(done.Warnings, func(warning string) bool { return strings.HasPrefix(warning, newTimelineWarning) })
 	switch {
 	case isInPlace && !h.origin.follows(b.origin):
@@ -364,14 +367,14 @@ func (w *world) restoreToNewStore() bool {
 	return exists && w.replaceHub(b)
 }
 
-// replaceHub restores a backup to a new store. The admin may try a join token there first.
+// replaceHub restores a backup to a new store. The admin may first create a join token in that store.
 func (w *world) replaceHub(b backup) bool {
 	h := w.startEmptyHub()
 	if w.random.IntN(2) == 0 {
 		w.count("outcome: a token is made before a restore")
 		w.notef("make a token for a")
-		h.register(w.edges[0])
-		h.newToken(w.edges[0])
+		h.register(w.clusters[0])
+		h.newToken(w.clusters[0])
 	}
 	w.restoreBackup(b)
 	return true
@@ -393,7 +396,7 @@ func (w *world) startEmptyHub() *hub {
 }
 
 func (w *world) loseHub() bool {
-	w.startEmptyHub().register(w.edges...)
+	w.startEmptyHub().register(w.clusters...)
 	return true
 }
 
@@ -403,7 +406,7 @@ func (w *world) dropFollower() bool {
 	return true
 }
 
-// recoverStore makes a new store of the follower's disk. The old hub stands for the lost majority.
+// recoverStore creates a new store from the follower's disk. The old hub represents the lost majority.
 func (w *world) recoverStore() bool {
 	old, f := w.hub(), w.follower
 	if f == nil {
@@ -421,7 +424,7 @@ func (w *world) recoverStore() bool {
 	return true
 }
 
-// returnLostHub starts an old hub again, and makes all agents dial.
+// returnLostHub restarts an old hub, and makes all agents reconnect.
 func (w *world) returnLostHub() bool {
 	h, exists := pick(w.random, w.hubs[:len(w.hubs)-1], func(h *hub) bool { return h.node == nil })
 	if !exists {
@@ -430,10 +433,10 @@ func (w *world) returnLostHub() bool {
 	w.notef("the lost %s returns, and all connections are reset", h.name)
 	h.start()
 	w.route()
-	for _, e := range w.edges {
+	for _, e := range w.clusters {
 		w.links.HangUp(e.name)
 		if w.mustFollow(e) {
-			w.count("outcome: a lost hub returns to an edge that has left it")
+			w.count("outcome: a lost hub returns to a cluster that has left it")
 		}
 	}
 	return true
@@ -449,14 +452,14 @@ func (w *world) retireLostHub() bool {
 }
 
 func (w *world) accept() bool {
-	e, exists := pick(w.random, w.edges, func(e *edge) bool { return e.isHeld && e.mayBeAhead(&w.hub().store) })
+	e, exists := pick(w.random, w.clusters, func(e *cluster) bool { return e.isHeld && e.mayBeAhead(&w.hub().store) })
 	if exists {
 		w.acceptOn(e)
 	}
 	return exists
 }
 
-func (w *world) acceptOn(e *edge) {
+func (w *world) acceptOn(e *cluster) {
 	w.notef("the admin accepts the configuration of %s for %s", w.hub().name, e.name)
 	w.hub().send("POST", "/v2/accept?cluster=edge/"+e.name, nil).require()
 	e.accept(&w.hub().store, e.index)

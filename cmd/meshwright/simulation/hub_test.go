@@ -30,7 +30,7 @@ type hub struct {
 	node    *node.Node // nil while it is down
 }
 
-// newHub returns a hub that is down, with a data directory.
+// newHub returns a stopped hub that uses the data directory dir.
 func (w *world) newHub(dir string) *hub {
 	number := len(w.hubs) + 1
 	h := &hub{world: w, name: fmt.Sprint("hub ", number), config: node.DefaultConfig(), machine: memorynetwork.New(0, 1)}
@@ -55,7 +55,8 @@ func (w *world) newHub(dir string) *hub {
 	return h
 }
 
-// reserveFile is the store's reserve of disk space. A sparse one takes no time to write.
+// reserveFile is the file in which the store reserves disk space. The simulation creates it as a sparse file,
+// which takes no time to write.
 const reserveFile, reserveSize = "reserve", 4 << 20
 
 func (h *hub) start() {
@@ -73,8 +74,8 @@ func (h *hub) start() {
 	}
 }
 
-// isReady takes an error for a no. A node that is not ready closes the connection after its answer, and
-// the network may drop that.
+// isReady reports whether the hub is ready, treating an error as not ready. A node that is not ready closes the
+// connection after responding, and the network may then drop the response.
 func (h *hub) isReady() (isReady bool) {
 	catch(func() { isReady = h.send("GET", "/readyz", nil).status == http.StatusOK })
 	return isReady
@@ -91,7 +92,7 @@ func (h *hub) stop() {
 	}
 }
 
-// crash stops the hub, and discards all that it writes while it stops.
+// crash stops the hub, and discards everything that it writes during shutdown.
 func (h *hub) crash() {
 	dir := h.copyDisk()
 	h.world.links.HangUp(h.config.XDSTLSAddr)
@@ -118,7 +119,7 @@ func (h *hub) copyDisk() string {
 	return to
 }
 
-// answer is a response of the REST API.
+// answer is a REST API response.
 type answer struct {
 	request string
 	status  int
@@ -126,7 +127,8 @@ type answer struct {
 	body    []byte
 }
 
-// send sends a request. The body is a backup, or is encoded as JSON. Headers are pairs of name and value.
+// send sends a request. A body of type []byte is a backup and is sent as is. Any other body is encoded as JSON.
+// headers contains alternating names and values.
 func (h *hub) send(method, path string, body any, headers ...string) answer {
 	data, isBackup := body.([]byte)
 	if !isBackup && body != nil {
@@ -169,10 +171,10 @@ func putOperation(path string, spec object) object {
 	return object{"method": "PUT", "path": path, "body": object{"metadata": object{"name": path[strings.LastIndex(path, "/")+1:]}, "spec": spec}}
 }
 
-// register registers the clusters of some edges.
-func (h *hub) register(edges ...*edge) {
+// register registers the given clusters.
+func (h *hub) register(clusters ...*cluster) {
 	var operations []object
-	for _, e := range edges {
+	for _, e := range clusters {
 		operations = append(operations, putOperation(e.path(), object{
 			"network":  e.name,
 			"gateways": []object{{"name": "eastwestgateway", "role": "eastwest", "addresses": []string{fmt.Sprint("192.0.2.", e.index+1)}}},
@@ -182,7 +184,7 @@ func (h *hub) register(edges ...*edge) {
 	h.registeredAt = time.Now()
 }
 
-func (h *hub) newToken(e *edge) string {
+func (h *hub) newToken(e *cluster) string {
 	var created struct{ Token string }
 	h.send("POST", e.path()+"/join-tokens", object{"spec": object{"replace": true}}).decode(&created)
 	if h.authorities == 0 {
@@ -191,7 +193,7 @@ func (h *hub) newToken(e *edge) string {
 	return created.Token
 }
 
-// transaction returns the body of the request for a write.
+// transaction returns the request body for w.
 func (h *hub) transaction(w write) object {
 	var operations []object
 	if w.placement != nil || !h.hasGroup {
@@ -210,8 +212,8 @@ func (h *hub) transaction(w write) object {
 		if r.client == "" {
 			spec = object{
 				"app": apps[r.service%len(apps)], "appLabel": "app=" + r.String(), "serviceName": r.String(), "port": 8080, "targetPort": 8080, "protocol": "HTTP",
-				"scope": "fleet", // so each instance admits each client
-				"peers": "deny",  // so only clients have access
+				"scope": "fleet", // so that every instance allows every client
+				"peers": "deny",  // so that only declared clients have access
 			}
 		}
 		operations = append(operations, putOperation(pathOf(r), spec))
@@ -226,18 +228,18 @@ func pathOf(r rule) string {
 func groupSpec(p placement) object {
 	var placements []object
 	accounts := object{}
-	place := func(app string, edges ...string) {
-		var clusters []object
-		for _, name := range edges {
-			clusters = append(clusters, object{"clusterProvider": "edge", "cluster": name})
+	place := func(app string, clusters ...string) {
+		var refs []object
+		for _, name := range clusters {
+			refs = append(refs, object{"clusterProvider": "edge", "cluster": name})
 		}
-		placements, accounts[app] = append(placements, object{"app": app, "clusters": clusters}), app
+		placements, accounts[app] = append(placements, object{"app": app, "clusters": refs}), app
 	}
 	for i, app := range apps {
 		place(app, namesOf(p[i])...)
 	}
 	for i, client := range clients {
-		place(client, edgeNames[i])
+		place(client, clusterNames[i])
 	}
 	return object{"namespace": "shop", "placements": placements, "serviceAccounts": accounts}
 }

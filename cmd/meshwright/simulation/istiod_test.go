@@ -26,22 +26,24 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// istiod takes the objects of an agent like a stock istiod, and keeps them while the agent is down.
+// istiod receives objects from an agent like a stock istiod, and keeps them while the agent is down.
 type istiod struct {
-	edge       int
+	cluster    int
 	disconnect func()
 
-	mu      sync.Mutex // guards the rest
+	mu      sync.Mutex // guards the fields below
 	objects map[*resource.Type]objects
 	rules   rules
-	changes []change // that nobody has judged yet
+	changes []change // changes that have not been checked yet
 	err     error
 }
 
-// objects has encoded specs by "KIND NAMESPACE/NAME".
+// objects maps "KIND NAMESPACE/NAME" to an encoded spec.
 type objects map[string]string
 
-func newIstiod(edge int) *istiod { return &istiod{edge: edge, objects: map[*resource.Type]objects{}} }
+func newIstiod(cluster int) *istiod {
+	return &istiod{cluster: cluster, objects: map[*resource.Type]objects{}}
+}
 
 func (i *istiod) connect(addr string, dial func(context.Context, string) (net.Conn, error)) {
 	conn, err := grpc.NewClient("passthrough:///"+addr, grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithContextDialer(dial))
@@ -49,7 +51,7 @@ func (i *istiod) connect(addr string, dial func(context.Context, string) (net.Co
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() {
-		for ctx.Err() == nil { // an agent without a configuration ends the stream after a while
+		for ctx.Err() == nil { // an agent without a configuration eventually closes the stream
 			if err := i.follow(ctx, conn); err != nil {
 				i.mu.Lock()
 				defer i.mu.Unlock()
@@ -66,7 +68,8 @@ func (i *istiod) connect(addr string, dial func(context.Context, string) (net.Co
 	}
 }
 
-// follow returns nil when the stream ends, and an error for a response that it can't read.
+// follow subscribes to all types and applies the responses. It returns nil when the stream ends, or an error if
+// it can't decode a response.
 func (i *istiod) follow(ctx context.Context, conn *grpc.ClientConn) error {
 	stream, err := discovery.NewAggregatedDiscoveryServiceClient(conn).StreamAggregatedResources(ctx)
 	for _, t := range resource.XDSTypes {
@@ -105,13 +108,13 @@ func (i *istiod) take(response *discovery.DiscoveryResponse) error {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	if i.objects[t] = next; t.ID == resource.AuthorizationPolicy {
-		i.changes, i.rules = append(i.changes, changesOn(i.edge, i.rules, enforced)...), enforced
+		i.changes, i.rules = append(i.changes, changesOn(i.cluster, i.rules, enforced)...), enforced
 	}
 	return nil
 }
 
-// addRules adds the rules of an AuthorizationPolicy. A rule that names no principal admits the client
-// "anybody", whom no write grants access.
+// addRules adds the rules of an AuthorizationPolicy. A policy rule without principals is recorded as allowing
+// the client "anybody", to which no write grants access.
 func addRules(to rules, encoded []byte) error {
 	var policy security.AuthorizationPolicy
 	if err := proto.Unmarshal(encoded, &policy); err != nil {
@@ -135,7 +138,7 @@ func addRules(to rules, encoded []byte) error {
 	return nil
 }
 
-// takeChanges returns the changes of the rules since the last call.
+// takeChanges returns the rule changes since the last call.
 func (i *istiod) takeChanges() []change {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -156,7 +159,7 @@ func (i *istiod) content() (objects, rules) {
 	return all, i.rules
 }
 
-// bundle has the objects that the hub wants a cluster to have.
+// bundle holds the objects that the hub wants a cluster to have.
 type bundle struct {
 	etag    string
 	objects objects

@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// Each service belongs to one of the apps. Each client runs on the edge with its index.
+// Each service belongs to one of the apps. Each client runs on the cluster with the same index.
 var (
 	apps    = [...]string{"front", "back"}
 	clients = [...]string{"alice", "bob"}
 )
 
-// A rule says that a client may call a service. Without a client it says that the service has
-// policies, and so refuses all other callers.
+// A rule states that a client may call a service. A rule without a client states that the service has policies,
+// and therefore refuses all other callers.
 type rule struct {
 	service int
 	client  string
@@ -40,13 +40,13 @@ func (rs rules) without(others rules) rules {
 	return out
 }
 
-// A placement says for each app whether it runs on each edge.
-type placement [len(apps)][maxEdges]bool
+// A placement records whether each app runs on each cluster.
+type placement [len(apps)][maxClusters]bool
 
 func (p placement) union(other placement) placement {
 	for app := range p {
-		for edge := range p[app] {
-			p[app][edge] = p[app][edge] || other[app][edge]
+		for cluster := range p[app] {
+			p[app][cluster] = p[app][cluster] || other[app][cluster]
 		}
 	}
 	return p
@@ -58,31 +58,31 @@ type intents struct {
 	placement placement
 }
 
-// rulesOn returns the rules that an edge has to enforce.
-func (in intents) rulesOn(edge int) rules {
+// rulesOn returns the rules that a cluster must enforce.
+func (in intents) rulesOn(cluster int) rules {
 	out := rules{}
 	for r := range in.rules {
-		if in.placement[r.service%len(apps)][edge] {
+		if in.placement[r.service%len(apps)][cluster] {
 			out[r] = true
 		}
 	}
 	return out
 }
 
-// allows reports whether an edge may enforce some rules. An edge that has run an app may keep its services for
-// absent callers, but each only with its current rules.
-func (in intents) allows(edge int, enforced rules, served placement) bool {
-	wanted := in.rulesOn(edge)
+// allows reports whether enforced is a valid set of rules for a cluster. A cluster that used to run an app may
+// keep the app's services for offline callers, but only with each service's current rules.
+func (in intents) allows(cluster int, enforced rules, served placement) bool {
+	wanted := in.rulesOn(cluster)
 	for r := range in.rules {
-		if served[r.service%len(apps)][edge] && enforced[rule{service: r.service}] {
+		if served[r.service%len(apps)][cluster] && enforced[rule{service: r.service}] {
 			wanted[r] = true
 		}
 	}
 	return maps.Equal(enforced, wanted)
 }
 
-// drainingRouteChanges returns the changes that need no write: an edge that has run an app, and no longer does, may
-// get or lose the app's current rules at any time.
+// drainingRouteChanges returns the changes that may happen without a write: a cluster that no longer runs an
+// app may gain or lose the app's current rules at any time.
 func (in intents) drainingRouteChanges(served placement) []change {
 	retained := intents{in.rules, in.placement.union(served)}
 	return slices.Concat(changesBetween(in, retained), changesBetween(retained, in))
@@ -91,7 +91,7 @@ func (in intents) drainingRouteChanges(served placement) []change {
 // A write is one transaction.
 type write struct {
 	put, remove rules
-	placement   *placement // nil: it stays
+	placement   *placement // nil if the placement does not change
 }
 
 func writeBetween(from, to intents) write {
@@ -139,38 +139,38 @@ func (in intents) with(w write) intents {
 	return out
 }
 
-// A change is a rule that appears on an edge, or disappears from it.
+// A change is a rule that is added to or removed from a cluster.
 type change struct {
-	edge    int
+	cluster int
 	rule    rule
 	isAdded bool
 }
 
-func changesOn(edge int, from, to rules) (out []change) {
+func changesOn(cluster int, from, to rules) (out []change) {
 	for _, r := range to.without(from).sorted() {
-		out = append(out, change{edge, r, true})
+		out = append(out, change{cluster, r, true})
 	}
 	for _, r := range from.without(to).sorted() {
-		out = append(out, change{edge, r, false})
+		out = append(out, change{cluster, r, false})
 	}
 	return out
 }
 
 func changesBetween(from, to intents) (out []change) {
-	for edge := range maxEdges {
-		out = append(out, changesOn(edge, from.rulesOn(edge), to.rulesOn(edge))...)
+	for cluster := range maxClusters {
+		out = append(out, changesOn(cluster, from.rulesOn(cluster), to.rulesOn(cluster))...)
 	}
 	return out
 }
 
-// A moment is a point in the past of a store, with the changes that the admin asked for then. Moments
-// form a tree, because a new store goes on from the moment of its backup.
+// A moment is a point in a store's history, with the changes that the admin requested at that point. Moments
+// form a tree, because a new store continues from the moment of its backup.
 type moment struct {
 	previous *moment
 	changes  []change
 }
 
-// follows reports whether m is another moment, or comes after it.
+// follows reports whether m is other or a descendant of other.
 func (m *moment) follows(other *moment) bool {
 	for m != nil && m != other {
 		m = m.previous
@@ -178,7 +178,7 @@ func (m *moment) follows(other *moment) bool {
 	return m != nil
 }
 
-// store is the model of a hub's store. A copy of it is the model of a backup.
+// store models a hub's store. A copy of it models a backup.
 type store struct {
 	intents  intents
 	hasGroup bool
@@ -186,23 +186,23 @@ type store struct {
 	now      *moment
 	origin   *moment // the start of the timeline; origins form a tree of their own
 
-	served   placement // has each edge that has ever run an app
+	served   placement // for each app, every cluster that has ever run it
 	retained []change  // the drainingRouteChanges of the last moment, which may coincide with the next write
 
-	// These decide which certificates the hub must accept.
-	authorities  uint64    // has a bit for each agent authority
-	registeredAt time.Time // of the clusters
+	// These fields determine which certificates the hub must accept.
+	authorities  uint64    // one bit per agent CA
+	registeredAt time.Time // when the clusters were registered
 }
 
-// rollout is a write that some edges have, and others don't.
+// rollout is a write that has reached only some clusters.
 type rollout struct {
 	name     string // "" if none is active
 	write    write
 	isPaused bool
-	mayFail  bool // something has happened for which the hub may roll it back
+	mayFail  bool // an event has occurred that allows the hub to roll it back
 }
 
-// versions returns the intents that an edge may get now.
+// versions returns the versions of the intents that a cluster may currently receive.
 func (s *store) versions() []intents {
 	if s.rollout.name == "" {
 		return []intents{s.intents}
@@ -210,7 +210,7 @@ func (s *store) versions() []intents {
 	return []intents{s.intents, s.intents.with(s.rollout.write)}
 }
 
-// advance adds a moment. An active rollout may give its write to an edge at any time, and take it back.
+// advance adds a moment. An active rollout may apply its write to a cluster, or revert it, at any time.
 func (s *store) advance(changes ...change) {
 	if v := s.versions(); len(v) == 2 {
 		changes = slices.Concat(changes, changesBetween(v[0], v[1]), changesBetween(v[1], v[0]))
@@ -225,7 +225,7 @@ func (s *store) advance(changes ...change) {
 	s.now = &moment{s.now, append(changes, s.retained...)}
 }
 
-// branch records that the store goes on from a backup, or from the disk of a follower.
+// branch records that the store continues from a backup or from a follower's disk.
 func (s *store) branch() { s.origin = &moment{previous: s.origin} }
 
 func (s *store) apply(w write) {
@@ -237,32 +237,33 @@ func (s *store) apply(w write) {
 	s.advance(changes...)
 }
 
-// revert records a restore in place. It is an ordinary write, which also ends a rollout that is newer than the backup.
+// revert records an in-place restore. This is an ordinary write, except that it also ends a rollout that is
+// newer than the backup.
 func (s *store) revert(backup *store) {
 	if s.rollout.name != backup.rollout.name {
-		s.advance() // the edges lose the rollout's write
+		s.advance() // the rollout's write is reverted on the clusters
 		s.rollout = rollout{}
 	}
 	s.apply(writeBetween(s.intents, backup.intents))
 	s.hasGroup = backup.hasGroup
 }
 
-// knowledge is the model of an edge: the requests of the admin that it can know of.
+// knowledge models a cluster: it tracks the admin's requests that may have reached the cluster.
 type knowledge struct {
-	confirmed *moment         // at which the edge was last seen in sync
-	origin    *moment         // of that store
-	asked     map[change]bool // since then
-	positions []*moment       // the edge's configuration is not newer than these
+	confirmed *moment         // the moment at which the cluster was last seen in sync
+	origin    *moment         // the origin of the store that it was in sync with
+	asked     map[change]bool // the changes requested since then
+	positions []*moment       // the cluster's configuration is not newer than these moments
 
-	// The admin has given up these positions. That holds until the store starts another timeline.
+	// The positions that the admin has abandoned. This applies until the store starts another timeline.
 	givenUp    []*moment
-	givenUpFor *moment // the origin of the store
+	givenUpFor *moment // the store's origin when they were abandoned
 
-	authorities uint64 // one of them has issued the certificate
+	authorities uint64 // one of these agent CAs issued the agent's certificate
 	joinedAt    time.Time
 }
 
-// hear records that the edge can reach a store.
+// hear records that the cluster can reach s.
 func (k *knowledge) hear(s *store) {
 	for m := s.now; m != nil && !k.confirmed.follows(m); m = m.previous {
 		for _, c := range m.changes {
@@ -275,36 +276,38 @@ func (k *knowledge) hear(s *store) {
 	}
 }
 
-// confirm records that the edge has the configuration of a store. Earlier writes explain no later change.
+// confirm records that the cluster has the configuration of s. From then on, earlier writes can't justify a
+// change.
 func (k *knowledge) confirm(s *store) {
 	k.confirmed, k.origin, k.asked, k.positions = s.now, s.origin, map[change]bool{}, []*moment{s.now}
 }
 
-// accept records that the admin wants the edge to have the configuration of a store, whatever it loses.
-func (k *knowledge) accept(s *store, edge int) {
+// accept records that the admin wants the cluster to take the configuration of s, regardless of what the
+// cluster loses.
+func (k *knowledge) accept(s *store, cluster int) {
 	for _, v := range s.versions() {
-		wanted := v.rulesOn(edge)
+		wanted := v.rulesOn(cluster)
 		for service := range maxServices {
 			for _, client := range append(clients[:], "") {
 				r := rule{service, client}
-				k.asked[change{edge, r, wanted[r]}] = true
+				k.asked[change{cluster, r, wanted[r]}] = true
 			}
 		}
 	}
 	k.givenUp, k.givenUpFor = slices.Clone(k.positions), s.origin
 }
 
-// mayBeAhead reports whether the edge can have a configuration that a store does not know of.
+// mayBeAhead reports whether the cluster may have a configuration that is not in the history of s.
 func (k *knowledge) mayBeAhead(s *store) bool {
 	return slices.ContainsFunc(k.positions, func(m *moment) bool {
 		return !s.now.follows(m) && (s.origin != k.givenUpFor || !slices.Contains(k.givenUp, m))
 	})
 }
 
-// hasLeft reports whether the edge has followed a successor of a store.
+// hasLeft reports whether the cluster has followed a successor of s.
 func (k *knowledge) hasLeft(s *store) bool { return k.origin != s.origin && k.origin.follows(s.origin) }
 
-// isKnownTo reports whether a store must accept the edge's certificate.
+// isKnownTo reports whether s must accept the cluster's certificate.
 func (k *knowledge) isKnownTo(s *store) bool {
 	return k.authorities != 0 && k.authorities&^s.authorities == 0 && !k.joinedAt.Before(s.registeredAt)
 }

@@ -14,10 +14,10 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// A mutant is the code with a fault: some statements follow a line of one file.
+// A mutant is a fault injected into the code, by inserting statements after one line of a file.
 type mutant struct {
 	name, file, line, fault string
-	failures                []string // one of which the simulation must report
+	failures                []string // the simulation must report one of these
 }
 
 const (
@@ -62,8 +62,8 @@ var mutants = []mutant{
 	},
 }
 
-// TestMutants checks that the histories of CI find each fault. It changes no file, because the compiler
-// reads an overlay.
+// TestMutants checks that the histories that CI runs detect each fault. It uses a compiler overlay, so it
+// modifies no source files.
 func TestMutants(t *testing.T) {
 	for _, m := range mutants {
 		t.Run(m.name, func(t *testing.T) {

@@ -12,72 +12,74 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// The failures of the oracle begin with these.
+// The oracle's failure messages start with these strings.
 const (
 	unaskedGain     = "somebody gains access without a write that grants it"
-	unaskedLoss     = "an edge loses rules unasked"
-	undelivered     = "a write does not reach a connected edge"
+	unaskedLoss     = "a cluster loses rules unasked"
+	undelivered     = "a write does not reach a connected cluster"
 	unequal         = "a cluster is in sync with other objects than the hub's"
-	unlisted        = "the hub does not list an edge that keeps another configuration"
+	unlisted        = "the hub does not list a cluster that keeps another configuration"
 	needlessFailure = "a rollout fails without a cause"
 )
 
 const (
-	// patience is longer than all timeouts and pauses between retries together.
+	// patience is longer than the sum of all timeouts and retry delays.
 	patience = 5 * time.Minute
-	// keepaliveLimit is how long a connection survives a cut. Its bytes still arrive if the cut ends earlier.
+	// keepaliveLimit is how long a connection survives while its link is cut. If the link is restored sooner,
+	// the connection's data still arrives.
 	keepaliveLimit = time.Minute
-	// reportDelay is how long the hub may take to learn of a hold that concerns no object of an istiod. The
-	// cluster is in sync meanwhile, although its agent has not followed the store.
+	// reportDelay is how long the hub may take to learn that an agent has paused an update that affects none of
+	// istiod's objects. Until then, the cluster is reported as in sync, although its agent has not followed the
+	// store.
 	reportDelay = 10 * time.Second
 )
 
-// status is the hub's opinion of a cluster.
+// status is a cluster's sync state as the hub reports it.
 type status struct {
 	State   response.State
 	Message string
 }
 
-// isReachable reports whether the edge is connected to the newest hub, or has every means to connect.
-// An edge may stay with a lost hub that runs, unless it has followed a successor of that hub.
-func (w *world) isReachable(e *edge) bool {
+// isReachable reports whether e is connected to the newest hub, or nothing prevents it from connecting. A
+// cluster may stay connected to a lost hub that is still running, unless it has followed a successor of that
+// hub.
+func (w *world) isReachable(e *cluster) bool {
 	isRival := func(h *hub) bool { return h != w.hub() && h.node != nil && !e.hasLeft(&h.store) }
 	return e.agent != nil && !e.isCut() && w.hub().node != nil && e.isKnownTo(&w.hub().store) && !slices.ContainsFunc(w.hubs, isRival)
 }
 
-// mustFollow reports whether nothing excuses an edge from having the configuration of the newest hub.
-func (w *world) mustFollow(e *edge) bool { return w.isReachable(e) && !e.mayBeAhead(&w.hub().store) }
+// mustFollow reports whether e is required to have the newest hub's configuration.
+func (w *world) mustFollow(e *cluster) bool { return w.isReachable(e) && !e.mayBeAhead(&w.hub().store) }
 
-// advance lets the model's time pass, and lets each edge hear of the hubs that it may follow.
+// advance advances the model's time, and records for each cluster the hubs that it may follow.
 func (w *world) advance() {
 	for _, h := range w.hubs {
 		if h.node == nil {
 			continue
 		}
 		h.advance()
-		for _, e := range w.edges {
+		for _, e := range w.clusters {
 			if e.agent != nil && !e.hasLeft(&h.store) && (!e.isCut() || time.Since(e.cutAt) < keepaliveLimit) {
 				e.hear(&h.store)
 			}
 		}
 	}
-	if slices.ContainsFunc(w.edges, func(e *edge) bool { return !w.mustFollow(e) }) {
+	if slices.ContainsFunc(w.clusters, func(e *cluster) bool { return !w.mustFollow(e) }) {
 		w.hub().rollout.mayFail = true
 	}
 }
 
-// observe checks the properties that hold at any time. It returns the status of each cluster, or nil if
-// the hub is down.
+// observe checks the invariants. It returns each cluster's status, or nil if the hub is down.
 func (w *world) observe() []status {
 	synctest.Wait()
 	w.advance()
 	h := w.hub()
 	var statuses []status
-	// The answers describe one state of the world only if no time has passed between them.
+	// The responses are consistent with each other only if no time has passed between them.
 	for start := (time.Time{}); h.node != nil && !start.Equal(time.Now()); synctest.Wait() {
-		start, statuses = time.Now(), make([]status, len(w.edges))
+		start, statuses = time.Now(), make([]status, len(w.clusters))
 		w.followRollout()
-		for i, e := range w.edges {
+		for i, e := range w.clusters {
 			h.send("GET", "/v2/status/clusters/edge/"+e.name, nil).decode(&struct{ Sync *status }{&statuses[i]})
 			if statuses[i].State != response.StateInSync {
 				continue
@@ -87,17 +89,17 @@ func (w *world) observe() []status {
 			}
 		}
 	}
-	for _, e := range w.edges {
+	for _, e := range w.clusters {
 		w.checkChanges(e)
 	}
 	for i, status := range statuses {
-		e := w.edges[i]
+		e := w.clusters[i]
 		if status.State == response.StateInSync {
 			w.checkEqual(e)
 		}
 		if isHeld := status.State == response.StateRejected; isHeld != e.isHeld {
 			if e.isHeld = isHeld; isHeld {
-				w.count("outcome: an edge holds an update")
+				w.count("outcome: a cluster holds an update")
 				w.notef("  %s is %s: %s", e.name, status.State, status.Message)
 			}
 		}
@@ -105,7 +107,7 @@ func (w *world) observe() []status {
 	return statuses
 }
 
-// followRollout tells the model when the active rollout has ended.
+// followRollout updates the model if the active rollout has ended.
 func (w *world) followRollout() {
 	h := w.hub()
 	if h.rollout.name == "" {
@@ -129,8 +131,8 @@ func (w *world) followRollout() {
 	h.rollout = rollout{}
 }
 
-// checkChanges checks that the admin has asked for each change that an istiod has got.
-func (w *world) checkChanges(e *edge) {
+// checkChanges checks that the admin requested every change that e's istiod has received.
+func (w *world) checkChanges(e *cluster) {
 	gained, lost := rules{}, rules{}
 	var failure string
 	for _, c := range e.istiod.takeChanges() {
@@ -155,19 +157,19 @@ func (w *world) checkChanges(e *edge) {
 		failf("%s", failure)
 	}
 	if len(gained) > 0 {
-		w.count("outcome: an edge gains rules")
+		w.count("outcome: a cluster gains rules")
 	}
 	if len(lost) >= maxServices {
-		w.count("outcome: an edge loses a dozen rules")
+		w.count("outcome: a cluster loses a dozen rules")
 	}
 	if _, left := e.istiod.content(); len(left) == 0 {
-		w.count("outcome: an edge loses all rules")
+		w.count("outcome: a cluster loses all rules")
 	}
 }
 
-// checkEqual checks that an istiod has the objects of its bundle, and the rules of the model.
-func (w *world) checkEqual(e *edge) {
-	w.count("outcome: an edge is in sync")
+// checkEqual checks that e's istiod has the objects in its bundle, and the rules that the model expects.
+func (w *world) checkEqual(e *cluster) {
+	w.count("outcome: a cluster is in sync")
 	has, enforced := e.istiod.content()
 	if !maps.Equal(has, e.bundle.objects) {
 		names := slices.AppendSeq(slices.Collect(maps.Keys(has)), maps.Keys(e.bundle.objects))
@@ -180,14 +182,15 @@ func (w *world) checkEqual(e *edge) {
 	}
 }
 
-// settle waits until each reachable edge is in sync, or is listed as waiting for an admin if it may be ahead.
+// settle waits until each reachable cluster is in sync. A cluster that may be ahead of the hub may instead be
+// listed as waiting for an admin.
 func (w *world) settle() {
 	start := time.Now()
-	for pause := 4 * time.Second; ; pause += pause / 2 { // the first pause empties the links
+	for pause := 4 * time.Second; ; pause += pause / 2 { // the first pause lets in-flight data arrive
 		time.Sleep(pause)
 		var failure string
 		for i, status := range w.observe() {
-			switch e := w.edges[i]; {
+			switch e := w.clusters[i]; {
 			case status.State == response.StateInSync && e.mayBeAhead(&w.hub().store) && time.Since(start) < reportDelay:
 				failure = "the agent may not have reported yet"
 			case status.State == response.StateInSync && !e.isCut():

@@ -26,28 +26,30 @@ var histories = flag.Int("histories", 5, "how many histories TestSimulation chec
 
 const stepsPerHistory = 12
 
-// outcomes must occur in a long run, like all events. Otherwise the oracle has had nothing to judge.
+// outcomes lists the outcomes that, like all events, must occur in a long run. Otherwise, the oracle would have
+// had nothing to check.
 var outcomes = []string{
 	"a backup is restored in place",
-	"a lost hub returns to an edge that has left it",
+	"a lost hub returns to a cluster that has left it",
 	"a rollout is rolled back",
 	"a rollout revokes",
 	"a rollout starts",
 	"a rollout succeeds",
 	"a token is made before a restore",
-	"an edge gains rules",
-	"an edge holds an update",
-	"an edge is in sync",
-	"an edge loses a dozen rules",
-	"an edge loses all rules",
+	"a cluster gains rules",
+	"a cluster holds an update",
+	"a cluster is in sync",
+	"a cluster loses a dozen rules",
+	"a cluster loses all rules",
 	"an outage lasts for an hour",
 	"an outage lasts for days",
 	"an outage outlasts the keepalives",
 	"the guard asks for a confirmation",
 }
 
-// TestSimulation checks a restore drill and random histories. They share one bubble, and a process can have no second one:
-// the compressors are global, and their channels belong to the bubble that has made them.
+// TestSimulation checks a restore drill and random histories. They share one synctest bubble, and a process
+// can't create a second bubble: the compressors are global, and their channels belong to the bubble that
+// created them.
 func TestSimulation(t *testing.T) {
 	s := &setup{logOutput: io.Discard, counts: map[string]int{}}
 	s.certFile, s.keyFile = writeCertificate(t)
@@ -76,7 +78,7 @@ func TestSimulation(t *testing.T) {
 	}
 }
 
-// run runs a history. Each step has a seed of its own, so that others can be left out.
+// run runs a history. Each step has its own seed, so that other steps can be omitted.
 func (s *setup) run(seed uint64, steps []uint64) (failed failure, story string) {
 	return s.inNewWorld(seed, func(w *world) {
 		for _, step := range steps {
@@ -86,11 +88,11 @@ func (s *setup) run(seed uint64, steps []uint64) (failed failure, story string) 
 	})
 }
 
-// inNewWorld founds a world, lets a history happen, and checks that the world heals.
+// inNewWorld creates a world, runs history in it, and checks that the world recovers afterward.
 func (s *setup) inNewWorld(seed uint64, history func(*world)) (failed failure, story string) {
 	w := &world{setup: s, random: mathrand.New(mathrand.NewPCG(seed, 1)), start: time.Now(), links: memorynetwork.New(seed, 2*time.Millisecond)}
 	failed = catch(func() {
-		if info, err := os.Stat("/dev/shm"); err == nil && info.IsDir() { // where a sync takes no time
+		if info, err := os.Stat("/dev/shm"); err == nil && info.IsDir() { // fsync takes no time there
 			w.dir = "/dev/shm"
 		}
 		w.dir = w.newDir()
@@ -108,10 +110,10 @@ func (s *setup) inNewWorld(seed uint64, history func(*world)) (failed failure, s
 	return failed, strings.Join(w.story, "\n")
 }
 
-// step lets one of the possible events happen, and then some time pass.
+// step runs one of the possible events, and then lets some time pass.
 func (w *world) step() {
-	// The events race with random times that depend on their weights, and the first possible one wins. A
-	// step so tends to keep its event when earlier steps are left out.
+	// Each event draws a random time that depends on its weight, and the earliest possible event wins. This
+	// way, a step tends to keep its event when earlier steps are omitted.
 	times := map[string]float64{}
 	for _, e := range events {
 		times[e.name] = w.random.ExpFloat64() / float64(e.weight)
@@ -137,7 +139,8 @@ func (w *world) step() {
 	w.observe()
 }
 
-// shrink leaves out each step without which a history still fails in the same way, and returns its story.
+// shrink removes each step that is not needed to reproduce the same kind of failure, and returns the story of
+// the shortened history.
 func (s *setup) shrink(seed uint64, steps []uint64, failed failure, story string) string {
 	s.logOutput = io.Discard
 	kind, _, _ := strings.Cut(string(failed), ":")
@@ -150,7 +153,8 @@ func (s *setup) shrink(seed uint64, steps []uint64, failed failure, story string
 	return story
 }
 
-// checkCounts prints how often each event and outcome has occurred, and checks that a long run has had all.
+// checkCounts prints how often each event and outcome occurred, and checks that all of them occurred in a long
+// run.
 func checkCounts(t *testing.T, counts map[string]int) {
 	t.Helper()
 	for _, e := range events {
@@ -169,7 +173,7 @@ func checkCounts(t *testing.T, counts map[string]int) {
 	t.Logf("%d histories:%s", *histories, &table)
 }
 
-// writeCertificate writes a certificate for the hubs that is valid at any time of a bubble.
+// writeCertificate writes a certificate for the hubs that is valid at any simulated time.
 func writeCertificate(t *testing.T) (certFile, keyFile string) {
 	t.Helper()
 	key := accesstest.NewKey(t)

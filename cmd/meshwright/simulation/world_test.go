@@ -16,29 +16,29 @@ const maxServices = 12
 
 // setup is the part of a world that all histories share.
 type setup struct {
-	certFile, keyFile string // of all hubs
+	certFile, keyFile string // shared by all hubs
 	logOutput         io.Writer
-	counts            map[string]int // of events and outcomes
+	counts            map[string]int // how often each event and outcome occurred
 }
 
 func (s *setup) count(name string) { s.counts[name]++ }
 
-// world has the hubs and edges of one history. Only one goroutine uses it.
+// world holds the hubs and clusters of one history. Only one goroutine uses it.
 type world struct {
 	*setup
-	random *rand.Rand // of the current step
+	random *rand.Rand // the current step's random source
 	dir    string
 	start  time.Time
 	story  []string
 
-	links    *memorynetwork.Network // between agents and hubs
-	hubs     []*hub                 // the admin uses the last one, and believes that the others are lost
-	edges    []*edge
+	links    *memorynetwork.Network // the network between agents and hubs
+	hubs     []*hub                 // the admin uses the last hub, and considers the others lost
+	clusters []*cluster
 	services int
 
 	backups  []backup
-	follower *follower // of the last hub
-	files    intents   // that the admin applies to a new store
+	follower *follower // a follower of the last hub
+	files    intents   // the intents that the admin applies to a new store
 }
 
 type backup struct {
@@ -53,7 +53,7 @@ type follower struct {
 	dir string
 }
 
-// A failure ends a history. It is raised by a panic, so that a smaller history can be tried afterwards.
+// A failure ends a history. It is raised with panic, so that a shorter history can be tried afterward.
 type failure string
 
 func failf(format string, args ...any) { panic(failure(fmt.Sprintf(format, args...))) }
@@ -64,7 +64,7 @@ func must(err error) {
 	}
 }
 
-// catch returns the failure of a function, or "".
+// catch calls f and returns the failure that it raises, or "" if there is none.
 func catch(f func()) (failed failure) {
 	defer func() {
 		r := recover()
@@ -93,35 +93,35 @@ func (w *world) newDir() string {
 	return dir
 }
 
-// found starts a hub with intents, and lets all edges join.
+// found starts a hub with some intents, and joins all clusters to it.
 func (w *world) found() {
-	edges := 2
+	clusters := 2
 	w.services = 3
 	if w.random.IntN(5) == 0 {
 		w.services = maxServices
 	} else if w.random.IntN(4) == 0 {
-		edges = maxEdges
+		clusters = maxClusters
 	}
-	for i := range edges {
-		w.edges = append(w.edges, w.newEdge(i))
+	for i := range clusters {
+		w.clusters = append(w.clusters, w.newCluster(i))
 	}
 	w.files.rules = rules{}
 	for service := range w.services {
 		w.files.rules[rule{service: service}], w.files.rules[rule{service, clients[0]}] = true, true
 	}
 	for app := range apps {
-		w.files.placement[app][1+w.random.IntN(edges-1)] = true
+		w.files.placement[app][1+w.random.IntN(clusters-1)] = true
 	}
 	w.newHub(w.newDir()).start()
-	w.hub().register(w.edges...)
+	w.hub().register(w.clusters...)
 	w.submit("the first intents", w.files, "")
-	for _, e := range w.edges {
+	for _, e := range w.clusters {
 		w.join(e)
 	}
 	w.settle()
 }
 
-// route applies the cuts of links, and lets the hubs' name lead to the newest hub and to each other one that runs.
+// route applies the link cuts, and points hubName at the newest hub and every other running hub.
 func (w *world) route() {
 	var hosts, addrs, cut []string
 	for _, h := range w.hubs {
@@ -129,7 +129,7 @@ func (w *world) route() {
 			addrs = append(addrs, h.config.XDSTLSAddr)
 		}
 	}
-	for _, e := range w.edges {
+	for _, e := range w.clusters {
 		e.hubAddrs.Store(&addrs)
 		if hosts = append(hosts, e.name); e.isCut() {
 			cut = append(cut, e.name)
@@ -138,8 +138,9 @@ func (w *world) route() {
 	w.links.Cut(hosts, func(from, to string) bool { return slices.Contains(cut, from) || slices.Contains(cut, to) })
 }
 
-// join restarts an agent with a new token. The admin sees to it that the agent reaches the hub of the token.
-func (w *world) join(e *edge) {
+// join restarts an agent with a new token. The admin makes sure that the agent reaches the hub that issued the
+// token.
+func (w *world) join(e *cluster) {
 	e.stop()
 	e.cutAt, e.config.Token = time.Time{}, w.hub().newToken(e)
 	e.authorities, e.joinedAt = w.hub().authorities, time.Now()
@@ -150,7 +151,7 @@ func (w *world) join(e *edge) {
 	w.route()
 }
 
-// heal ends all troubles, as an admin would. All edges must then be in sync.
+// heal repairs all faults, as an admin would. All clusters must then be in sync.
 func (w *world) heal() {
 	w.notef("all troubles end")
 	for _, h := range w.hubs[:len(w.hubs)-1] {
@@ -160,7 +161,7 @@ func (w *world) heal() {
 	if h.node == nil {
 		h.start()
 	}
-	for _, e := range w.edges {
+	for _, e := range w.clusters {
 		e.cutAt = time.Time{}
 		if !e.isKnownTo(&h.store) {
 			w.notef("%s joins with a new token", e.name)
@@ -172,7 +173,7 @@ func (w *world) heal() {
 	w.route()
 	for start := time.Now(); ; {
 		w.settle()
-		if h.rollout.name == "" && !slices.ContainsFunc(w.edges, func(e *edge) bool { return e.isHeld }) {
+		if h.rollout.name == "" && !slices.ContainsFunc(w.clusters, func(e *cluster) bool { return e.isHeld }) {
 			return
 		}
 		if time.Since(start) > patience {
@@ -181,7 +182,7 @@ func (w *world) heal() {
 		if h.rollout.isPaused {
 			w.controlRollout("resume")
 		}
-		for _, e := range w.edges {
+		for _, e := range w.clusters {
 			if e.isHeld {
 				w.acceptOn(e)
 			}
@@ -191,7 +192,7 @@ func (w *world) heal() {
 
 // close stops everything, and returns the first failure.
 func (w *world) close() (first failure) {
-	for _, e := range w.edges {
+	for _, e := range w.clusters {
 		first = cmp.Or(first, catch(e.stop))
 	}
 	for _, h := range w.hubs {

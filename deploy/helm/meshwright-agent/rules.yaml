@@ -1,5 +1,5 @@
-# Agent alerts for Prometheus. Each has a link to its troubleshooting section.
-# rules_test.yaml in deploy/monitoring/agent tests them: make test-alerts.
+# Prometheus alerts for agents. Each alert links to its troubleshooting section. The tests are in
+# deploy/monitoring/agent/rules_test.yaml; run them with `make test-alerts`.
 groups:
   - name: meshwright-agents
     rules:
@@ -8,8 +8,8 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "Prometheus reaches no agent of Meshwright."
-          description: "No metrics have arrived for 5 minutes. Istiods keep their configuration, but a newly started one does not become ready."
+          summary: "Prometheus cannot reach any Meshwright agent."
+          description: "No metrics have arrived for 5 minutes. Running istiods keep their configuration, but a newly started istiod will not become ready."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-agent-does-not-become-ready
       - alert: MeshwrightAgentNotReady
         expr: |
@@ -18,45 +18,45 @@ groups:
         for: 15m
         labels: { severity: critical }
         annotations:
-          summary: "The agent {{ $labels.instance }} has no configuration for its istiods."
-          description: "It has not joined, or no hub has answered since. A newly started istiod does not become ready."
+          summary: "Agent {{ $labels.instance }} has no configuration for its istiods."
+          description: "The agent has not joined, or no hub has responded since it joined. A newly started istiod will not become ready."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-agent-does-not-become-ready
       - alert: MeshwrightAgentDisconnected
         expr: meshwright_agent_connected == 0
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "The agent of {{ $labels.cluster }} has reached no hub for an hour."
-          description: "The cluster keeps its last configuration. If your clusters are often offline, give this rule more time."
-          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-agent-reaches-no-hub
+          summary: "The agent in cluster {{ $labels.cluster }} has been unable to reach a hub for an hour."
+          description: "The cluster keeps its last configuration. If your clusters are often offline, increase the `for` duration of this rule."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-agent-cant-reach-the-hub
       - alert: MeshwrightAgentCertificateExpires
         expr: (meshwright_agent_certificate_expiration_timestamp_seconds > 0) - time() < 14 * 86400
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The certificate of the agent {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
-          description: "The agent has tried to renew it for weeks. Once it expires, the agent needs a new join token."
-          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-agent-reaches-no-hub
-      - alert: MeshwrightAgentHoldsBack
-        expr: meshwright_agent_held_back == 1
+          summary: "The certificate of agent {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+          description: "The agent has been trying to renew its certificate for weeks. If the certificate expires, the agent will need a new join token."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-agent-cant-reach-the-hub
+      - alert: MeshwrightAgentUpdatesPaused
+        expr: meshwright_agent_updates_paused == 1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "The agent of {{ $labels.cluster }} holds an update back."
-          description: "The hub's store is another one or has lost writes, or the update can't be verified. No write reaches the cluster, not even a revocation."
-          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-agent-holds-an-update-back
+          summary: "The agent in cluster {{ $labels.cluster }} has paused updates."
+          description: "The hub's store was replaced or has lost writes, or the agent cannot verify the update. The cluster receives no changes, including revocations."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-agent-has-paused-updates
       - alert: MeshwrightAgentRepairs
         expr: increase(meshwright_agent_repairs_total[1h]) > 0
         labels: { severity: warning }
         annotations:
-          summary: "The agent {{ $labels.instance }} has repaired objects that somebody changed in the cluster."
-          description: "`meshwright status` of the cluster lists the objects, and the tools that changed them."
+          summary: "Agent {{ $labels.instance }} has repaired objects that were modified directly in the cluster."
+          description: "Run `meshwright status` for the cluster to list the objects and the tools that modified them."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-object-was-repaired
       - alert: MeshwrightAgentRefusesFile
-        # The agent reads the file when it starts, so the count says nothing later.
+        # The agent reads the file only at startup, so the counter is relevant only shortly afterward.
         expr: meshwright_agent_refused_files_total > 0 and time() - process_start_time_seconds < 3600
         labels: { severity: warning }
         annotations:
-          summary: "The agent {{ $labels.instance }} can't use its stored configuration."
-          description: "It needs a new configuration from a hub. Until one responds, istiods get nothing."
+          summary: "Agent {{ $labels.instance }} cannot use its stored configuration."
+          description: "The agent must fetch its configuration from a hub again. Until a hub responds, istiod receives no configuration."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-agent-cant-use-its-stored-configuration

@@ -1,36 +1,38 @@
-# The hubs, as host:port: the `xds-tls-addr` of Meshwright's nodes, or a TCP proxy. The agent
-# uses one of them, and fails over to the next.
+# The hub's addresses, as host:port. Specify each node's `xds-tls-addr`, or a TCP proxy in front of the
+# nodes. The agent connects to one address, and fails over to the next.
 hubs: []
 
-# Secret whose key `token` holds a join token. The script of `meshwright cluster add` creates it.
-# The agent joins again when it has a new token.
+# The name of a Secret whose `token` key contains a join token. The script that `meshwright cluster add`
+# prints creates this Secret. The agent rejoins when the token changes.
 joinToken: ""
 
-# The kinds that the agent may write in this cluster's API server:
-#   none     No kind. The agent only relays, and can access only the Secrets of its own namespace.
+# Which kinds the agent may write to this cluster's API server:
+#   none     None. The agent only relays xDS, and can access only the Secrets in its own namespace.
 #   sidecar  The kinds that xDS can't deliver, such as Secrets, Services and NetworkPolicies, and
-#            Istio's security policies with their EnvoyFilters.
-#   ambient  Also the Istio kinds that ztunnel and waypoints get from the API server only.
-#   all      Also all other Istio kinds, for a cluster whose record has `delivery: bundle`.
+#            Istio's security policies and the EnvoyFilters that they depend on.
+#   ambient  The above, plus the Istio kinds that reach ztunnel and waypoints only through the API server.
+#   all      The above, plus all other Istio kinds. Use this if the cluster record sets `delivery: bundle`.
 permissions: sidecar
 
-# The namespaces, besides its own, in which the agent may read and write Secrets. They must exist.
-# `meshwright status` names a namespace that an intent's certificate needs and that is missing here.
+# Namespaces in which the agent may read and write Secrets, in addition to its own. The namespaces must
+# exist. If an intent's certificate needs a namespace that isn't listed here, `meshwright status` reports
+# it.
 secretNamespaces: []
 
-# Secret with tls.crt and tls.key. With it istiods use TLS on port 15012, and plaintext on port
-# 15010 without it.
+# The name of a Secret that contains tls.crt and tls.key. If set, istiod connects to the agent over TLS on
+# port 15012. Otherwise, it connects in plaintext on port 15010.
 certificate: ""
 
-# The pods of istiod, of all replicas and revisions. The agent reads which objects each of them uses,
-# and the cluster is in sync only if all have exactly its configuration. They serve only callers
-# from their own namespace, so install the agent there.
+# Selects the istiod pods of all replicas and revisions. The agent reads back which objects each istiod
+# uses, and the cluster is in sync only if every istiod has exactly the expected configuration. istiod
+# accepts these requests only from its own namespace, so install the agent in that namespace.
 istiods:
   readBack: true
-  namespace: "" # the default is the agent's
+  namespace: "" # defaults to the agent's namespace
   podLabels: { app: istiod }
 
-# Who may reach the agent, as a NetworkPolicy's `from`. An empty list allows everyone.
+# The peers that may connect to the agent, in the format of a NetworkPolicy's `from` field. An empty list
+# allows all peers.
 networkPolicy:
   enabled: true
   xds:
@@ -38,40 +40,41 @@ networkPolicy:
       podSelector: { matchLabels: { app: istiod } }
   http: [] # health, status and metrics
 
-# For the Prometheus Operator.
+# Creates a ServiceMonitor for the Prometheus Operator.
 serviceMonitor:
   enabled: false
   labels: {}
-# The alerts of docs/tasks/agent.md, for the Prometheus Operator.
+# Creates a PrometheusRule for the Prometheus Operator, with the alerts described in docs/tasks/agent.md.
 prometheusRule:
   enabled: false
   labels: {}
 
-# More agent settings, by flag name: see `meshwright agent --help`. They override the chart's.
+# Additional agent settings, keyed by flag name (see `meshwright agent --help`). They override the
+# settings that the chart generates.
 settings: {}
 #  log-level: debug
 
 image:
-  repository: localhost/meshwright # the name that `make image` gives it
-  tag: "" # the default is the chart's appVersion
-  digest: "" # sha256:…, which overrides the tag
-  pullPolicy: IfNotPresent # with Always, a machine that can't reach the registry starts no pod
+  repository: localhost/meshwright # the name of the image that `make image` builds
+  tag: "" # defaults to the chart's appVersion
+  digest: "" # sha256:…; overrides the tag
+  pullPolicy: IfNotPresent # with Always, pods can't start while the registry is unreachable
 imagePullSecrets: []
 
 resources:
   requests: { cpu: 10m, memory: 64Mi }
   limits: { memory: 512Mi }
 
-# More environment variables, in the format of a container's `env`.
+# Additional environment variables, in the format of a container's `env` field.
 env: []
 
 serviceAccount:
   create: true
-  name: "" # the default is the name of the chart's other objects
+  name: "" # defaults to the name of the chart's other objects
   annotations: {}
 
-# These meet the restricted Pod Security Standard. Where the cluster assigns user IDs, as
-# OpenShift does, set runAsUser, runAsGroup and fsGroup to null.
+# These defaults meet the restricted Pod Security Standard. If the cluster assigns user IDs, as OpenShift
+# does, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 65532

@@ -1,15 +1,16 @@
-# The number of nodes. With three, one may be lost. Before you lower it, remove the
-# surplus members: see docs/tasks/deployment.md.
+# The number of nodes. Three nodes tolerate the loss of one. Before you reduce this number, remove the
+# extra members from the store; see docs/tasks/deployment.md.
 replicas: 3
 
 image:
-  repository: localhost/meshwright # the name that `make image` gives it
-  tag: "" # the default is the chart's appVersion
-  digest: "" # sha256:…, which overrides the tag
-  pullPolicy: IfNotPresent # with Always, a machine that can't reach the registry starts no pod
+  repository: localhost/meshwright # the name of the image that `make image` builds
+  tag: "" # defaults to the chart's appVersion
+  digest: "" # sha256:…; overrides the tag
+  pullPolicy: IfNotPresent # with Always, pods can't start while the registry is unreachable
 imagePullSecrets: []
 
-# More node settings, by flag name: see `meshwright server --help`. They override the chart's.
+# Additional node settings, keyed by flag name (see `meshwright server --help`). They override the
+# settings that the chart generates.
 settings: {}
 #  log-level: debug
 #  oidc-issuer: https://login.example
@@ -18,78 +19,80 @@ settings: {}
 #  oidc-groups-claim: groups
 
 tls:
-  # Let cert-manager issue each certificate for which no Secret is named below.
+  # Use cert-manager to issue each certificate for which no Secret is specified below.
   certManager: true
-  # Secret with tls.crt, tls.key and ca.crt, for mutual TLS between the nodes. Its CA must
-  # issue nothing else: anyone with one of its certificates can read and change everything.
+  # The name of a Secret that contains tls.crt, tls.key and ca.crt, for mutual TLS between the nodes. Do not
+  # use this CA for anything else: anyone with a certificate from it can read and change all data.
   members: ""
-  # Secret with tls.crt and tls.key, for REST and for istiods.
+  # The name of a Secret that contains tls.crt and tls.key, for serving the REST API and xDS.
   server: ""
-  # Secret with ca.crt, the CA that issues certificates to users and clusters. List the
-  # admins in settings.admin.
+  # The name of a Secret that contains ca.crt, the CA that issues client certificates to users and clusters.
+  # List the admins in settings.admin.
   clients: ""
-  # The host names by which callers outside the cluster reach REST and xDS. cert-manager's
-  # certificate includes them.
+  # The host names that clients outside the cluster use for the REST API and xDS. They are added to the
+  # certificate that cert-manager issues.
   hosts: []
 
-# Secret whose key `keys` holds the keys for encryption at rest.
+# The name of a Secret whose `keys` key contains the keys for encryption at rest.
 encryptionKeys: ""
 
 rest:
-  # With the type LoadBalancer or NodePort, callers outside the cluster reach the REST API. The
-  # nodes terminate TLS themselves, because they read client certificates.
+  # Set the type to LoadBalancer or NodePort to expose the REST API outside the cluster. The nodes terminate
+  # TLS themselves, because they need to read client certificates.
   service:
     type: ClusterIP
     annotations: {}
 
-# Clients need a credential, which an agent has. A stock istiod has none: an admin allows it with
-# `allowUnauthenticated` in its cluster's record.
+# xDS clients must authenticate. Agents do, but an unmodified istiod can't. To let istiod connect
+# directly, an admin sets `allowUnauthenticated` in the cluster record.
 xds:
-  # Serve istiods without TLS as well, on port 15010.
+  # Also serve xDS without TLS, on port 15010.
   plaintext: false
-  # With the type LoadBalancer or NodePort, other clusters reach the nodes. Only machines that
-  # run one of the pods accept connections.
+  # Set the type to LoadBalancer or NodePort to expose xDS to other clusters. Only the Kubernetes nodes that
+  # run a Meshwright pod accept connections.
   service:
     type: ClusterIP
     annotations: {}
 
-# Each node's volume. Helm can't change this later.
+# The persistent volume for each node. Helm can't change these values after installation.
 storage:
   size: 10Gi
-  className: "" # the default is the cluster's
+  className: "" # defaults to the cluster's default storage class
 
 resources:
   requests: { cpu: 250m, memory: 1Gi }
   limits: { memory: 4Gi }
 
-# Who may reach the nodes, as a NetworkPolicy's `from`. An empty list allows everyone.
+# The peers that may connect to the nodes, in the format of a NetworkPolicy's `from` field. An empty list
+# allows all peers.
 networkPolicy:
   enabled: true
   rest: []
   xds: []
 
-# For the Prometheus Operator. `endpoint` is added to the endpoint of the ServiceMonitor. It
-# must have a credential if cert-manager does not issue one.
+# Creates a ServiceMonitor for the Prometheus Operator. The fields in `endpoint` are added to the
+# ServiceMonitor's endpoint. They must include a credential unless cert-manager issues one.
 serviceMonitor:
   enabled: false
   labels: {}
   endpoint: {}
 
-# The alerts of docs/tasks/monitoring.md, for the Prometheus Operator.
+# Creates a PrometheusRule for the Prometheus Operator, with the alerts described in
+# docs/tasks/monitoring.md.
 prometheusRule:
   enabled: false
   labels: {}
 
-# More environment variables, in the format of a container's `env`.
+# Additional environment variables, in the format of a container's `env` field.
 env: []
 
 serviceAccount:
   create: true
-  name: "" # the default is the name of the chart's other objects
+  name: "" # defaults to the name of the chart's other objects
   annotations: {}
 
-# These meet the restricted Pod Security Standard. Where the cluster assigns user IDs, as
-# OpenShift does, set runAsUser, runAsGroup and fsGroup to null.
+# These defaults meet the restricted Pod Security Standard. If the cluster assigns user IDs, as OpenShift
+# does, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 65532
@@ -109,12 +112,12 @@ tolerations: []
 affinity: {}
 priorityClassName: ""
 
-# Recovers from a lost majority: see docs/tasks/deployment.md. If you name a pod, all nodes
-# stop, and `meshwright recover` runs on the volume of that pod.
+# Recovers the store after a majority of its members is lost; see docs/tasks/deployment.md. If you specify
+# a pod, all nodes are stopped, and `meshwright recover` runs on that pod's volume.
 recovery:
   pod: ""
-  confirm: false # without it, the command changes nothing
+  confirm: false # if false, the command changes nothing
 
-# Added to each pod, for example for `backup-dir`.
+# Additional volumes and mounts for each pod, for example for the `backup-dir` setting.
 volumes: []
 volumeMounts: []

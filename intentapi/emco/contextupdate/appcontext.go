@@ -19,15 +19,15 @@ import (
 	"github.com/meshwright/meshwright/internal/lifecycle"
 )
 
-// Etcd says how to reach the etcd in which the orchestrator keeps its app contexts. The
-// user needs to read the keys below /context/, and nothing else.
+// Etcd configures the connection to the etcd in which the orchestrator stores its app contexts. The user needs
+// only read access to the keys under /context/.
 type Etcd struct {
 	URLs               []string
-	User, PasswordFile string // "": the etcd asks for none
+	User, PasswordFile string // empty if etcd requires no authentication
 	Credentials        lifecycle.Credentials
 }
 
-// appContext is the content of an app context about a deployment intent group.
+// appContext holds what an app context says about its deployment intent group.
 type appContext struct {
 	id         string
 	group      intent.GroupRef
@@ -35,21 +35,21 @@ type appContext struct {
 	placements []intent.Placement // in the order of the apps' names
 }
 
-// errNoAppContext says that etcd has no context with an id.
-var errNoAppContext = errors.New("the orchestrator's etcd has no such app context")
+// errNoAppContext indicates that etcd has no app context with the requested ID.
+var errNoAppContext = errors.New("app context not found in the orchestrator's etcd")
 
 var contextID = regexp.MustCompile(`^[0-9]{1,20}$`)
 
-// maxKeys is how many keys the server reads at a time. A context has some for each
-// object of each app on each cluster.
+// maxKeys is the number of keys that are read per request. An app context has several keys for each object of
+// each app on each cluster.
 const maxKeys = 10_000
 
-// etcdTimeout bounds the time to read an app context. It is shorter than the 10 s for
-// which EMCO waits, so that the orchestrator gets the reason.
+// etcdTimeout limits the time to read an app context. It is shorter than EMCO's timeout of 10 s, so that the
+// orchestrator receives the error.
 const etcdTimeout = 5 * time.Second
 
-// readAppContext reads an app context. Calls are rare, so each has a client of its own:
-// that reads the credentials again, and keeps no connection open.
+// readAppContext reads an app context. Calls are rare, so each call creates its own client, which rereads the
+// credentials and leaves no connection open.
 func (e *Etcd) readAppContext(ctx context.Context, id string) (*appContext, error) {
 	ctx, cancel := context.WithTimeout(ctx, etcdTimeout)
 	defer cancel()
@@ -63,7 +63,7 @@ func (e *Etcd) readAppContext(ctx context.Context, id string) (*appContext, erro
 
 func readAppContext(ctx context.Context, client clientv3.KV, id string) (*appContext, error) {
 	if !contextID.MatchString(id) {
-		return nil, fmt.Errorf("%.30q is not the id of an app context", id)
+		return nil, fmt.Errorf("invalid app context ID %.30q", id)
 	}
 	root := "/context/" + id + "/"
 	meta, err := client.Get(ctx, root+"meta/")
@@ -83,7 +83,7 @@ func readAppContext(ctx context.Context, client clientv3.KV, id string) (*appCon
 		namespace: group.Namespace,
 	}
 	if _, _, err := intent.ParsePath(string(out.group.Path())); err != nil {
-		return nil, fmt.Errorf("app context %s names no deployment intent group: %w", id, err)
+		return nil, fmt.Errorf("app context %s does not name a valid deployment intent group: %w", id, err)
 	}
 	apps := root + "app/"
 	for from, more := apps, true; more; {
@@ -101,8 +101,9 @@ func readAppContext(ctx context.Context, client clientv3.KV, id string) (*appCon
 	return out, nil
 }
 
-// addKey adds the information of a key below app/. APP/cluster/PROVIDER+CLUSTER/resource/instruction/order/ means that
-// the app runs on the cluster. Other keys don't: rsync also stores the status of later app contexts in the first one.
+// addKey records the placement that a key below app/ implies. Only
+// APP/cluster/PROVIDER+CLUSTER/resource/instruction/order/ means that the app runs on the cluster. Other keys
+// are ignored, because rsync also stores the status of later app contexts in the first app context.
 func (a *appContext) addKey(key string) {
 	parts := strings.SplitN(key, "/", 4)
 	if len(parts) != 4 || parts[1] != "cluster" || parts[3] != "resource/instruction/order/" {
@@ -127,8 +128,9 @@ type rsyncEvent struct {
 	UCID   string // for UpdateDelete, the app context that replaces this one
 }
 
-// readLastEvent returns the last event in rsync's queue for an app context that rsync has not skipped. It returns nil
-// if there is no queue. The key status/ would not do, because it is stale while an event waits in the queue.
+// readLastEvent returns the last event in an app context's rsync queue that was not skipped. It returns nil if
+// there is no queue. The status/ key can't be used instead, because it is stale while an event waits in the
+// queue.
 func readLastEvent(ctx context.Context, client clientv3.KV, id string) (*rsyncEvent, error) {
 	stored, err := client.Get(ctx, "/context/"+id+"/rsync/AppContextEventQueue/")
 	if err != nil || len(stored.Kvs) == 0 {

@@ -1,12 +1,10 @@
-// Package contextupdate lets EMCO's orchestrator, and ONAP's, use Meshwright as an action
-// controller for traffic, in the place of their own one.
+// Package contextupdate lets the orchestrator of EMCO or ONAP use Meshwright as its action controller for
+// traffic, instead of its built-in controller.
 //
-// A [Registration] makes the controller known to the orchestrator. Before the
-// orchestrator installs the apps of a deployment intent group, it calls the service
-// contextupdate with the id of an app context. The [Server] reads the context from the
-// orchestrator's etcd. It says on which clusters each app will run, which Meshwright stores
-// as the group's placements: the server writes them through the write pipeline,
-// in the name of whoever called, and then the group's traffic intents have effect
-// there. After the apps are uninstalled, the [Reconciler] removes the placements again.
-// See docs/design/emco-lifecycle.md.
+// A [Registration] registers the controller with the orchestrator. Before the orchestrator installs the apps of
+// a deployment intent group, it calls the contextupdate gRPC service with the ID of an app context. The
+// [Server] reads that app context, which lists the clusters that each app will run on, from the orchestrator's
+// etcd. It stores those clusters as the group's placements, through the write pipeline and on behalf of the
+// caller. The group's traffic intents then take effect on those clusters. After the apps are uninstalled, the
+// [Reconciler] removes the placements. See docs/design/emco-lifecycle.md.
 package contextupdate

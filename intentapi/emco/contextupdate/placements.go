@@ -21,8 +21,8 @@ type groupEdit func(st *state.State, group intent.Path, spec *intent.GroupSpec) 
 // groupChange holds the spec of a group before and after an edit.
 type groupChange struct{ old, new *intent.GroupSpec }
 
-// editGroups edits groups in one write, and returns the changes. It asks for no confirmation,
-// because the orchestrator moves the apps itself and has no way to confirm.
+// editGroups edits groups in one write, and returns the changes. The write requires no confirmation, because
+// the orchestrator moves the apps itself and has no way to confirm.
 func editGroups(ctx context.Context, groups []intent.Path, edit groupEdit) (map[intent.Path]groupChange, error) {
 	changes := map[intent.Path]groupChange{}
 	err := callOf(ctx).UpdateGroups(ctx, groups, func(st *state.State, path intent.Path) (*intent.Object, error) {
@@ -50,13 +50,14 @@ func samePlacements(a, b *intent.GroupSpec) bool {
 func (app *appContext) addTo(stored *intent.GroupSpec, isActive bool) error {
 	group := app.group.Path()
 	if stored == nil {
-		return intent.Errorf(intent.NotFound, "there is no %s in Meshwright: create it there, with its traffic intents, before you instantiate it", document.Name(group))
+		return intent.Errorf(intent.NotFound, "%s not found in Meshwright; create it there, with its traffic intents, before you instantiate it", document.Name(group))
 	}
 	if stored.Namespace != app.namespace {
-		return intent.Errorf(intent.Conflict, "the orchestrator installs the apps in the namespace %q, but in Meshwright %s has the namespace %q: change its spec.namespace", app.namespace, document.Name(group), stored.Namespace)
+		return intent.Errorf(intent.Conflict, "the orchestrator installs the apps in namespace %q, but %s has namespace %q in Meshwright; change its spec.namespace", app.namespace, document.Name(group), stored.Namespace)
 	}
 
-	// The app context moves to the end, so that a rollback invalidates a concurrent decision of the reconciler to remove it.
+	// Move the app context to the end. A rollback then changes the group, which invalidates a concurrent
+	// decision by the reconciler to remove the app context.
 	contexts := slices.Clone(stored.AppContexts)
 	if i := indexOfContext(stored, app.id); i >= 0 {
 		isActive = isActive || contexts[i].Active
@@ -119,20 +120,20 @@ func narrowPlacements(st *state.State, placements, needed []intent.Placement) (o
 	return out
 }
 
-// checkTrafficGroup returns an error if a group does not have the traffic group intent
-// that the orchestrator names.
+// checkTrafficGroup returns an error if group does not contain the traffic group intent that the orchestrator
+// named.
 func checkTrafficGroup(st *state.State, group intent.Path, name string) error {
 	path, _, err := intent.ParsePath(string(group) + "/traffic-group-intents/" + name)
 	if err == nil && st.Get(path) == nil {
-		return intent.Errorf(intent.NotFound, "there is no %s in Meshwright: create it there, or correct its name in the intents of the deployment intent group", document.Name(path))
+		return intent.Errorf(intent.NotFound, "%s not found in Meshwright; create it there, or correct its name in the deployment intent group's intents", document.Name(path))
 	}
 	return err
 }
 
-// undoTimeout bounds the time to undo a change, also when the caller waits no longer.
+// undoTimeout limits the time to undo a change. The undo continues even if the caller has stopped waiting.
 const undoTimeout = 5 * time.Second
 
-// undo reverts changes, unless somebody else has changed the same placements since.
+// undo reverts changes, unless another write has since changed the same placements.
 func undo(ctx context.Context, changes map[intent.Path]groupChange) error {
 	if len(changes) == 0 {
 		return nil
@@ -149,9 +150,9 @@ func undo(ctx context.Context, changes map[intent.Path]groupChange) error {
 	return err
 }
 
-// describeDelivery waits until the configuration of a group is generated, and says how
-// far its delivery has come. It returns an error if a cluster does not get all of it. If mayMigrate is true,
-// it ignores the problems of services that wait for the end of a migration.
+// describeDelivery waits until the group's configuration is generated, and describes its delivery status. It
+// returns an error if any cluster's configuration is incomplete or rejected. If mayMigrate is true, it ignores
+// the problems of services that are waiting for a migration to finish.
 func (s *Server) describeDelivery(ctx context.Context, app *appContext, mayMigrate bool) (string, error) {
 	path := app.group.Path()
 	report, err := callOf(ctx).GroupStatus(ctx, path)
@@ -159,7 +160,7 @@ func (s *Server) describeDelivery(ctx context.Context, app *appContext, mayMigra
 		return "", err
 	}
 	if report.Deleted != nil {
-		return "", errors.New(document.Name(path) + " has been deleted meanwhile")
+		return "", errors.New(document.Name(path) + " was deleted during the call")
 	}
 	var failures []string
 	for _, c := range report.Clusters {
@@ -167,23 +168,26 @@ func (s *Server) describeDelivery(ctx context.Context, app *appContext, mayMigra
 			if mayMigrate && awaitsMigration(s.Store.State(), p.Intent.Service()) {
 				continue
 			}
-			failures = append(failures, fmt.Sprintf("cluster %s, %s: %s", c.Cluster, document.Name(p.Intent), p.Message))
+			failures = append(failures, fmt.Sprintf("cluster %s, %s: %s", intent.FormatClusters(c.Cluster), document.Name(p.Intent), p.Message))
 		}
 		if c.Sync.State == response.StateRejected {
-			failures = append(failures, fmt.Sprintf("cluster %s: %s", c.Cluster, c.Sync.Message))
+			failures = append(failures, fmt.Sprintf("cluster %s: %s", intent.FormatClusters(c.Cluster), c.Sync.Message))
 		}
 	}
 	if len(failures) > 0 {
-		return "", errors.New("the configuration for " + document.Name(path) + " can't be generated in full" + list(failures, func(s string) string { return s }))
+		return "", errors.New("the configuration for " + document.Name(path) + " cannot be fully generated" + list(failures, func(s string) string { return s }))
 	}
-	text := "the configuration for " + document.Name(path) + " is generated"
+	text := "the configuration for " + document.Name(path) + " has been generated"
 	if report.Message != "" {
 		text += "; " + report.Message
 	}
-	return text + list(report.Clusters, func(c response.IntentDelivery) string { return "cluster " + c.Cluster + ": " + string(c.Sync.State) }), nil
+	return text + list(report.Clusters, func(c response.IntentDelivery) string {
+		return "cluster " + intent.FormatClusters(c.Cluster) + ": " + string(c.Sync.State)
+	}), nil
 }
 
-// awaitsMigration reports whether a part of a service is left out in favor of the other group of a migration.
+// awaitsMigration reports whether part of a service's configuration is omitted because the other group in a
+// migration takes precedence.
 func awaitsMigration(st *state.State, service intent.Path) bool {
 	return slices.ContainsFunc(st.Conflicts(st.Get(service)), func(c state.Conflict) bool { return c.IsMigration && c.IsLost })
 }

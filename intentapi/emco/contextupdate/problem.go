@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// callerStatus returns the gRPC status of a problem with the caller or with the moment,
-// and nil for one with the request itself.
+// callerStatus returns the gRPC error for an authentication, authorization or temporary problem. It returns nil
+// if the request itself is at fault.
 func callerStatus(p *problem.Problem) error {
 	code, ok := map[int]codes.Code{
 		http.StatusUnauthorized:       codes.Unauthenticated,
@@ -31,12 +31,12 @@ func callerStatus(p *problem.Problem) error {
 // maxDetails bounds how many violations or clusters a message lists.
 const maxDetails = 10
 
-// describe returns a problem with its violations as one text.
+// describe formats a problem and its violations as one string.
 func describe(p *problem.Problem) string {
-	return p.Detail + list(p.Errors, func(v field.Violation) string { return v.Message }) // its field is in a body that the caller never saw
+	return p.Detail + list(p.Errors, func(v field.Violation) string { return v.Message }) // omit the field, which refers to a body that the caller never saw
 }
 
-// list returns the text of the first items, each after a separator.
+// list formats up to maxDetails items, each preceded by "; ".
 func list[T any](items []T, text func(T) string) string {
 	var b strings.Builder
 	for i, item := range items {

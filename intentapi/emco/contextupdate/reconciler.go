@@ -33,14 +33,14 @@ type Reconciler struct {
 	Logger *slog.Logger
 }
 
-// Run reconciles all groups periodically until ctx ends. It runs on the leader.
+// Run reconciles all groups periodically until ctx is done. It runs on the leader.
 func (r *Reconciler) Run(ctx context.Context) error {
 	var last error
 	for backoff.Sleep(ctx, reconcileInterval) {
 		err := r.reconcileAll(ctx)
 		isNew := err != nil && (last == nil || last.Error() != err.Error())
 		if isNew && ctx.Err() == nil {
-			r.Logger.Warn("placements could not be reconciled with EMCO, and are kept", "error", err.Error())
+			r.Logger.Warn("failed to reconcile placements with EMCO; keeping them", "error", err.Error())
 		}
 		last = err
 	}

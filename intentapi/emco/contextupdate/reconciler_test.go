@@ -11,7 +11,8 @@ import (
 	"github.com/meshwright/meshwright/intentapi/emco/emcotest"
 )
 
-// TestIsFinished decides on app context 1. Its group also tracks app context 2, but not 3.
+// TestIsFinished checks whether app context 1 is considered finished. Its group also tracks app context 2, but
+// not 3.
 func TestIsFinished(t *testing.T) {
 	const updated, terminated = `{"event":"Update","status":"Done"}`, `{"event":"Terminate","status":"Done"}`
 	replacedBy := func(id string) string { return `{"event":"UpdateDelete","uCID":"` + id + `","status":"Done"}` }

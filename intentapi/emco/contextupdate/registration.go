@@ -14,15 +14,15 @@ import (
 	"github.com/meshwright/meshwright/internal/lifecycle"
 )
 
-// Registration tells EMCO's orchestrator about this controller whenever a node becomes
-// ready. All nodes register the same, and none removes it: another node may still serve.
-// It implements [lifecycle.Observer] and [lifecycle.Repeater].
+// Registration registers this controller with EMCO's orchestrator whenever a node becomes ready. All nodes send
+// the same registration, and no node removes it, because another node may still be serving. It implements
+// [lifecycle.Observer] and [lifecycle.Repeater].
 type Registration struct {
-	URL         string        // of the orchestrator's REST API
+	URL         string        // the URL of the orchestrator's REST API
 	Controller  string        // the name by which deployment intent groups choose this controller
 	Addr        string        // the host:port at which the orchestrator reaches the controller
-	Priority    int           // the orchestrator calls controllers with a lower one first
-	Interval    time.Duration // between registrations, because EMCO's users can delete a registration
+	Priority    int           // the orchestrator calls controllers with lower values first
+	Interval    time.Duration // how often to register again, because EMCO's users can delete a registration
 	Credentials lifecycle.Credentials
 }
 

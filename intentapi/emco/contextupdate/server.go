@@ -37,8 +37,8 @@ type Config struct {
 
 // Limits on requests.
 const (
-	maxMessage = 16 << 10 // bytes; a call has three short fields
-	maxCalls   = 32       // at the same time
+	maxMessage = 16 << 10 // in bytes; a call has only three short fields
+	maxCalls   = 32       // concurrent calls
 )
 
 // Server answers the calls of EMCO's orchestrator.
@@ -46,18 +46,18 @@ type Server struct {
 	contextupdatepb.UnimplementedContextupdateServer
 	Config
 	calls   *prometheus.CounterVec
-	running chan struct{} // has an element for each call that is served
+	running chan struct{} // semaphore with one element per call in progress
 }
 
-// NewServer returns an http.Handler that serves the service contextupdate over HTTP/2.
+// NewServer returns an http.Handler that serves the contextupdate gRPC service over HTTP/2.
 func NewServer(c Config) http.Handler {
 	s := &Server{Config: c, running: make(chan struct{}, maxCalls), calls: prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "meshwright_emco_calls_total",
-		Help: "Calls of EMCO's orchestrator, by method and result: done, refused, or failed if the caller or the moment was wrong.",
+		Help: "Calls from EMCO's orchestrator, by method and result: done, refused (the request was rejected), or failed (an authentication, authorization or temporary error).",
 	}, []string{"method", "result"})}
 	for _, method := range contextupdatepb.Contextupdate_ServiceDesc.Methods {
 		for _, result := range []string{"done", "refused", "failed"} {
-			s.calls.WithLabelValues(method.MethodName, result) // a series that starts with 0 lets an alert see the first event
+			s.calls.WithLabelValues(method.MethodName, result) // initialize the series to 0, so that an alert detects the first increase
 		}
 	}
 	c.Registerer.MustRegister(s.calls)
@@ -74,14 +74,14 @@ type callKey struct{}
 // callOf returns the call that a handler's context belongs to.
 func callOf(ctx context.Context) intentapi.Call { return ctx.Value(callKey{}).(intentapi.Call) }
 
-// intercept authenticates a call before its request is decompressed or decoded, and bounds the calls that
-// are served at the same time. A panic becomes an error, and its stack goes to the log.
+// intercept authenticates a call before its request is decompressed or decoded, and limits the number of
+// concurrent calls. It converts a panic into an error and logs the stack.
 func (s *Server) intercept(receiver any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler) (err error) {
 	ctx := stream.Context()
 	defer func() {
 		if p := recover(); p != nil {
 			s.Logger.ErrorContext(ctx, "call panicked", "method", info.FullMethod, "panic", p, "stack", string(debug.Stack()))
-			err = status.Error(codes.Internal, "the server failed to answer: its log has the details")
+			err = status.Error(codes.Internal, "internal error; see the node's log for details")
 		}
 	}()
 
@@ -94,14 +94,14 @@ func (s *Server) intercept(receiver any, stream grpc.ServerStream, info *grpc.St
 	case s.running <- struct{}{}:
 		defer func() { <-s.running }()
 	default:
-		return status.Errorf(codes.ResourceExhausted, "this node already serves %d calls, its limit: try again", maxCalls)
+		return status.Errorf(codes.ResourceExhausted, "this node has reached its limit of %d concurrent calls; try again", maxCalls)
 	}
 	return handler(receiver, stream)
 }
 
-// UpdateAppContext adds the placements of an app context to its deployment intent group.
-// If the configuration of a cluster can't be generated then, the group keeps the
-// placements that it had: the orchestrator installs nothing.
+// UpdateAppContext adds an app context's placements to its deployment intent group. If a cluster's
+// configuration then can't be generated, the group's previous placements are restored, and the orchestrator
+// installs nothing.
 func (s *Server) UpdateAppContext(ctx context.Context, req *contextupdatepb.ContextUpdateRequest) (*contextupdatepb.ContextUpdateResponse, error) {
 	text, err := s.update(ctx, req)
 	done, text, err := s.finish(ctx, "UpdateAppContext", req.GetAppContext(), text, err)
@@ -115,8 +115,8 @@ func (s *Server) TerminateAppContext(ctx context.Context, req *contextupdatepb.T
 	return &contextupdatepb.TerminateResponse{AppContextTerminated: done, AppContextTerminatedMessage: text}, err
 }
 
-// PostEvent says how far the delivery has come. Before that it adds the placements of
-// the app context: after a rollback, it is the only call.
+// PostEvent adds the app context's placements, and then reports the delivery status. It must add them because
+// after a rollback, the orchestrator calls no other method.
 func (s *Server) PostEvent(ctx context.Context, req *contextupdatepb.PostEventRequest) (*contextupdatepb.PostEventResponse, error) {
 	var text string
 	var err error
@@ -129,13 +129,13 @@ func (s *Server) PostEvent(ctx context.Context, req *contextupdatepb.PostEventRe
 	return &contextupdatepb.PostEventResponse{Success: done, PostEventMessage: text}, err
 }
 
-// finish counts and logs a call, and returns the fields of the response. EMCO's orchestrator
-// shows its user the text of a rejection without the decoration of a gRPC error, so
-// only authentication failures and temporary failures are gRPC errors.
+// finish counts and logs a call, and returns the response's fields. Only authentication failures and temporary
+// failures are returned as gRPC errors. A rejection is returned as a message, which EMCO's orchestrator shows
+// to its user without gRPC's error prefix.
 func (s *Server) finish(ctx context.Context, method, id, text string, err error) (done bool, message string, failure error) {
 	if err == nil {
 		s.calls.WithLabelValues(method, "done").Inc()
-		s.Logger.InfoContext(ctx, "call of EMCO's orchestrator was carried out", "method", method, "app_context", id, "outcome", text)
+		s.Logger.InfoContext(ctx, "completed a call from EMCO's orchestrator", "method", method, "app_context", id, "outcome", text)
 		return true, text, nil
 	}
 	text = err.Error()
@@ -147,7 +147,7 @@ func (s *Server) finish(ctx context.Context, method, id, text string, err error)
 		}
 	}
 	s.calls.WithLabelValues(method, result).Inc()
-	s.Logger.WarnContext(ctx, "call of EMCO's orchestrator was refused", "method", method, "app_context", id, "error", text)
+	s.Logger.WarnContext(ctx, "refused a call from EMCO's orchestrator", "method", method, "app_context", id, "error", text)
 	return false, text, failure
 }
 
@@ -182,7 +182,7 @@ func (s *Server) update(ctx context.Context, req *contextupdatepb.ContextUpdateR
 		return text, nil
 	}
 	if undoErr := undo(ctx, changes); undoErr != nil {
-		err = fmt.Errorf("%w; and the group's placements can't be restored: %w", err, undoErr)
+		err = fmt.Errorf("%w; restoring the group's placements also failed: %w", err, undoErr)
 	}
 	return "", err
 }

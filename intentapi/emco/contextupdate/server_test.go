@@ -1,4 +1,4 @@
-// These tests run a node, and a stand-in for EMCO's orchestrator that calls it.
+// These tests run a node, and a fake EMCO orchestrator that calls it.
 package contextupdate_test
 
 import (
@@ -55,7 +55,7 @@ type fleet struct {
 	node   *node.Node
 	scheme string
 	client *http.Client
-	etcd   *clientv3.Client // of the orchestrator
+	etcd   *clientv3.Client // the orchestrator's etcd
 }
 
 func startFleet(t *testing.T, configure func(*node.Config)) *fleet {
@@ -87,7 +87,7 @@ func (f *fleet) orchestrator(transport credentials.TransportCredentials) *emcote
 	return emcotest.New(f.etcd, grpctest.Dial(f.t, f.node.RESTAddr(), grpc.WithTransportCredentials(transport)))
 }
 
-// call sends a request until the node is ready, and returns the answer.
+// call sends a request, retrying until the node is ready, and returns the response's status and body.
 func (f *fleet) call(method, path, body string) (int, string) {
 	f.t.Helper()
 	for {
@@ -142,7 +142,7 @@ func (f *fleet) placements(group string) string {
 	return strings.Join(out, " ")
 }
 
-// bundle returns the objects of some kinds that a cluster receives.
+// bundle returns the objects of the given kinds that a cluster receives.
 func (f *fleet) bundle(cluster, kinds string) string {
 	f.t.Helper()
 	code, text := f.call("GET", "/v2/cluster-providers/edge/clusters/"+cluster+"/bundle?kinds="+kinds, "")
@@ -174,7 +174,8 @@ func (f *fleet) awaitPlacements(want string) {
 	})
 }
 
-// awaitReconciler waits for a whole pass of the reconciler, until it removes a deleted app context from the last group.
+// awaitReconciler waits for a full reconciler pass, by waiting until a deleted app context is removed from the
+// group that sorts last.
 func (f *fleet) awaitReconciler() {
 	f.t.Helper()
 	const last = "/v2/projects/zoo/composite-apps/a/v1/deployment-intent-groups/g"
@@ -235,13 +236,13 @@ func TestLifeOfAGroup(t *testing.T) {
 			t.Errorf("%s: in the end shop-2 calls %q, want %q", step.name, got, step.callsAfter)
 		}
 	}
-	if first := emco.Events[0]; !strings.Contains(first, "cluster edge/shop-1: Pending") {
+	if first := emco.Events[0]; !strings.Contains(first, "cluster shop-1: NeverSeen") {
 		t.Errorf("after the first installation, the orchestrator hears %q", first)
 	}
 }
 
-// TestFailedMigration checks that the running group keeps its policies and routes if EMCO refuses a migration after
-// its call, even though the other group is older.
+// TestFailedMigration checks that the running group keeps its policies and routes if EMCO rejects a migration
+// after it has called the hub, even though the other group is older.
 func TestFailedMigration(t *testing.T) {
 	t.Parallel()
 	f := startFleet(t, nil)
@@ -338,9 +339,8 @@ func TestSlowTermination(t *testing.T) {
 	f.awaitPlacements("|")
 }
 
-// TestRejections checks that the orchestrator hears why a group can't have effect, and
-// that the group then keeps its placements. EMCO's own controller reported all of this as
-// success.
+// TestRejections checks that the orchestrator receives an error that explains why a group can't take effect,
+// and that the group keeps its placements. EMCO's own controller reported all of these cases as success.
 func TestRejections(t *testing.T) {
 	f := startFleet(t, nil)
 	emco := f.orchestrator(insecure.NewCredentials())
@@ -360,11 +360,11 @@ func TestRejections(t *testing.T) {
 	}{
 		{"no gateway", func(g *emcotest.Group) {
 			g.Clusters = map[string][]string{"catalog": {"edge+shop-3"}, "frontend": {"edge+shop-2"}}
-		}, []string{"edge/shop-2", "service shop/store/v1/blue/web/catalog", "edge/shop-3"}},
-		{"an unknown cluster", func(g *emcotest.Group) { g.Clusters = map[string][]string{"catalog": {"edge+shop-9"}} }, []string{"edge/shop-9", "register it first"}},
+		}, []string{"cluster shop-2", "service shop/store/v1/blue/web/catalog", "cluster shop-3"}},
+		{"an unknown cluster", func(g *emcotest.Group) { g.Clusters = map[string][]string{"catalog": {"edge+shop-9"}} }, []string{"cluster shop-9", "register it first"}},
 		{"an unknown traffic group", func(g *emcotest.Group) { g.Intent = "wbe" }, []string{"trafficgroup shop/store/v1/blue/wbe"}},
 		{"another namespace", func(g *emcotest.Group) { g.Namespace = "default" }, []string{`"default"`, `"shop"`}},
-		{"no name", func(g *emcotest.Group) { g.Project = "../x" }, []string{"names no deployment intent group"}},
+		{"no name", func(g *emcotest.Group) { g.Project = "../x" }, []string{"does not name a valid deployment intent group"}},
 	} {
 		changed := *blue
 		c.change(&changed)
@@ -384,8 +384,8 @@ func TestRejections(t *testing.T) {
 	}
 }
 
-// TestCredentials checks that the orchestrator needs the same credentials and roles as
-// every client of the REST API.
+// TestCredentials checks that the orchestrator needs the same credentials and roles as any other REST API
+// client.
 func TestCredentials(t *testing.T) {
 	authority := accesstest.NewCA(t)
 	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
@@ -454,8 +454,8 @@ func TestCredentials(t *testing.T) {
 	}
 }
 
-// TestEtcdUser checks that the node reads the orchestrator's etcd as a user who may read the
-// app contexts and nothing else, and that the orchestrator hears when the password is wrong.
+// TestEtcdUser checks that the node reads the orchestrator's etcd as a user who may read only the app contexts,
+// and that the orchestrator receives an error if the password is wrong.
 func TestEtcdUser(t *testing.T) {
 	emcotest.SkipWithoutBinary(t)
 	password := filepath.Join(t.TempDir(), "password")
@@ -488,7 +488,7 @@ func TestEtcdUser(t *testing.T) {
 	}
 }
 
-// TestEtcdTLS checks that the node shows its certificate to an etcd that asks for one.
+// TestEtcdTLS checks that the node presents its client certificate to an etcd that requires mutual TLS.
 func TestEtcdTLS(t *testing.T) {
 	authority := accesstest.NewCA(t)
 	address, etcd := emcotest.StartTLSEtcd(t, authority)
@@ -503,7 +503,7 @@ func TestEtcdTLS(t *testing.T) {
 	}
 }
 
-// TestSilentEtcd checks that the orchestrator hears in time that its etcd does not answer.
+// TestSilentEtcd checks that the orchestrator receives a timely error if its etcd does not respond.
 func TestSilentEtcd(t *testing.T) {
 	f := startFleet(t, func(c *node.Config) { c.EMCOEtcd = "http://127.0.0.1:1" })
 	f.createIntents("blue")

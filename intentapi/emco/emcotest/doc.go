@@ -1,3 +1,3 @@
-// Package emcotest has a stand-in for EMCO's orchestrator. It keeps the same keys in an
-// etcd, and makes the same calls in the same order, as EMCO does.
+// Package emcotest provides a fake EMCO orchestrator. It stores the same keys in etcd as EMCO does, and makes
+// the same calls in the same order.
 package emcotest

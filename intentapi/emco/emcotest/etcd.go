@@ -23,9 +23,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
-// StartEtcd starts an etcd that ends with the test, and returns its URL and a client. It
-// is the binary that the variable TEST_ETCD names. Without the variable, a stand-in in this
-// process keeps the keys.
+// StartEtcd starts an etcd that stops when the test ends, and returns its URL and a client. It runs the binary
+// that the TEST_ETCD environment variable names or, if that is not set, an in-process fake.
 func StartEtcd(t testing.TB) (string, *clientv3.Client) {
 	t.Helper()
 	if os.Getenv("TEST_ETCD") == "" {
@@ -37,8 +36,8 @@ func StartEtcd(t testing.TB) (string, *clientv3.Client) {
 	return address, connect(t, address, nil)
 }
 
-// StartTLSEtcd is like StartEtcd, but whoever connects needs a certificate of an authority,
-// which also issues that of the etcd. It skips the test if there is no real etcd.
+// StartTLSEtcd is like StartEtcd, but requires client certificates from the given CA, which also issues etcd's
+// certificate. It skips the test if no real etcd is available.
 func StartTLSEtcd(t testing.TB, authority *accesstest.CA) (string, *clientv3.Client) {
 	t.Helper()
 	SkipWithoutBinary(t)
@@ -48,15 +47,15 @@ func StartTLSEtcd(t testing.TB, authority *accesstest.CA) (string, *clientv3.Cli
 	return address, connect(t, address, &tls.Config{RootCAs: authority.Pool, Certificates: []tls.Certificate{authority.ClientCertificate(&x509.Certificate{})}})
 }
 
-// SkipWithoutBinary skips a test that needs more than the stand-in can do.
+// SkipWithoutBinary skips the test unless a real etcd is available.
 func SkipWithoutBinary(t testing.TB) {
 	t.Helper()
 	if os.Getenv("TEST_ETCD") == "" {
-		t.Skip("TEST_ETCD does not name an etcd: run make test-emco")
+		t.Skip("TEST_ETCD is not set; run make test-emco")
 	}
 }
 
-// connect waits until an etcd answers.
+// connect returns a client once the etcd at address responds.
 func connect(t testing.TB, address string, config *tls.Config) *clientv3.Client {
 	t.Helper()
 	client, err := clientv3.New(clientv3.Config{Endpoints: []string{address}, TLS: config, Logger: zap.NewNop()})
@@ -67,7 +66,7 @@ func connect(t testing.TB, address string, config *tls.Config) *clientv3.Client 
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	if _, err := client.Get(ctx, "/", clientv3.WithSerializable()); err != nil {
-		t.Fatalf("etcd does not answer: %v", err)
+		t.Fatalf("etcd is not responding: %v", err)
 	}
 	return client
 }
@@ -75,7 +74,7 @@ func connect(t testing.TB, address string, config *tls.Config) *clientv3.Client 
 // startBinary starts a real etcd.
 func startBinary(t testing.TB, address string, flags ...string) {
 	t.Helper()
-	const peer = "unix://localhost:2380" // a socket in its folder
+	const peer = "unix://localhost:2380" // a Unix socket in etcd's working directory
 	cmd := exec.Command(os.Getenv("TEST_ETCD"), append(flags, "--data-dir=data", "--log-level=error", "--unsafe-no-fsync",
 		"--listen-client-urls="+address, "--advertise-client-urls="+address,
 		"--listen-peer-urls="+peer, "--initial-advertise-peer-urls="+peer, "--initial-cluster=default="+peer)...)
@@ -83,7 +82,7 @@ func startBinary(t testing.TB, address string, flags ...string) {
 	process.Start(t, cmd)
 }
 
-// keyValues serves the part of etcd's API that keeps keys. It has no history.
+// keyValues is a fake of etcd's key-value API. It keeps no history.
 type keyValues struct {
 	etcdserverpb.UnimplementedKVServer
 
@@ -99,7 +98,7 @@ func startStandIn(t testing.TB) string {
 	return "http://" + grpctest.Serve(t, server)
 }
 
-// selectPairs returns the index of the first key of a range, and that after its last.
+// selectPairs returns the half-open range of indexes in k.pairs for an etcd key range.
 func (k *keyValues) selectPairs(from, end []byte) (int, int) {
 	byKey := func(kv *mvccpb.KeyValue, key []byte) int { return bytes.Compare(kv.Key, key) }
 	first, found := slices.BinarySearchFunc(k.pairs, from, byKey)

@@ -13,14 +13,14 @@ import (
 	"github.com/meshwright/meshwright/api/contextupdatepb"
 )
 
-// Group is a deployment intent group as the orchestrator knows it.
+// Group is the orchestrator's view of a deployment intent group.
 type Group struct {
 	Project, CompositeApp, Version, Name string
-	Namespace                            string              // of its logical cloud
-	Intent                               string              // that it names for the controller
+	Namespace                            string              // the namespace of its logical cloud
+	Intent                               string              // the intent name that is passed to the controller
 	Clusters                             map[string][]string // PROVIDER+CLUSTER by app
 
-	contexts []string // ids of its app contexts, the current one last
+	contexts []string // the IDs of its app contexts, with the current one last
 }
 
 // Orchestrator instantiates, updates and terminates deployment intent groups. An operation only queues the work for
@@ -29,20 +29,20 @@ type Orchestrator struct {
 	etcd       *clientv3.Client
 	controller contextupdatepb.ContextupdateClient
 	lastID     int
-	queues     map[string][]*event // of rsync, by app context
+	queues     map[string][]*event // rsync's queues, by app context
 
 	// FailAfterCall makes an operation fail after the controller has accepted it, as a migration to an unapproved group does.
 	// The new app context stays in etcd.
 	FailAfterCall bool
 
-	// Events has the text of the answer to each PostEvent. EMCO only logs them.
+	// Events holds the message of each PostEvent response. EMCO only logs these messages.
 	Events []string
 }
 
 // ErrAfterCall is the error of an operation with FailAfterCall.
 var ErrAfterCall = errors.New("the orchestrator failed after it had called its controllers")
 
-// New returns an orchestrator with its etcd and the connection to one controller.
+// New returns an orchestrator that uses etcd and calls one controller.
 func New(etcd *clientv3.Client, controller grpc.ClientConnInterface) *Orchestrator {
 	return &Orchestrator{etcd: etcd, controller: contextupdatepb.NewContextupdateClient(controller), queues: map[string][]*event{}, lastID: 4_800_000_000_000_000_000}
 }
@@ -55,7 +55,7 @@ func (o *Orchestrator) Instantiate(ctx context.Context, g *Group) error {
 	return o.postEvent(ctx, g, contextupdatepb.EventType_INSTANTIATE)
 }
 
-// Update brings an installed group to its current Clusters.
+// Update updates an installed group to match g.Clusters.
 func (o *Orchestrator) Update(ctx context.Context, g *Group) error {
 	if err := o.replaceContext(ctx, g, g.contexts[len(g.contexts)-1]); err != nil {
 		return err
@@ -63,7 +63,7 @@ func (o *Orchestrator) Update(ctx context.Context, g *Group) error {
 	return o.postEvent(ctx, g, contextupdatepb.EventType_UPDATE)
 }
 
-// Migrate installs a group in the place of another one.
+// Migrate replaces the installed group from with the group to.
 func (o *Orchestrator) Migrate(ctx context.Context, from, to *Group) error {
 	if err := o.replaceContext(ctx, to, from.contexts[len(from.contexts)-1]); err != nil {
 		return err
@@ -71,7 +71,7 @@ func (o *Orchestrator) Migrate(ctx context.Context, from, to *Group) error {
 	return o.postEvent(ctx, to, contextupdatepb.EventType_UPDATE)
 }
 
-// Rollback brings an installed group back to the app context before the current one.
+// Rollback returns an installed group to its previous app context.
 func (o *Orchestrator) Rollback(ctx context.Context, g *Group) error {
 	from, to := g.contexts[len(g.contexts)-1], g.contexts[len(g.contexts)-2]
 	g.contexts = append(g.contexts, to)
@@ -96,8 +96,8 @@ func (o *Orchestrator) Terminate(ctx context.Context, g *Group) error {
 	return o.postEvent(ctx, g, contextupdatepb.EventType_TERMINATE)
 }
 
-// replaceContext makes a new app context for a group, and asks the controller. It deletes
-// the context again if the controller refuses.
+// replaceContext creates a new app context for g and calls the controller. It deletes the app context if the
+// controller refuses it.
 func (o *Orchestrator) replaceContext(ctx context.Context, g *Group, earlier string) error {
 	o.lastID++
 	id := strconv.Itoa(o.lastID)

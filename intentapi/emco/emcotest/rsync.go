@@ -14,7 +14,8 @@ type event struct {
 
 var statusAfter = map[string]string{"Instantiate": "Instantiated", "Update": "Instantiated", "UpdateDelete": "Updated", "Terminate": "Terminated"}
 
-// Sync completes the queued work for some groups. Until then, rsync behaves as if it can't reach their clusters.
+// Sync completes the queued work for groups. Until it is called, rsync behaves as if it can't reach their
+// clusters.
 func (o *Orchestrator) Sync(ctx context.Context, groups ...*Group) (err error) {
 	for _, g := range groups {
 		for _, id := range g.contexts {

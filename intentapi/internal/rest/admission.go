@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// The watches of one tenant on one node.
+// Limits on one tenant's watches on one node.
 const (
 	defaultWatches = 256
 	clusterWatches = 16
@@ -40,7 +40,7 @@ func (r *Request) admit() error {
 	}
 	r.limiter = r.server.limiters.get(key)
 	if r.server.Access != nil && r.server.RateLimit > 0 && !r.limiter.rate.AllowN(r.server.Now(), 1) {
-		return tooManyRequests(1, "%s has sent more than %d requests a second, the limit of --rate-limit: send fewer", r.limiterName(), r.server.RateLimit)
+		return tooManyRequests(1, "%s exceeded the limit of %d requests per second (--rate-limit); reduce the request rate", r.limiterName(), r.server.RateLimit)
 	}
 	if !r.isTenant {
 		return nil
@@ -54,7 +54,7 @@ func (r *Request) admit() error {
 	case <-r.Context.Done():
 		return r.Context.Err()
 	case <-time.After(r.server.QueueTimeout):
-		return tooManyRequests(5, "%s already has %d requests in progress on this node, and none finished within %s: send fewer requests at a time",
+		return tooManyRequests(5, "%s already has %d requests in progress on this node, and none finished within %s; send fewer concurrent requests",
 			r.limiterName(), maxRequestsInFlight, r.server.QueueTimeout)
 	}
 }
@@ -96,17 +96,18 @@ func (r *Request) leaveFlight() {
 	}
 }
 
-// AddWatcher counts a request that stays open, or refuses it if there are too many. Such a request has no
-// deadline, and does not count against the concurrency limit. The caller must call release when the request ends.
+// AddWatcher registers the request as a watch, or rejects it if there are too many watches. A watch has no
+// deadline, and does not count against the concurrency limit. The caller must call release when the request
+// ends.
 func (r *Request) AddWatcher() (release func(), err error) {
 	all := &r.server.limiters
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	if limit, name := r.watchLimit(); r.isTenant && r.limiter.watchers >= limit {
-		return nil, tooManyRequests(5, "%s already has %d watches on this node, %s: close some, or ask another node", r.limiterName(), r.limiter.watchers, name)
+		return nil, tooManyRequests(5, "%s has reached %d open watches on this node, which is %s; close a watch, or use another node", r.limiterName(), r.limiter.watchers, name)
 	}
 	if all.watchers[r.isTenant] >= r.server.MaxWatchers {
-		return nil, tooManyRequests(5, "this node already serves %d watches, its limit: ask another node, or try again later", r.server.MaxWatchers)
+		return nil, tooManyRequests(5, "this node has reached its limit of %d watches; use another node, or try again later", r.server.MaxWatchers)
 	}
 	count := func(n int) {
 		r.limiter.watchers += n
@@ -129,12 +130,12 @@ func (r *Request) watchLimit() (limit int, name string) {
 		return clusterWatches, "the limit for a cluster"
 	}
 	if project := r.State.Project(r.tenant); project != nil {
-		return cmp.Or(project.Quota.Watches, defaultWatches), "the limit of its quota.watches"
+		return cmp.Or(project.Quota.Watches, defaultWatches), "the limit in its quota.watches"
 	}
 	return defaultWatches, "its limit"
 }
 
-// limiterName names the callers whose limits apply to the request.
+// limiterName describes the callers that share the request's limits.
 func (r *Request) limiterName() string {
 	switch {
 	case !r.isTenant:
@@ -144,7 +145,7 @@ func (r *Request) limiterName() string {
 	case r.tenant == intent.ProjectPath(intent.AllProjects):
 		return "the group of viewers of all projects"
 	case r.tenant.Kind() == intent.KindCluster:
-		return "cluster " + r.tenant.ClusterName()
+		return "cluster " + r.tenant.ShortClusterName()
 	}
 	return "project " + r.tenant.Name()
 }

@@ -13,19 +13,19 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-// crossOriginProtection refuses writes that a browser sends for a page of another
-// site. The browser would add its user's client certificate, or it runs on this
-// machine, where callers need no credential.
+// crossOriginProtection rejects writes that a browser sends on behalf of another site's page. Such a write
+// could succeed because the browser adds its user's client certificate, or because it runs on this machine,
+// where callers may need no credential.
 var crossOriginProtection = http.NewCrossOriginProtection()
 
-// authenticate finds out who is calling.
+// authenticate identifies the caller.
 func (r *Request) authenticate() error {
 	req := r.received
 	if crossOriginProtection.Check(req) != nil {
-		return problem.New(http.StatusForbidden, "the request comes from a web page of another site: only pages of this server may write")
+		return problem.New(http.StatusForbidden, "cross-origin request denied: only pages served by this hub may write")
 	}
 	if r.server.LocalHostOnly && !isThisMachine(req.Host) {
-		return problem.New(http.StatusForbidden, fmt.Sprintf("this server does not authenticate callers, so it only answers requests for localhost or an IP address, not for %.100q: use such a URL, or start the server with --insecure any-host", req.Host))
+		return problem.New(http.StatusForbidden, fmt.Sprintf("this hub does not authenticate callers, so it accepts only requests for localhost or an IP address, not for %.100q; use such a URL, or start the hub with --insecure any-host", req.Host))
 	}
 	if r.server.Access == nil || r.Route.Public {
 		r.Caller = access.Unrestricted
@@ -47,7 +47,7 @@ func (r *Request) authenticate() error {
 		if err != access.ErrNoCredential {
 			r.challenge += `, error="invalid_token"`
 		}
-		if r.Route.BasicAuth { // registry clients take the realm of Bearer for a URL
+		if r.Route.BasicAuth { // registry clients would interpret a Bearer realm as a URL
 			r.challenge = `Basic realm="meshwright"`
 		}
 		return problem.New(http.StatusUnauthorized, err.Error())
@@ -67,8 +67,8 @@ func isThisMachine(host string) bool {
 	return err == nil || strings.EqualFold(name, "localhost") || host == "" // HTTP/1.0
 }
 
-// LimitToCredential ends the request's context when the caller's credential
-// expires. It is for requests that stay open.
+// LimitToCredential makes the request's context expire with the caller's credential. It is for long-lived
+// requests.
 func (r *Request) LimitToCredential() context.CancelFunc {
 	cancel := context.CancelFunc(func() {})
 	if !r.Caller.ExpiresAt.IsZero() {

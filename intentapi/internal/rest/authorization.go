@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Authorize refuses the request if the caller's roles in a State don't allow it.
+// Authorize returns an error unless the caller's roles in st allow the request.
 func (r *Request) Authorize(st *state.State) error {
 	if r.Route.Public {
 		return nil
@@ -27,12 +27,12 @@ func (r *Request) require(st *state.State, needed intent.RoleRequirement) error 
 	}
 	rejection := intent.MissingRole(r.Caller.Name, needed)
 	if slices.Contains(needed.Roles, intent.Installer) && st.IsShutOut(intent.ParseClusterName(needed.Cluster)) {
-		rejection.Detail += ", and the roles of a quarantined or retired cluster don't count"
+		rejection.Detail += ", and the roles of a quarantined or retired cluster are not in effect"
 	}
 	return rejection
 }
 
-// RequireAdmin refuses the request unless the caller is an admin, whatever its route allows.
+// RequireAdmin returns an error unless the caller is an admin, regardless of what the route allows.
 func (r *Request) RequireAdmin() error {
 	return r.require(r.State, intent.RoleRequirement{Roles: []intent.Role{intent.Admin}})
 }
@@ -48,7 +48,7 @@ func (r *Request) routeRequirement() intent.RoleRequirement {
 		needed.Cluster = r.params.ByName("provider") + "/" + cluster
 	}
 	if r.params.ByName("objectName") != "" {
-		reference, _ := r.Reference() // the handler reports a wrong name
+		reference, _ := r.Reference() // the handler reports an invalid name
 		if p, _ := reference.Path(); p != "" {
 			return intent.RequireRole(needed.Roles, p)
 		}
@@ -62,14 +62,14 @@ func (r *Request) ViewedProject() (name string, ok bool) {
 	return r.query.Get("project"), r.Route.ProjectView && r.query.Has("project")
 }
 
-// needsStoredRole reports whether only a role binding in the store can allow the
-// request: the credential or the server's configuration does not.
+// needsStoredRole reports whether the request depends on a role binding in the store, rather than being allowed
+// by the credential or the node's configuration alone.
 func (r *Request) needsStoredRole() bool {
 	return !r.Route.Public && r.Caller.Authorization(r.routeRequirement()) != nil
 }
 
-// AuthorizeLatest is like Authorize, but for a write that is not a command: the store
-// does not check the roles of its author, so this node first gets the latest ones.
+// AuthorizeLatest is like Authorize, but first catches up with the leader. It is for writes that are not store
+// commands, because the store does not check their authors' roles.
 func (r *Request) AuthorizeLatest() error {
 	if !r.needsStoredRole() {
 		return nil
@@ -80,10 +80,9 @@ func (r *Request) AuthorizeLatest() error {
 	return r.Authorize(r.server.Store.State())
 }
 
-// checkRoleAge makes sure that this node knows of every role that was taken away
-// more than MaxRoleAge ago. It refuses the request if the leader can't be reached: a
-// node that is cut off must not go on answering callers that have lost their
-// role.
+// checkRoleAge ensures that this node has seen every role revocation that is older than MaxRoleAge. It rejects
+// the request if the leader is unreachable, because a partitioned node must not keep serving callers that have
+// lost their role.
 func (r *Request) checkRoleAge() error {
 	if !r.needsStoredRole() {
 		return nil
@@ -92,8 +91,8 @@ func (r *Request) checkRoleAge() error {
 		return nil
 	}
 	if err := r.Barrier(); err != nil {
-		r.server.Logger.WarnContext(r.Context, "roles can't be checked: the leader can't be reached", "request_id", r.ID, "error", err.Error())
-		return problem.Unavailable(5, "this node can't reach the leader of the store, so it can't check whether "+r.Caller.Name+" still has its roles: ask another node, or try again")
+		r.server.Logger.WarnContext(r.Context, "cannot check roles because the leader is unreachable", "request_id", r.ID, "error", err.Error())
+		return problem.Unavailable(5, "this node cannot reach the store's leader, so it cannot check whether "+r.Caller.Name+" still has the required roles; use another node, or try again")
 	}
 	return nil
 }
@@ -102,7 +101,7 @@ func (r *Request) checkRoleAge() error {
 func (r *Request) roleRequirement(method string, p intent.Path) intent.RoleRequirement {
 	template := p.Kind().Template()
 	switch {
-	case p.Kind() == intent.KindJoinRequest: // these two can only be listed
+	case p.Kind() == intent.KindJoinRequest: // join requests and shared tokens have no GET route of their own, so use the list's
 		template = string(intent.JoinRequestsPath)
 	case p.Kind() == intent.KindSharedToken || method == http.MethodPost:
 		template = CollectionTemplate(p.Kind())
@@ -113,8 +112,8 @@ func (r *Request) roleRequirement(method string, p intent.Path) intent.RoleRequi
 // RoleFor returns the roles that allow an operation.
 func (r *Request) RoleFor(op intent.Op) intent.RoleRequirement {
 	needed := r.roleRequirement(string(op.Method), op.Path)
-	// A state can make an object older than those of others. Editors have the routes of a project
-	// only for EMCO's form, which stores nothing.
+	// Both require an admin. Setting the state can make an object appear older than other users' objects.
+	// Editors may call the project routes only for EMCO's format, which stores nothing.
 	if op.State != nil || op.Path.Kind() == intent.KindProject {
 		needed.Roles = []intent.Role{intent.Admin}
 	}
@@ -131,8 +130,8 @@ func (r *Request) AuthorizeObject(method string, p intent.Path) error {
 	return r.require(r.State, needed)
 }
 
-// AuthorizeOps refuses a transaction if the caller could not send each operation as
-// a request of its own.
+// AuthorizeOps rejects a transaction unless the caller would be allowed to send each operation as a separate
+// request.
 func (r *Request) AuthorizeOps(ops []intent.Op) error {
 	var violations []field.Violation
 	r.required = nil
@@ -140,18 +139,18 @@ func (r *Request) AuthorizeOps(ops []intent.Op) error {
 		needed := r.RoleFor(op)
 		r.required = append(r.required, needed)
 		if !r.Caller.HasRole(r.State, needed) {
-			violations = append(violations, field.Violation{Field: "/operations/" + strconv.Itoa(i) + "/path", Message: r.Caller.Name + " may not " + string(op.Method) + " " + document.Name(op.Path)})
+			violations = append(violations, field.Violation{Field: "/operations/" + strconv.Itoa(i) + "/path", Message: r.Caller.Name + " is not allowed to " + string(op.Method) + " " + document.Name(op.Path)})
 		}
 	}
 	if len(violations) > 0 {
-		return problem.New(http.StatusForbidden, r.Caller.Name+" may not do all of this, so nothing was changed", violations...)
+		return problem.New(http.StatusForbidden, r.Caller.Name+" is not allowed to perform all of these operations, so nothing was changed", violations...)
 	}
 	return nil
 }
 
-// CanRead reports whether the caller may read an object. Nobody may read a rollout as it is
-// stored, with the private keys in its operations: it has routes of its own. A key set has no route: its
-// keys and its failure appear with the services that use it, and so do draining routes and former trust domains.
+// CanRead reports whether the caller may read the object at p. No caller may read a rollout in its stored form,
+// because its operations contain private keys; rollouts have their own routes. Key sets, draining routes and
+// former trust domains have no routes, and are reported with the services that they affect.
 func (r *Request) CanRead(p intent.Path) bool {
 	switch p.Kind() {
 	case intent.KindRollout, intent.KindKeySet, intent.KindDrainingRoute, intent.KindFormerDomain:
@@ -160,8 +159,8 @@ func (r *Request) CanRead(p intent.Path) bool {
 	return r.Caller.HasRole(r.State, r.roleRequirement(http.MethodGet, p))
 }
 
-// CanSee reports whether the caller may see the objects that some intents produce for a
-// cluster: it may read all of them, or the cluster's whole bundle.
+// CanSee reports whether the caller may see the objects that intents generate for cluster. That requires
+// permission to read either all of the intents or the cluster's whole bundle.
 func (r *Request) CanSee(cluster intent.Path, intents ...intent.Path) bool {
 	bundle := r.server.document.Operation("GET", intent.KindCluster.Template()+"/bundle").Roles
 	return r.Caller.HasRole(r.State, intent.RequireRole(bundle, cluster)) ||

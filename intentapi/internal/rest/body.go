@@ -32,7 +32,7 @@ func (r *Request) ReadBody() (any, error) {
 	case errors.As(err, &tooLarge):
 		return nil, bodyTooLarge(r.server.MaxBody)
 	case err != nil:
-		return nil, problem.New(http.StatusBadRequest, "the body could not be read to its end")
+		return nil, problem.New(http.StatusBadRequest, "could not read the complete request body")
 	}
 	decode := manifest.DecodeJSON
 	if isYAML {
@@ -56,17 +56,17 @@ func decodeBody(data []byte, decode func([]byte) (any, error), limit int64) (any
 		return nil, err
 	}
 	if countValues(value) > maxValues {
-		return nil, problem.New(http.StatusRequestEntityTooLarge, fmt.Sprintf("the body has more than %d values: split the request", maxValues))
+		return nil, problem.New(http.StatusRequestEntityTooLarge, fmt.Sprintf("the body contains more than %d values; split the request", maxValues))
 	}
 	return value, nil
 }
 
-// findMetadata finds the body of a request in the form of EMCO's clients.
+// findMetadata returns the metadata field of a multipart form, in which EMCO's clients send the request body.
 func findMetadata(form *multipart.Reader) (io.Reader, error) {
 	for {
 		part, err := form.NextPart()
 		if err != nil {
-			return nil, problem.New(http.StatusBadRequest, "the form has no field metadata with the JSON body")
+			return nil, problem.New(http.StatusBadRequest, "the form must have a field named metadata that contains the JSON body")
 		}
 		if part.FormName() == "metadata" {
 			return part, nil
@@ -74,8 +74,8 @@ func findMetadata(form *multipart.Reader) (io.Reader, error) {
 	}
 }
 
-// ReadForm reads a request's body, and checks its form against a schema of the
-// OpenAPI document, which must be that of an object.
+// ReadForm reads the request body and validates it against the named OpenAPI schema, which must describe an
+// object.
 func (r *Request) ReadForm(schema string) (map[string]any, error) {
 	body, err := r.ReadBody()
 	if err != nil {
@@ -87,7 +87,7 @@ func (r *Request) ReadForm(schema string) (map[string]any, error) {
 	return body.(map[string]any), nil
 }
 
-// DecodeYAML reads a body of one YAML document.
+// DecodeYAML decodes a body that consists of a single YAML document.
 func (r *Request) DecodeYAML(data []byte) (any, error) {
 	documents, err := manifest.SplitYAML(data)
 	switch {
@@ -96,19 +96,19 @@ func (r *Request) DecodeYAML(data []byte) (any, error) {
 	case len(documents) == 0:
 		return nil, errors.New("is empty")
 	case len(documents) > 1:
-		return nil, errors.New("has more than one YAML document: send one object in a request, or use POST /v2/apply")
+		return nil, errors.New("contains more than one YAML document; send one object per request, or use POST /v2/apply")
 	}
 	return manifest.DecodeYAML(documents[0], r.server.MaxBody)
 }
 
 func bodyTooLarge(limit int64) *problem.Problem {
-	return problem.New(http.StatusRequestEntityTooLarge, fmt.Sprintf("the body has more than %d bytes: split the request", limit))
+	return problem.New(http.StatusRequestEntityTooLarge, fmt.Sprintf("the body exceeds %d bytes; split the request", limit))
 }
 
 // mergePatch is the media type of a JSON merge patch (RFC 7396).
 const mergePatch = "application/merge-patch+json"
 
-// isYAMLBody tells YAML from JSON by the Content-Type. Without one, a body is JSON.
+// isYAMLBody reports whether contentType indicates YAML rather than JSON. The default is JSON.
 func isYAMLBody(method, contentType string) (bool, error) {
 	if contentType == "" && method != http.MethodPatch {
 		return false, nil

@@ -17,24 +17,24 @@ type Config struct {
 	Logger     *slog.Logger
 	Now        func() time.Time
 
-	// Access authenticates callers. Without it, everybody may do everything.
+	// Access authenticates callers. If it is nil, every caller has full access.
 	Access *access.Authenticator
-	// LocalHostOnly refuses requests for other hosts than localhost or an IP address.
-	// Set it when Access is nil: otherwise a web page could make its own host name
-	// point to this server (DNS rebinding), and act for whoever opens the page.
+	// LocalHostOnly rejects requests whose Host is not localhost or an IP address. Set it when Access is nil.
+	// Otherwise a web page could point its own host name at this node (DNS rebinding), and act on behalf of
+	// whoever opens the page.
 	LocalHostOnly bool
-	RateLimit     int // requests per second of one tenant or other caller; 0: no limit
+	RateLimit     int // requests per second for one tenant or other caller; 0 means no limit
 
-	MaxBody         int64         // bytes of a request body
-	MaxWatchers     int           // requests of all tenants that stay open at the same time; other callers have as many
+	MaxBody         int64         // maximum size of a request body, in bytes
+	MaxWatchers     int           // maximum concurrent watches of all tenants combined; non-tenants have a separate limit of the same size
 	QueueTimeout    time.Duration // how long a tenant's request waits for the concurrency limit
-	TenantTimeout   time.Duration // how long a tenant's request may work, unless it is a watch
+	TenantTimeout   time.Duration // how long a tenant's request may run, unless it is a watch
 	MaxRoleAge      time.Duration // how long a caller that has lost a role may still read
 	RevisionTimeout time.Duration // how long a request waits for minRevision
-	WriteTimeout    time.Duration // for a client to take, or send, the next part of a long body
+	WriteTimeout    time.Duration // how long a client may take to read or send the next part of a long body
 }
 
-// DefaultConfig returns a Config with a clock and limits.
+// DefaultConfig returns a Config with the default clock and limits.
 func DefaultConfig() Config {
 	return Config{
 		Now:             time.Now,

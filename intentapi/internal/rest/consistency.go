@@ -9,9 +9,8 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// waitForSet chooses the State that the request is answered from: this node's
-// current one. With ?consistency=linearizable it first waits for everything that is
-// committed, and with ?minRevision=N for that revision.
+// waitForSet sets r.State to this node's current State. With ?consistency=linearizable, it first waits for all
+// committed writes, and with ?minRevision=N for that revision.
 func (r *Request) waitForSet() error {
 	switch v := r.query.Get("consistency"); v {
 	case "", "local":
@@ -32,18 +31,18 @@ func (r *Request) waitForSet() error {
 	})
 }
 
-// Barrier waits until this node has everything that was committed before the call.
+// Barrier waits until this node has applied all writes that were committed before the call.
 func (r *Request) Barrier() error {
 	begin := r.server.Now()
 	if err := r.server.Store.Barrier(r.Context); err != nil {
-		return errors.Join(intent.ErrUnavailable, err) // a barrier changes nothing, whatever went wrong
+		return errors.Join(intent.ErrUnavailable, err) // a failed barrier never changes anything
 	}
 	r.server.caughtUpAt.Store(&begin)
 	return nil
 }
 
-// WaitUntil waits until a condition is true, and checks it at each change. After
-// RevisionTimeout it returns a problem of status 504. It ends the turn if it has to wait.
+// WaitUntil waits until condition is true, and checks it after each change. After RevisionTimeout, it returns a
+// problem with status 504.
 func (r *Request) WaitUntil(changed func() <-chan struct{}, condition func() bool) error {
 	if condition() {
 		return nil
@@ -58,7 +57,7 @@ func (r *Request) WaitUntil(changed func() <-chan struct{}, condition func() boo
 		select {
 		case <-next:
 		case <-timeout.C:
-			return problem.New(http.StatusGatewayTimeout, "this node is at revision "+r.server.Store.State().Revision().String()+" and did not reach the requested one in time: try again, or ask another node")
+			return problem.New(http.StatusGatewayTimeout, "this node is at revision "+r.server.Store.State().Revision().String()+" and did not reach the requested revision in time; try again, or use another node")
 		case <-r.Context.Done():
 			return r.Context.Err()
 		}

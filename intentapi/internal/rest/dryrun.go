@@ -6,9 +6,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// A viewer may send the dry run of each write that an editor of its project may send. The dry run is judged
-// as that of a tenant, because a viewer never has [intent.EditAllProjects]. Both roles read the same objects,
-// so an answer that hides enough from an editor hides enough from a viewer.
+// A viewer may send a dry run of any write that an editor of the same project may send. The dry run is
+// evaluated as a tenant's write, because a viewer never has [intent.EditAllProjects]. Both roles can read the
+// same objects, so a response that is safe to show to an editor is also safe to show to a viewer.
 
 // IsDryRun reports whether the request has dryRun=true, and its route takes that parameter.
 func (r *Request) IsDryRun() bool {

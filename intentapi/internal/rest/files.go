@@ -35,7 +35,7 @@ func (r *Request) ReadFiles() ([]document.File, error) {
 	case errors.As(err, new(*http.MaxBytesError)):
 		return nil, limits.Exceeded()
 	case err != nil:
-		return nil, problem.New(http.StatusBadRequest, fmt.Sprintf("the body can't be read: %.200s", err))
+		return nil, problem.New(http.StatusBadRequest, fmt.Sprintf("cannot read the body: %.200s", err))
 	}
 	return files, nil
 }

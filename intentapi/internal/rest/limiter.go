@@ -11,7 +11,7 @@ import (
 const (
 	// maxRequestsInFlight limits the concurrent requests of one tenant on one node, not counting watches.
 	maxRequestsInFlight = 16
-	// idleLimiterTime is the time after which an unused limiter is forgotten.
+	// idleLimiterTime is the time after which an unused limiter is discarded.
 	idleLimiterTime = time.Minute
 )
 
@@ -20,19 +20,19 @@ type limiter struct {
 	rate     *rate.Limiter
 	inFlight chan struct{} // a semaphore
 
-	// The mutex of limiters guards the rest.
+	// The remaining fields are guarded by limiters.mu.
 	users, watchers int
 	lastUsed        time.Time
 }
 
-// limiterKey names a tenant, or else a caller who may edit all projects. Only admins decide how many
-// there are, whatever the number of user names in a tenant.
+// limiterKey identifies a tenant, or a caller who may edit all projects. The number of keys is therefore
+// controlled by admins, regardless of how many user names a tenant has.
 type limiterKey struct {
 	isTenant bool
 	name     string
 }
 
-// limiters has the limiters that are in use, or were so lately.
+// limiters holds the limiters that are in use or were used recently.
 type limiters struct {
 	rateLimit int
 

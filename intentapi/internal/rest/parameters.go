@@ -24,19 +24,18 @@ func (r *Request) Reference() (document.Reference, error) {
 	case err != nil:
 		return document.Reference{}, problem.New(http.StatusNotFound, err.Error())
 	case !slices.Contains(intent.Kinds, noun.Kind):
-		return document.Reference{}, problem.New(http.StatusNotFound, "this path does not serve "+noun.Plural+": see /docs for their paths")
+		return document.Reference{}, problem.New(http.StatusNotFound, "this path does not support "+noun.Plural+"; see /docs for their paths")
 	}
 	name := strings.TrimPrefix(r.params.ByName("objectName"), "/")
 	return document.Reference{Kind: noun.Kind, Name: name, Project: r.query.Get("project"), Group: r.query.Get("group")}, nil
 }
 
-// Collection returns the path of the collection in the request's URL, without a
-// slash at the end.
+// Collection returns the path of the collection in the request's URL, without a trailing slash.
 func (r *Request) Collection() (intent.Path, error) {
 	return r.FillPath(CollectionTemplate(r.Route.Kind))
 }
 
-// FillPath puts the names in the request's URL into a path template.
+// FillPath substitutes the names from the request's URL into a path template.
 func (r *Request) FillPath(template string) (intent.Path, error) {
 	segments := strings.Split(template[1:], "/")
 	for i, s := range segments {
@@ -57,21 +56,21 @@ func CollectionTemplate(k intent.Kind) string {
 	return item[:strings.LastIndexByte(item, '/')]
 }
 
-// checkQuery refuses query parameters that the OpenAPI document does not have for the
-// route, and repeated ones: a write with a misspelled dryRun must not be carried out.
+// checkQuery rejects query parameters that are repeated, or that the OpenAPI document does not define for the
+// route. Otherwise a write with a misspelled dryRun would be committed.
 func (r *Request) checkQuery() error {
 	query, err := url.ParseQuery(r.received.URL.RawQuery)
 	if err != nil {
-		return problem.New(http.StatusBadRequest, "the query string can't be read: "+err.Error())
+		return problem.New(http.StatusBadRequest, "invalid query string: "+err.Error())
 	}
 	known := r.server.document.Operation(r.Route.Method, r.Route.Template).Query
 	var violations []field.Violation
 	for name, values := range query {
 		switch {
 		case !slices.Contains(known, name):
-			violations = append(violations, field.Violation{Field: "?" + name, Message: "is not a query parameter of this path"})
+			violations = append(violations, field.Violation{Field: "?" + name, Message: "is not a valid query parameter for this path"})
 		case len(values) > 1:
-			violations = append(violations, field.Violation{Field: "?" + name, Message: "is given more than once"})
+			violations = append(violations, field.Violation{Field: "?" + name, Message: "is specified more than once"})
 		}
 	}
 	if len(violations) > 0 {
@@ -81,7 +80,7 @@ func (r *Request) checkQuery() error {
 	return nil
 }
 
-// BoolParameter reads a query parameter that is true or false; false if it is absent.
+// BoolParameter reads a boolean query parameter. It returns false if the parameter is absent.
 func (r *Request) BoolParameter(name string) (bool, error) {
 	switch v := r.query.Get(name); v {
 	case "", "false":
@@ -101,12 +100,12 @@ func (r *Request) RevisionParameter(name string) (rev intent.Revision, ok bool, 
 	}
 	n, err := strconv.ParseUint(r.query.Get(name), 10, 64)
 	if err != nil {
-		return 0, true, InvalidParameter(name, "must be a revision: a whole number from 0")
+		return 0, true, InvalidParameter(name, "must be a revision, which is a non-negative integer")
 	}
 	return intent.Revision(n), true, nil
 }
 
-// InvalidParameter returns the problem of a query parameter.
+// InvalidParameter returns the problem for an invalid query parameter.
 func InvalidParameter(name, message string) *problem.Problem {
 	return problem.Malformed(field.Violation{Field: "?" + name, Message: message})
 }

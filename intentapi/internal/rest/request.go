@@ -25,8 +25,8 @@ type Request struct {
 	Route       Route
 	ID          string
 	Caller      *access.Identity // nil before the caller is authenticated
-	State       *state.State     // that the request is answered from
-	IsLongLived bool             // a watch or the like: left out of the latency histogram
+	State       *state.State     // the State that the request is served from
+	IsLongLived bool             // a watch or similar request, which is excluded from the latency histogram
 
 	admission
 	server    *Server
@@ -34,16 +34,16 @@ type Request struct {
 	params    gin.Params // the names in the path
 	query     url.Values
 	challenge string                   // for the header WWW-Authenticate
-	required  []intent.RoleRequirement // the roles that the request takes
+	required  []intent.RoleRequirement // the roles that the request requires
 
 	// The outcome of a write, for the audit log.
-	hasWritten      bool            // it changed something, or may have
+	hasWritten      bool            // the request changed something, or may have
 	written         []intent.Op     // the operations, if it changed objects
-	writtenRevision intent.Revision // 0: unknown, or the change has no revision
+	writtenRevision intent.Revision // 0 if unknown, or if the change has no revision
 }
 
-// handle checks the request, and calls the route's handler. A panic becomes an
-// error, and its stack goes to the log.
+// handle checks the request and calls the route's handler. It converts a panic into an error and logs the
+// stack.
 func (r *Request) handle(handler Handler) (resp *Response, err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -69,7 +69,7 @@ func (r *Request) handle(handler Handler) (resp *Response, err error) {
 	return r.runWithDeadline(handler)
 }
 
-// prepare checks the query, and chooses the State that the request is answered from.
+// prepare validates the query, and selects the State that the request is served from.
 func (r *Request) prepare() error {
 	if err := r.checkQuery(); err != nil {
 		return err
@@ -88,8 +88,7 @@ func (r *Request) prepare() error {
 
 const idCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.:/+=@"
 
-// requestID returns the client's own id of a request if it is short and printable,
-// else a new one.
+// requestID returns the client's request ID if it is short and printable, and a new ID otherwise.
 func requestID(given string) string {
 	if len(given) > 0 && len(given) <= 128 && strings.Trim(given, idCharacters) == "" {
 		return given

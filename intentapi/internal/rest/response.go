@@ -13,15 +13,15 @@ import (
 
 // Response is the result of a handler.
 type Response struct {
-	Status      int    // 0: stream sets it
-	Body        any    // is written as JSON, unless raw is set
-	Raw         []byte // is written as it is, with contentType
+	Status      int    // if 0, Stream sets it
+	Body        any    // written as JSON, unless Raw is set
+	Raw         []byte // written verbatim, with ContentType
 	ContentType string
 	ETag        string // without quotes
 	Location    string
 	Link        string
-	Warnings    []string                          // for the headers of a response without a body
-	Revision    intent.Revision                   // that the response shows; 0: that of the request's State
+	Warnings    []string                          // sent as Warning headers, for a response without a body
+	Revision    intent.Revision                   // the revision that the response reflects; 0 means the revision of the request's State
 	Stream      func(w http.ResponseWriter) error // writes the body after the header
 }
 
@@ -38,7 +38,7 @@ func (r *Request) problemResponse(p *problem.Problem) *Response {
 	return &Response{Status: p.Status, Body: &withID, ContentType: "application/problem+json"}
 }
 
-// writeResponse writes a response. It returns the error of a stream.
+// writeResponse writes resp. It returns the error from resp.Stream, if any.
 func (r *Request) writeResponse(resp *Response) error {
 	if resp.Raw == nil && resp.Body != nil {
 		raw, err := manifest.EncodeJSON(resp.Body)
@@ -63,7 +63,7 @@ func (r *Request) writeResponse(resp *Response) error {
 		return resp.Stream(w)
 	}
 	if r.Gin.Request.Method != http.MethodHead {
-		_, _ = w.Write(resp.Raw) // the client may have gone: that is not the server's error
+		_, _ = w.Write(resp.Raw) // an error only means that the client has disconnected
 	}
 	return nil
 }
@@ -97,12 +97,12 @@ func (r *Request) stateRevision() intent.Revision {
 	return r.State.Revision()
 }
 
-// maxWrite is how many bytes have one write deadline. A slow client gets a long
-// response as long as it reads each part in time.
+// maxWrite is the number of bytes that share one write deadline. A slow client can receive a long response as
+// long as it reads each part in time.
 const maxWrite = 64 << 10
 
-// deadlineWriter gives each part of a response a deadline of its own, so that a
-// client that stops reading can't hold a connection forever.
+// deadlineWriter sets a new deadline for each part of a response, so that a client that stops reading can't
+// hold a connection forever.
 type deadlineWriter struct {
 	http.ResponseWriter
 	timeout time.Duration
@@ -110,7 +110,7 @@ type deadlineWriter struct {
 
 // extend sets the deadline for the next part.
 func (w *deadlineWriter) extend() {
-	// The error says that the writer has no deadlines: that of a test.
+	// This fails only for writers that don't support deadlines, as in tests.
 	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(w.timeout))
 }
 
@@ -126,5 +126,5 @@ func (w *deadlineWriter) Write(p []byte) (n int, err error) {
 	}
 }
 
-// Unwrap lets [http.ResponseController] flush the writer below.
+// Unwrap lets [http.ResponseController] flush the underlying writer.
 func (w *deadlineWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }

@@ -1,11 +1,10 @@
-// Package rest handles the steps that all requests of the REST API have in common.
+// Package rest implements the steps that all REST API requests have in common.
 //
-// [Server.Serve] authenticates the caller, checks the roles, chooses the State to answer
-// from, calls the route's handler, turns an error into a problem, and records metrics, a
-// trace and one log line.
+// [Server.Serve] authenticates the caller, checks the caller's roles, selects the State to serve the request
+// from, calls the route's handler, converts an error into a problem response, and records metrics, a trace and
+// one log line.
 //
-// Between authentication and the roles, admission.go applies the rate and concurrency limits
-// of the caller.
+// Between authentication and authorization, admission.go applies the caller's rate and concurrency limits.
 package rest
 
 import (
@@ -27,19 +26,18 @@ import (
 type Store interface {
 	pipeline.Store
 
-	// Barrier waits until this node has everything that was committed before the
-	// call.
+	// Barrier waits until this node has applied all writes that were committed before the call.
 	Barrier(context.Context) error
 	// Changed returns a channel that is closed when State next changes.
 	Changed() <-chan struct{}
 	// Since returns the transactions after a revision, in order. It returns false if
 	// it no longer has all of them.
 	Since(intent.Revision) ([]state.Transaction, bool)
-	// Ready returns nil once the State has everything that was committed before the
-	// start, else the reason.
+	// Ready returns nil once the State includes all writes that were committed before the node started. Until
+	// then, it returns the reason.
 	Ready() error
-	// Available returns nil while callers should use this node, else why they should
-	// use another one: it is not ready, or can't take writes.
+	// Available returns nil if callers should use this node. It returns an error if the node is not ready or
+	// can't accept writes.
 	Available() error
 }
 
@@ -49,12 +47,11 @@ type Server struct {
 	document   *openapi.Document
 	metrics    *metrics
 	limiters   limiters
-	serving    atomic.Bool               // the store has been ready
-	caughtUpAt atomic.Pointer[time.Time] // this node has everything that was committed before; nil: unknown
+	serving    atomic.Bool               // the store has become ready at least once
+	caughtUpAt atomic.Pointer[time.Time] // this node has applied all writes committed before this time; nil if unknown
 }
 
-// New returns a Server. Document says who may call the routes, and
-// which parameters they take.
+// New returns a Server. document defines who may call each route, and which parameters the route accepts.
 func New(config Config, document *openapi.Document) *Server {
 	return &Server{
 		Config: config, document: document, metrics: newMetrics(config.Registerer),
@@ -65,20 +62,20 @@ func New(config Config, document *openapi.Document) *Server {
 // Route is one operation of the OpenAPI document.
 type Route struct {
 	Method      string
-	Template    string      // of the path, with {names}
-	Kind        intent.Kind // of the objects at the path, if it has any
-	BeforeReady bool        // is served before the store is ready
-	Public      bool        // is served without authentication
-	Stream      bool        // never ends, so there is no HEAD
-	WithFile    bool        // takes a form with the body and a file, as EMCO's clients send it, and ignores the file
-	BasicAuth   bool        // takes a token as a password, too: Helm and registry clients can send nothing else
+	Template    string      // the path, with {names}
+	Kind        intent.Kind // the kind of the objects at the path, if any
+	BeforeReady bool        // served before the store is ready
+	Public      bool        // served without authentication
+	Stream      bool        // the response never ends, so HEAD is not supported
+	WithFile    bool        // accepts a multipart form with the body and a file, as EMCO's clients send it, and ignores the file
+	BasicAuth   bool        // also accepts a token as a basic auth password, which is all that Helm and registry clients can send
 	ProjectView bool        // with ?project=, serves only that project's data, and so requires a role in that project instead
 }
 
-// Handler answers one request. Its error becomes a problem.
+// Handler serves one request. A returned error is converted to a problem response.
 type Handler func(*Request) (*Response, error)
 
-// Serve returns gin's handler of a route.
+// Serve returns the gin handler for route.
 func (s *Server) Serve(route Route, handler Handler) gin.HandlerFunc {
 	return func(c *gin.Context) {
 		start := time.Now()

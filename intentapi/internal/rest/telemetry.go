@@ -32,19 +32,19 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		}, []string{"route", "method", "code"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Namespace: "meshwright", Subsystem: "rest", Name: "request_seconds",
-			Help:    "Time to answer a REST request. Watches and held requests are left out.",
+			Help:    "Time to serve a REST request, excluding watches and long polls.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 16),
 		}, []string{"route", "method"}),
 		watchers: prometheus.NewGauge(prometheus.GaugeOpts{
 			Namespace: "meshwright", Subsystem: "rest", Name: "watchers",
-			Help: "Event streams and held requests that are open.",
+			Help: "Number of open event streams and long polls.",
 		}),
 	}
 	reg.MustRegister(m.requests, m.seconds, m.watchers)
 	return m
 }
 
-// methodLabel bounds the values of the label: clients can send any method.
+// methodLabel limits the cardinality of the method label, because clients can send any method.
 func methodLabel(method string) string {
 	switch method {
 	case http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut, http.MethodDelete, http.MethodPatch, http.MethodOptions:
@@ -53,8 +53,8 @@ func methodLabel(method string) string {
 	return "other"
 }
 
-// startSpan starts the trace span of a request, below the caller's span if it sends
-// one. The function that it returns ends the span.
+// startSpan starts a request's trace span, as a child of the caller's span if there is one. The returned
+// function ends the span.
 func (s *Server) startSpan(req *http.Request, template string) (context.Context, func(status int, err error)) {
 	ctx := otel.GetTextMapPropagator().Extract(req.Context(), propagation.HeaderCarrier(req.Header))
 	method := methodLabel(req.Method)
@@ -80,8 +80,8 @@ func (s *Server) countRequest(r *Request, status int, took time.Duration) {
 	}
 }
 
-// logRequest logs reads as debug, the server's own failures as errors, and the rest as info.
-// The message is "audit" if the caller has changed something, or was refused.
+// logRequest logs reads at debug level, internal errors at error level, and everything else at info level. The
+// message is "audit" if the caller changed something or was denied access.
 func (s *Server) logRequest(r *Request, status int, took time.Duration, err error) {
 	req := r.received
 	method := methodLabel(req.Method)
@@ -116,12 +116,12 @@ func (s *Server) logRequest(r *Request, status int, took time.Duration, err erro
 	s.Logger.LogAttrs(r.Context, level, event, attrs...)
 }
 
-// maxAuditedChanges bounds the operations of a transaction that the log names. The
-// store's history has all of them, under the revision.
+// maxAuditedChanges limits the number of a transaction's operations that are logged. The store's history has
+// all of them, under the logged revision.
 const maxAuditedChanges = 20
 
-// auditAttributes returns the audit log's attributes of a change. It returns false if the
-// request has changed nothing and was not refused for want of a role.
+// auditAttributes returns the request's audit log attributes. It returns false if the request changed nothing
+// and did not fail authentication or authorization.
 func (r *Request) auditAttributes(status int) ([]slog.Attr, bool) {
 	if !r.hasWritten {
 		return nil, status == http.StatusUnauthorized || status == http.StatusForbidden
@@ -140,7 +140,8 @@ func (r *Request) auditAttributes(status int) ([]slog.Attr, bool) {
 	return attrs, true
 }
 
-// AuditKeys logs that the response has private keys: those of a cluster, or for "" of the store.
+// AuditKeys logs that the response contains private keys. cluster is the cluster that they are for, or "" if
+// they are for the whole store.
 func (r *Request) AuditKeys(cluster intent.Path, keys []intent.KeyRef) {
 	req := r.received
 	if req.Method == http.MethodHead || len(keys) == 0 {

@@ -10,22 +10,22 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Submit sends a write of the caller through a pipeline, and records it for the audit log.
+// Submit sends the caller's write through p, and records it for the audit log.
 func (r *Request) Submit(p *pipeline.Pipeline, operations pipeline.Operations, options pipeline.Options) (*pipeline.Result, error) {
-	options.DryRun = r.IsDryRun() // whatever the handler says, because the caller may be a viewer
+	options.DryRun = r.IsDryRun() // override the handler's options, because the caller may be a viewer
 	caller := pipeline.Caller{Identity: r.Caller, Required: r.required, Tenant: r.tenant, CanRead: r.CanRead, CanSee: r.CanSee}
 	result, err := p.Submit(r.Context, caller, operations, options)
 	// Installers repeat their registration in each round.
 	isRoutine := len(result.Changes)+len(result.Warnings) == 0 && rules.IsRegistration(p.Store.State(), result.Command)
-	if err == nil && !options.DryRun && !isRoutine || errors.Is(err, intent.ErrUnknownOutcome) {
+	isCommitted := err == nil && !options.DryRun
+	if (isCommitted && !isRoutine) || errors.Is(err, intent.ErrUnknownOutcome) {
 		r.hasWritten, r.written, r.writtenRevision = true, result.Command.Ops, result.Revision
 	}
 	return result, err
 }
 
-// RecordOutcome keeps an action that bypasses the pipeline for the audit log, and returns its
-// error. An error that does not say that nothing was changed becomes
-// [intent.ErrUnknownOutcome].
+// RecordOutcome records an action that bypasses the pipeline for the audit log, and returns the action's error.
+// Any error that does not guarantee that nothing was changed is joined with [intent.ErrUnknownOutcome].
 func (r *Request) RecordOutcome(revision intent.Revision, err error) error {
 	if _, ok := errors.AsType[*intent.Error](err); ok || errors.Is(err, intent.ErrUnavailable) {
 		return err
@@ -38,7 +38,7 @@ func (r *Request) RecordOutcome(revision intent.Revision, err error) error {
 	return err
 }
 
-// CommandTime returns the current time, as precisely as the store keeps it.
+// CommandTime returns the current time, truncated to the store's precision.
 func (r *Request) CommandTime() time.Time { return r.server.Now().UTC().Truncate(time.Millisecond) }
 
 // HasReceipt reports whether the caller has already used an idempotency key.

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-// NewAgentCA returns a new CA for the certificates of agents.
+// NewAgentCA returns a new agent CA.
 func NewAgentCA(t testing.TB, now time.Time) *access.CA {
 	t.Helper()
 	ca, err := access.NewCA(now)
@@ -18,7 +18,7 @@ func NewAgentCA(t testing.TB, now time.Time) *access.CA {
 	return ca
 }
 
-// SpecOf returns an agent CA as the store keeps it.
+// SpecOf returns an agent CA in its stored form.
 func SpecOf(t testing.TB, ca *access.CA) *intent.AgentCASpec {
 	t.Helper()
 	spec, err := ca.Spec()

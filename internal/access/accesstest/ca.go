@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// CA is a CA for servers and clients on this machine.
+// CA is a test CA for local servers and clients.
 type CA struct {
 	CAFile string // PEM
 	Pool   *x509.CertPool
@@ -29,22 +29,22 @@ func NewCA(t testing.TB) *CA {
 	return a
 }
 
-// ClientCertificate signs a client certificate with the names in a template. Unless
-// the template says otherwise, it is valid for an hour.
+// ClientCertificate signs a client certificate with the names in template. The certificate is valid for an hour
+// unless template sets NotAfter.
 func (a *CA) ClientCertificate(template *x509.Certificate) tls.Certificate {
 	a.t.Helper()
 	template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
 	return a.sign(template)
 }
 
-// EdgeCertificate signs a client certificate that has the role edge for a cluster,
-// written provider/cluster.
-func (a *CA) EdgeCertificate(cluster string) tls.Certificate {
+// ClusterCertificate signs a client certificate that grants the cluster role for cluster, which has the form
+// provider/cluster.
+func (a *CA) ClusterCertificate(cluster string) tls.Certificate {
 	a.t.Helper()
-	return a.ClientCertificate(&x509.Certificate{URIs: []*url.URL{{Scheme: "spiffe", Host: "mesh.example", Path: "/edge/" + cluster}}})
+	return a.ClientCertificate(&x509.Certificate{URIs: []*url.URL{{Scheme: "spiffe", Host: "mesh.example", Path: "/cluster/" + cluster}}})
 }
 
-// ServerCertificate signs a server certificate for this machine and some more names.
+// ServerCertificate signs a server certificate for localhost, 127.0.0.1 and the given names.
 func (a *CA) ServerCertificate(names ...string) tls.Certificate {
 	a.t.Helper()
 	return a.sign(&x509.Certificate{
@@ -69,8 +69,8 @@ func (a *CA) WriteFiles(pair tls.Certificate) (certFile, keyFile string) {
 	return writePEM(a.t, "cert.pem", "CERTIFICATE", pair.Certificate[0]), writePEM(a.t, "key.pem", "PRIVATE KEY", key)
 }
 
-// sign signs a certificate with a new key. The first certificate, the CA's
-// own, signs itself.
+// sign generates a key and signs a certificate for it. The first certificate is the CA's own, and is
+// self-signed.
 func (a *CA) sign(template *x509.Certificate) tls.Certificate {
 	a.t.Helper()
 	key := NewKey(a.t) // x509 chooses a random serial number.

@@ -1,3 +1,2 @@
-// Package accesstest provides credentials for tests: a small OIDC issuer, certificate
-// CAs, and keys.
+// Package accesstest provides credentials for tests: a small OIDC issuer, CAs, and keys.
 package accesstest

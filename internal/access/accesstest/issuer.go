@@ -16,13 +16,12 @@ import (
 // Audience is the audience of an issuer's tokens.
 const Audience = "meshwright"
 
-// Issuer is a small OIDC issuer on this machine. It publishes its keys and runs
-// until the test ends.
+// Issuer is a small local OIDC issuer. It publishes its keys and runs until the test ends.
 type Issuer struct {
 	URL string
 
 	t          testing.TB
-	mu         sync.Mutex // guards the rest
+	mu         sync.Mutex // guards the fields below
 	key        jose.JSONWebKey
 	fetchCount int
 	broken     bool
@@ -56,7 +55,7 @@ func (i *Issuer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if err := json.NewEncoder(w).Encode(answer); err != nil {
-		i.t.Errorf("write the issuer's answer: %v", err)
+		i.t.Errorf("write the issuer's response: %v", err)
 	}
 }
 
@@ -69,14 +68,14 @@ func (i *Issuer) Rotate() {
 	i.key = jose.JSONWebKey{Key: private, KeyID: fmt.Sprintf("key-%x", private.X.Bytes()[:4]), Algorithm: string(jose.ES256)}
 }
 
-// SetBroken makes the issuer answer every request with an error, or work again.
+// SetBroken sets whether the issuer responds to every request with an error.
 func (i *Issuer) SetBroken(broken bool) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.broken = broken
 }
 
-// FetchCount returns how often the keys were fetched.
+// FetchCount returns the number of times that the keys were fetched.
 func (i *Issuer) FetchCount() int {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -105,7 +104,7 @@ func (i *Issuer) Token(subject string, groups ...string) string {
 	return Sign(i.t, jose.ES256, i.Key(), i.Claims(subject, groups...))
 }
 
-// Sign returns a token with any claims, signed with any key.
+// Sign returns a token with arbitrary claims, signed with key.
 func Sign(t testing.TB, algorithm jose.SignatureAlgorithm, key any, claims map[string]any) string {
 	t.Helper()
 	signer, err := jose.NewSigner(jose.SigningKey{Algorithm: algorithm, Key: key}, nil)

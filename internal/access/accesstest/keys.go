@@ -26,7 +26,7 @@ func NewKey(t testing.TB) *ecdsa.PrivateKey {
 	return key
 }
 
-// CertificateRequest returns the request with which an agent asks for the certificate of a key.
+// CertificateRequest returns the DER certificate request that an agent would send for key.
 func CertificateRequest(t testing.TB, key *ecdsa.PrivateKey) []byte {
 	t.Helper()
 	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, key)
@@ -36,7 +36,8 @@ func CertificateRequest(t testing.TB, key *ecdsa.PrivateKey) []byte {
 	return der
 }
 
-// NewSigningKey returns a new key for the signatures of bundles, and PEM files with both halves.
+// NewSigningKey returns a new bundle signing key, and the paths of PEM files that contain its private and
+// public keys.
 func NewSigningKey(t testing.TB) (key ed25519.PrivateKey, privateFile, publicFile string) {
 	t.Helper()
 	public, key, err := ed25519.GenerateKey(nil)
@@ -48,7 +49,7 @@ func NewSigningKey(t testing.TB) (key ed25519.PrivateKey, privateFile, publicFil
 	return key, writePEM(t, "signing.key", "PRIVATE KEY", privateDER), writePEM(t, "signing.pub", "PUBLIC KEY", publicDER)
 }
 
-// NewEncryptionKey returns a new line for the file of --encryption-key-file.
+// NewEncryptionKey returns a new key, formatted as a line of the --encryption-key-file file.
 func NewEncryptionKey() string {
 	secret := make([]byte, 32)
 	rand.Read(secret)

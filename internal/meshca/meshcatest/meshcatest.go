@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/internal/meshca"
 )
 
-// NewIssuingCA returns an issuing CA below a new root.
+// NewIssuingCA returns an issuing CA signed by a new root.
 func NewIssuingCA(t testing.TB, now time.Time) *meshca.CA {
 	t.Helper()
 	root, err := meshca.NewRoot(now)

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// Run calls each function in a goroutine, until the test ends or stop is called. Both cancel the
-// context and wait for the functions. An error fails the test.
+// Run calls each function in its own goroutine. When the test ends or stop is called, Run cancels the
+// functions' context and waits for them to return. An error from a function fails the test.
 func Run(t testing.TB, functions ...func(context.Context) error) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup

@@ -1,4 +1,4 @@
-// Package golden compares the results of tests with files that hold the expected results.
+// Package golden compares test results with golden files.
 package golden
 
 import (
@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// Update is the flag -update. With it, tests rewrite their expected results.
+// Update is the -update flag, which makes tests rewrite their expected results.
 var Update = flag.Bool("update", false, "rewrite the expected results in testdata and in the documentation")
 
 // Check fails the test unless the file holds got. With -update it writes got to the file.

@@ -1,4 +1,4 @@
-// Package grpctest has gRPC servers and connections that end with the test.
+// Package grpctest provides gRPC servers and connections that are closed when the test ends.
 package grpctest
 
 import (
@@ -10,11 +10,11 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
-// Serve serves the registered services of a server on loopback, and returns its address.
+// Serve starts server on a loopback port and returns its address.
 func Serve(t testing.TB, server *grpc.Server) (addr string) {
 	t.Helper()
 	listener := process.Listen(t)
-	go func() { _ = server.Serve(listener) }() // It returns when the server stops.
+	go func() { _ = server.Serve(listener) }() // Serve returns when the server stops.
 	t.Cleanup(server.Stop)
 	return listener.Addr().String()
 }

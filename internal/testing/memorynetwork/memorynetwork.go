@@ -1,4 +1,4 @@
-// Package memorynetwork provides a network in memory for tests.
+// Package memorynetwork provides an in-memory network for tests.
 package memorynetwork
 
 import (
@@ -15,17 +15,17 @@ import (
 	"github.com/meshwright/meshwright/internal/network"
 )
 
-// Network is a network in memory whose connections can be cut. It has no sockets, so
-// servers on it can run with the clock of testing/synctest.
+// Network is an in-memory network that can be partitioned. It uses no sockets, so servers on it can run with
+// the fake clock of testing/synctest.
 type Network struct {
 	carrying sync.WaitGroup
 
-	mu        sync.Mutex // guards the rest
+	mu        sync.Mutex // guards the fields below
 	random    *rand.Rand
-	slowest   time.Duration // a chunk takes up to this long
+	slowest   time.Duration // maximum delay per chunk
 	listeners map[string]*memoryListener
-	cut       map[[2]string]bool // packets from the one to the other are dropped
-	changed   chan struct{}      // closed when a cut changes
+	cut       map[[2]string]bool // {from, to} pairs whose traffic is blocked
+	changed   chan struct{}      // closed when cut changes
 	open      map[*memoryConn]struct{}
 }
 
@@ -37,7 +37,7 @@ func New(seed uint64, slowest time.Duration) *Network {
 	}
 }
 
-// Of returns the network of one host. The name "all" leads to every host.
+// Of returns the network as seen from host. The name "all" resolves to every listening host.
 func (w *Network) Of(host string) network.Network {
 	return network.Network{
 		Listen: func(addr string) (net.Listener, error) { return w.listen(addr) },
@@ -60,7 +60,7 @@ func (w *Network) lookup(_ context.Context, name string) ([]string, error) {
 	return all, nil
 }
 
-// Cut cuts the network from one host to another where broken returns true.
+// Cut blocks traffic between each pair of hosts for which broken returns true. It replaces any previous cuts.
 func (w *Network) Cut(hosts []string, broken func(from, to string) bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -76,7 +76,7 @@ func (w *Network) Cut(hosts []string, broken func(from, to string) bool) {
 	w.changed = make(chan struct{})
 }
 
-// whole waits until the network between two hosts is not cut, or done is closed.
+// whole waits until traffic can flow between from and to. It returns false if done is closed first.
 func (w *Network) whole(from, to string, done <-chan struct{}) bool {
 	for {
 		w.mu.Lock()
@@ -93,7 +93,7 @@ func (w *Network) whole(from, to string, done <-chan struct{}) bool {
 	}
 }
 
-// HangUp closes all connections of a host, as its end does.
+// HangUp closes all connections to and from host, as if its process had exited.
 func (w *Network) HangUp(host string) {
 	w.mu.Lock()
 	var ends []*memoryConn
@@ -128,8 +128,8 @@ func (w *Network) listen(addr string) (net.Listener, error) {
 	return l, nil
 }
 
-// dial connects two hosts. A host that is cut off does not answer; one that is
-// down refuses.
+// dial connects two hosts. Dialing a partitioned host blocks, and dialing a host that is not listening fails
+// with "connection refused".
 func (w *Network) dial(ctx context.Context, from, to string) (net.Conn, error) {
 	if !w.whole(from, to, ctx.Done()) || !w.whole(to, from, ctx.Done()) {
 		return nil, ctx.Err()
@@ -151,7 +151,7 @@ func (w *Network) dial(ctx context.Context, from, to string) (net.Conn, error) {
 	}
 }
 
-// connect makes the two ends of a connection, and starts to carry bytes between them.
+// connect creates both ends of a connection and starts copying bytes between them.
 func (w *Network) connect(from, to string) (here, there *memoryConn) {
 	done := make(chan struct{})
 	hangUp := sync.OnceFunc(func() { close(done) })
@@ -165,8 +165,8 @@ func (w *Network) connect(from, to string) (here, there *memoryConn) {
 	return here, there
 }
 
-// memoryConn is one end of a connection. A write to it never waits: with a lock held, that
-// would stop the clock of testing/synctest.
+// memoryConn is one end of a connection. Writes never block, because blocking while the caller holds a lock
+// would stall the clock of testing/synctest.
 type memoryConn struct {
 	network  *Network
 	from, to string
@@ -175,15 +175,15 @@ type memoryConn struct {
 	hangUp   func()
 }
 
-// carry moves bytes from one end to the other after a delay. While the network is cut it
-// holds them back, like TCP.
+// carry copies bytes to the other end after a delay. During a partition the bytes are delayed rather than lost,
+// as with TCP.
 func (c *memoryConn) carry(to *memoryConn) {
 	for {
 		sent, err := c.out.take(64<<10, c.done)
 		if err != nil {
 			return
 		}
-		time.Sleep(c.network.delay()) // the network's, not the test's: time is the bubble's
+		time.Sleep(c.network.delay()) // simulated network latency, on the synctest bubble's fake clock
 		if !c.network.whole(c.from, c.to, c.done) {
 			return
 		}
@@ -222,9 +222,9 @@ func (c *memoryConn) SetReadDeadline(t time.Time) error { c.in.until(t); return 
 
 // byteQueue buffers bytes for one reader.
 type byteQueue struct {
-	wake chan struct{} // has one when the rest changed
+	wake chan struct{} // signaled when the fields below change
 
-	mu       sync.Mutex // guards the rest
+	mu       sync.Mutex // guards the fields below
 	bytes    []byte
 	deadline time.Time
 }
@@ -244,7 +244,7 @@ func (p *byteQueue) change(f func()) {
 func (p *byteQueue) put(b []byte)      { p.change(func() { p.bytes = append(p.bytes, b...) }) }
 func (p *byteQueue) until(t time.Time) { p.change(func() { p.deadline = t }) }
 
-// take waits for bytes and returns at most a number of them.
+// take waits until bytes are available, and returns up to most bytes.
 func (p *byteQueue) take(most int, done <-chan struct{}) ([]byte, error) {
 	for {
 		p.mu.Lock()

@@ -1,3 +1,3 @@
-// Package process runs programs for tests: it finds ports for them, keeps their logs, and kills
-// them when the test ends.
+// Package process runs programs for tests. It allocates ports, captures logs, and kills the programs when the
+// test ends.
 package process

@@ -7,15 +7,15 @@ import (
 	"testing"
 )
 
-// FreeAddr returns a loopback address whose port is free for TCP and UDP. The port is below the
-// range for outgoing connections, so that none of them takes it while a server restarts. No other
-// call, in any process, returns it before the test ends.
+// FreeAddr returns a loopback address whose port is free for both TCP and UDP. The port is below the ephemeral
+// range, so an outgoing connection cannot take it while a server restarts. No other FreeAddr call, in any
+// process, returns the same address until the test ends.
 func FreeAddr(t testing.TB) string {
 	t.Helper()
 	const first, count = 10_100, 20_000 // Browsers refuse some ports up to 10080.
 	for range 1000 {
 		port := first + rand.IntN(count)
-		// The port stays unused for a while, so a socket at its counterpart above the range stands for it.
+		// The caller may not bind the port right away, so reserve it by holding a UDP socket on port+count.
 		reservation, err := net.ListenPacket("udp", fmt.Sprintf("127.0.0.1:%d", port+count))
 		if err != nil {
 			continue

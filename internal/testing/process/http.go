@@ -59,7 +59,7 @@ func Get(url string) (string, error) {
 	return r.Body, err
 }
 
-// GetJSON is like [Get], and decodes the body into a pointer.
+// GetJSON is like [Get], but decodes the body into the pointer into.
 func GetJSON(url string, into any) error {
 	body, err := Get(url)
 	if err != nil {

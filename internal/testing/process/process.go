@@ -10,16 +10,16 @@ import (
 	"time"
 )
 
-// Process runs a program, and can run it again after it has ended.
+// Process runs a program, and can restart it after it exits.
 type Process struct {
 	cmd    *exec.Cmd // nil before the first run
 	pid    atomic.Int64
 	exited chan struct{}
-	log    Log // of all runs
+	log    Log // output of all runs
 }
 
-// New returns a Process that does not run yet. When the test ends, the process is killed, and
-// the end of its log is shown if the test has failed.
+// New returns a Process that has not been started. When the test ends, the process is killed. If the test
+// failed, the end of the process's log is printed.
 func New(t testing.TB) *Process {
 	p := &Process{}
 	t.Cleanup(func() {
@@ -39,7 +39,7 @@ func Start(t testing.TB, cmd *exec.Cmd) *Process {
 	return p
 }
 
-// Exec starts cmd. Its output goes to the log, except to the writers that cmd already has.
+// Exec starts cmd. Stdout and stderr go to the log unless cmd already sets them.
 func (p *Process) Exec(t testing.TB, cmd *exec.Cmd) {
 	t.Helper()
 	if cmd.Stdout == nil {
@@ -48,7 +48,7 @@ func (p *Process) Exec(t testing.TB, cmd *exec.Cmd) {
 	if cmd.Stderr == nil {
 		cmd.Stderr = &p.log
 	}
-	cmd.WaitDelay = 5 * time.Second // a child of a wrapper may hold the pipe
+	cmd.WaitDelay = 5 * time.Second // a wrapper's child process may keep the pipe open
 	cmd.SysProcAttr = attributes()
 	if err := cmd.Start(); err != nil {
 		t.Fatalf("start %s: %v", cmd, err)
@@ -57,21 +57,21 @@ func (p *Process) Exec(t testing.TB, cmd *exec.Cmd) {
 	p.cmd, p.exited = cmd, exited
 	p.pid.Store(int64(cmd.Process.Pid))
 	go func() {
-		_ = cmd.Wait() // ExitCode and the log tell how it ended
+		_ = cmd.Wait() // the result is available from ExitCode and the log
 		close(exited)
 	}()
 }
 
-// PID returns the id of the process.
+// PID returns the process ID.
 func (p *Process) PID() int { return int(p.pid.Load()) }
 
 // Logs returns the output of all runs so far.
 func (p *Process) Logs() string { return p.log.String() }
 
-// Exited returns a channel that is closed when the process has ended.
+// Exited returns a channel that is closed when the process exits.
 func (p *Process) Exited() <-chan struct{} { return p.exited }
 
-// HasExited reports whether the process has ended.
+// HasExited reports whether the process has exited.
 func (p *Process) HasExited() bool {
 	select {
 	case <-p.exited:
@@ -81,7 +81,7 @@ func (p *Process) HasExited() bool {
 	}
 }
 
-// ExitCode returns the exit code of a process that has ended, or -1 if a signal ended it.
+// ExitCode returns the exit code of a process that has exited, or -1 if it was killed by a signal.
 func (p *Process) ExitCode() int { return p.cmd.ProcessState.ExitCode() }
 
 // Signal sends a signal to the process.
@@ -92,10 +92,10 @@ func (p *Process) Signal(t testing.TB, s syscall.Signal) {
 	}
 }
 
-// Kill sends SIGKILL if the process runs, and waits until it has ended.
+// Kill sends SIGKILL if the process is running, and waits for it to exit.
 func (p *Process) Kill() { p.end(syscall.SIGKILL) }
 
-// Stop sends SIGTERM, waits until the process has ended, and expects the exit code 0.
+// Stop sends SIGTERM and waits for the process to exit. It fails the test unless the exit code is 0.
 func (p *Process) Stop(t testing.TB) {
 	t.Helper()
 	p.end(syscall.SIGTERM)
@@ -105,8 +105,8 @@ func (p *Process) Stop(t testing.TB) {
 }
 
 func (p *Process) end(s syscall.Signal) {
-	if p.cmd != nil && !p.HasExited() { // else the pid may be another's by now
-		_ = signal(p.cmd.Process, s) // fails only if it has gone meanwhile
+	if p.cmd != nil && !p.HasExited() { // after exit, the PID may have been reused
+		_ = signal(p.cmd.Process, s) // fails only if the process has just exited
 		<-p.exited
 	}
 }
@@ -131,7 +131,7 @@ func (l *Log) String() string {
 	return l.text.String()
 }
 
-// Contains reports whether the log has a text.
+// Contains reports whether the log contains text.
 func (l *Log) Contains(text string) bool { return strings.Contains(l.String(), text) }
 
 func (l *Log) tail(lines int) string {

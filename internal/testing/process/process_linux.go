@@ -5,8 +5,8 @@ import (
 	"syscall"
 )
 
-// attributes make the process die with the test binary, and give it a group of its own, so that
-// a signal also reaches a program that runs under a wrapper such as strace.
+// attributes returns attributes that kill the process when the test binary exits. They also put it in its own
+// process group, so that signals reach a program that runs under a wrapper such as strace.
 func attributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true}
 }

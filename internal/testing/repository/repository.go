@@ -1,5 +1,4 @@
-// Package repository finds the repository's files, and the programs that make has built,
-// for a test in any folder.
+// Package repository locates repository files, and binaries built by make, from a test in any directory.
 package repository
 
 import (
@@ -8,10 +7,10 @@ import (
 	"testing"
 )
 
-// Path returns the absolute path of a file that is named relative to the repository's root.
+// Path returns the absolute path of name, which is relative to the repository root.
 func Path(t testing.TB, name string) string {
 	t.Helper()
-	dir, err := os.Getwd() // go test runs a test in the folder of its package
+	dir, err := os.Getwd() // go test runs each test in its package's directory
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,9 +23,8 @@ func Path(t testing.TB, name string) string {
 	return ""
 }
 
-// Binary returns the absolute path of a program: the value of an environment variable, if any, or
-// else the file in bin. If the program is missing, the test fails and names the target of
-// make that builds it.
+// Binary returns the absolute path of a program: the value of the environment variable named by variable if it
+// is set, or bin/name otherwise. If the program is missing, the test fails with a hint to run the make target.
 func Binary(t testing.TB, name, variable, target string) string {
 	t.Helper()
 	path := os.Getenv(variable)

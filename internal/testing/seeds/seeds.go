@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// New returns n seeds. They are random, unless the variable RAPID_SEED is set, as in `make test`: then
-// they begin with its value, so that one variable fixes the inputs of these tests and of rapid's.
+// New returns n consecutive seeds. The first seed is random unless RAPID_SEED is set, as it is in `make test`.
+// That one variable therefore fixes the inputs of both these tests and rapid tests.
 func New(n int) []uint64 {
 	first, err := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64)
 	if err != nil || first == 0 {
@@ -22,7 +22,7 @@ func New(n int) []uint64 {
 	return seeds
 }
 
-// Rand returns a generator with the first seed of [New], and logs how to repeat the test.
+// Rand returns a generator seeded by [New], and logs how to reproduce the test.
 func Rand(t testing.TB) *rand.Rand {
 	t.Helper()
 	seed := New(1)[0]

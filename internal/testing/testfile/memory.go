@@ -1,6 +1,6 @@
 package testfile
 
-// Memory is a file in memory.
+// Memory is an in-memory file.
 type Memory struct{ data []byte }
 
 // Load returns the content.

@@ -21,7 +21,7 @@ func Read(t testing.TB, path string) string {
 	return string(content)
 }
 
-// Write creates or overwrites a file, with its missing folders, and returns its path.
+// Write creates or overwrites a file, creating missing parent directories, and returns its path.
 func Write[T string | []byte](t testing.TB, path string, content T) string {
 	t.Helper()
 	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(content), 0o600)); err != nil {
@@ -36,7 +36,7 @@ func Temp(t testing.TB, content string) string {
 	return Write(t, filepath.Join(t.TempDir(), "file.yaml"), content)
 }
 
-// Remove removes a file, or a folder with its content. The test fails if there is none.
+// Remove removes a file, or a directory and its contents. The test fails if path does not exist.
 func Remove(t testing.TB, path string) {
 	t.Helper()
 	_, err := os.Lstat(path)
@@ -55,7 +55,7 @@ func Glob(t testing.TB, pattern string) []string {
 	return paths
 }
 
-// Containing returns the base names of the files below a folder that contain one of the texts.
+// Containing returns the base names of the files under dir that contain any of texts.
 func Containing(t testing.TB, dir string, texts ...string) (names []string) {
 	t.Helper()
 	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {

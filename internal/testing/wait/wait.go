@@ -15,8 +15,8 @@ const Limit = 30 * time.Second
 // interval is the time between two checks.
 const interval = 10 * time.Millisecond
 
-// Until calls check until it returns nil. It fails the test with the last
-// error when Limit has passed. The subject completes "waiting for ...".
+// Until calls check until it returns nil. After Limit, it fails the test with the last error. subject completes
+// the phrase "waiting for ..." in the failure message.
 func Until(t testing.TB, subject string, check func() error) {
 	t.Helper()
 	Within(t, Limit, subject, check)
@@ -33,13 +33,13 @@ func True(t testing.TB, condition string, holds func() bool) {
 	}
 }
 
-// Within is like Until, with another limit.
+// Within is like Until, but with a custom time limit.
 func Within(t testing.TB, limit time.Duration, subject string, check func() error) {
 	t.Helper()
 	Every(t, interval, limit, subject, check)
 }
 
-// ForText waits, within a limit, until the result of read contains a text.
+// ForText waits up to limit until the result of read contains text.
 func ForText(t testing.TB, limit time.Duration, text string, read func() string) {
 	t.Helper()
 	Within(t, limit, "the text "+text, func() error {
@@ -50,7 +50,7 @@ func ForText(t testing.TB, limit time.Duration, text string, read func() string)
 	})
 }
 
-// Every is like Within, with a pause between two checks. It is for checks that cost much.
+// Every is like Within, but with a custom pause between checks. Use it for expensive checks.
 func Every(t testing.TB, pause, limit time.Duration, subject string, check func() error) {
 	t.Helper()
 	end := time.After(limit)
@@ -67,8 +67,8 @@ func Every(t testing.TB, pause, limit time.Duration, subject string, check func(
 	}
 }
 
-// Holds calls check again and again for the time d, and fails the test at the first
-// error. It checks that something does not happen.
+// Holds calls check repeatedly for the duration d, and fails the test on the first error. Use it to verify that
+// something does not happen.
 func Holds(t testing.TB, d time.Duration, subject string, check func() error) {
 	t.Helper()
 	end := time.After(d)

@@ -1,4 +1,5 @@
-// Package xdstest has xDS clients of both protocols. A client fails the test at an error.
+// Package xdstest provides test clients for state-of-the-world and delta xDS. The clients fail the test on any
+// error.
 package xdstest
 
 import (
@@ -15,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/grpctest"
 )
 
-// Dial returns a client of the server at an address, until the test ends. It uses plaintext
-// unless an option says otherwise.
+// Dial returns a client for the xDS server at addr. The connection is closed when the test ends, and uses
+// plaintext unless an option overrides that.
 func Dial(t testing.TB, addr string, options ...grpc.DialOption) discovery.AggregatedDiscoveryServiceClient {
 	t.Helper()
 	return discovery.NewAggregatedDiscoveryServiceClient(grpctest.Dial(t, addr, options...))
@@ -33,7 +34,7 @@ func NewIstiod(ctx context.Context, t testing.TB, client discovery.AggregatedDis
 	return &Istiod{open(ctx, t, client.StreamAggregatedResources)}
 }
 
-// Ask subscribes to types as istiod does: with its node, and a nonce that means nothing.
+// Ask subscribes to typeURLs the way istiod does: each request includes the node and a meaningless nonce.
 func (i *Istiod) Ask(typeURLs ...string) {
 	i.t.Helper()
 	for _, url := range typeURLs {
@@ -53,7 +54,7 @@ func (i *Istiod) Ack(r *discovery.DiscoveryResponse) {
 	i.Send(&discovery.DiscoveryRequest{TypeUrl: r.TypeUrl, VersionInfo: r.VersionInfo, ResponseNonce: r.Nonce})
 }
 
-// Names returns the resources of a response by namespace/name.
+// Names returns the names of the resources in r, as namespace/name.
 func Names(t testing.TB, r *discovery.DiscoveryResponse) []string {
 	t.Helper()
 	names := []string{}
@@ -78,7 +79,8 @@ func NewDelta(ctx context.Context, t testing.TB, client discovery.AggregatedDisc
 	return &Delta{open(ctx, t, client.DeltaAggregatedResources, options...)}
 }
 
-// Ask subscribes to a type. have holds the versions of the client's resources, by name.
+// Ask subscribes to typeURL. have maps the names of the resources that the client already holds to their
+// versions.
 func (d *Delta) Ask(typeURL string, have map[string]string) {
 	d.t.Helper()
 	d.Send(&discovery.DeltaDiscoveryRequest{
@@ -92,7 +94,7 @@ func (d *Delta) Ack(r *discovery.DeltaDiscoveryResponse) {
 	d.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: r.TypeUrl, ResponseNonce: r.Nonce})
 }
 
-// Nack refuses a response.
+// Nack rejects a response.
 func (d *Delta) Nack(r *discovery.DeltaDiscoveryResponse) {
 	d.t.Helper()
 	d.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: r.TypeUrl, ResponseNonce: r.Nonce, ErrorDetail: &rpcstatus.Status{Code: 3, Message: "no"}})

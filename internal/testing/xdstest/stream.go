@@ -14,11 +14,11 @@ import (
 
 // Stream is the client's end of a stream, for either protocol.
 type Stream[Request, Response any] struct {
-	Responses chan *Response // that have arrived; closed when the stream ends
+	Responses chan *Response // received responses; closed when the stream ends
 
 	t      testing.TB
 	stream grpc.BidiStreamingClient[Request, Response]
-	err    error // read it when Responses is closed
+	err    error // valid only after Responses is closed
 }
 
 func open[Request, Response any, S grpc.BidiStreamingClient[Request, Response]](
@@ -83,7 +83,7 @@ func (s *Stream[Request, Response]) End() codes.Code {
 	}
 }
 
-// Close ends the stream from the client's side, and waits until the server has ended it.
+// Close closes the client side of the stream, and waits for the server to end the stream.
 func (s *Stream[Request, Response]) Close() {
 	s.t.Helper()
 	if err := s.stream.CloseSend(); err != nil {

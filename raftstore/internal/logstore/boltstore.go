@@ -29,23 +29,22 @@ const (
 	// directory, so that a restart may overlap a little.
 	lockTimeout = time.Second
 
-	// deleteBatch is how many entries one transaction deletes. Other writers get
-	// their turn between two transactions.
+	// deleteBatch is how many entries one transaction deletes. Other writers can run between transactions.
 	deleteBatch = 2048
 )
 
 // BoltStore keeps raft's log, term and vote in a raft-boltdb file. Bolt has no
 // checksums for its data, so every entry and every value carries one of its own.
 type BoltStore struct {
-	// Cipher encrypts the data of entries on the disk. Raft and the other members see
-	// them in the clear. nil: no entry is or gets encrypted.
+	// Cipher encrypts entry data on disk. Raft and the other members see the plaintext. If Cipher is nil,
+	// entries are neither encrypted nor decrypted.
 	Cipher Cipher
 
 	bolt *raftboltdb.BoltStore
 	path string
-	lock *flock.Flock // of the data directory
+	lock *flock.Flock // locks the data directory
 
-	broken atomic.Pointer[error] // why bolt is not called any more
+	broken atomic.Pointer[error] // if set, why bolt must not be called again
 }
 
 // Open opens the log in a data directory, and creates both when they don't exist.
@@ -58,7 +57,7 @@ func Open(dir string) (*BoltStore, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), lockTimeout)
 	defer cancel()
 	if _, err := lock.TryLockContext(ctx, lockTimeout/50); errors.Is(err, context.DeadlineExceeded) {
-		return nil, fmt.Errorf("the data directory %s is in use by another process: stop that one, or name another directory", dir)
+		return nil, fmt.Errorf("the data directory %s is in use by another process: stop that process, or specify another directory", dir)
 	} else if err != nil {
 		return nil, fmt.Errorf("lock data directory %s: %w", dir, err)
 	}
@@ -105,9 +104,9 @@ func (s *BoltStore) openBolt(noSync bool) error {
 	})
 }
 
-// Replace writes a new log file for a data directory. The file takes the place of
-// the old one when fill has written all values and entries into it. A BoltStore
-// that has the old file open still reads that one.
+// Replace writes a new log file for the data directory dir. The new file replaces the old file once fill has
+// written all values and entries to it. A BoltStore that already has the old file open continues to read the
+// old file.
 func Replace(dir string, fill func(*BoltStore) error) error {
 	path := filepath.Join(dir, FileName)
 	s := &BoltStore{path: path + ".tmp"}
@@ -163,21 +162,20 @@ func (s *BoltStore) Close() (err error) {
 	return err
 }
 
-// ErrDamaged says that the file holds something else than was written to it.
+// ErrDamaged indicates that the file's content differs from what was written to it.
 var ErrDamaged = errors.New("the log is damaged")
 
 // DamagedError returns the error for a damaged file, with the fix.
 func DamagedError(path string, err error) error {
-	return fmt.Errorf("%s is damaged: %w. This node serves nothing of it. If the store has other members, start this node with an empty data directory and --replace, and it gets everything from them; if not, restore a backup into an empty one", path, err)
+	return fmt.Errorf("%s is damaged: %w. This node will not serve any of its data. If the store has other members, start this node with an empty data directory and --replace to copy the data from them; otherwise, restore a backup into an empty data directory", path, err)
 }
 
 func (s *BoltStore) damaged(err error) error {
-	return fmt.Errorf("%w: %w. `bbolt check %s` shows more", ErrDamaged, DamagedError(s.path, err), s.path)
+	return fmt.Errorf("%w: %w. Run `bbolt check %s` for details", ErrDamaged, DamagedError(s.path, err), s.path)
 }
 
-// call calls bolt. Bolt panics, or reads beyond the end of its file, when a page
-// is damaged: call returns that as an error. Bolt may hold its locks then, so it is
-// never called again.
+// call runs f, which calls bolt. If a page is damaged, bolt panics or reads beyond the end of its file, and
+// call converts that to an error. Bolt may still hold its locks afterward, so it is never called again.
 func (s *BoltStore) call(f func() error) (err error) {
 	if err := s.broken.Load(); err != nil {
 		return *err
@@ -204,7 +202,7 @@ func (s *BoltStore) LastIndex() (index uint64, err error) {
 	return index, err
 }
 
-// GetLog reads an entry and compares its checksum.
+// GetLog reads an entry and verifies its checksum.
 func (s *BoltStore) GetLog(index uint64, l *raft.Log) error {
 	err := s.call(func() error { return s.bolt.GetLog(index, l) })
 	if errors.Is(err, raft.ErrLogNotFound) || errors.Is(err, bolterrors.ErrDatabaseNotOpen) || errors.Is(err, ErrDamaged) {
@@ -213,7 +211,7 @@ func (s *BoltStore) GetLog(index uint64, l *raft.Log) error {
 	if err == nil {
 		l.Data, err = cutChecksum(l.Data, entryContext(l))
 	}
-	year := l.AppendedAt.Year() // the checksum does not notice a change by billions of years
+	year := l.AppendedAt.Year() // the checksum can't detect a change by billions of years
 	if err != nil || l.Index != index || year < 1 || year > 9999 {
 		return s.damaged(fmt.Errorf("entry %d has changed since it was written: %w", index, err))
 	}
@@ -232,9 +230,8 @@ func (s *BoltStore) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log
 func (s *BoltStore) StoreLogs(logs []*raft.Log) error {
 	last, err := s.LastIndex()
 	if err == nil && logs[0].Index > last+1 {
-		// A snapshot from the leader covers the gap. Raft would keep the entries
-		// before it, of which some may never have been committed, and send them to
-		// other members once it leads.
+		// A snapshot from the leader covers the gap. Raft would keep the entries before the gap, some of which
+		// may never have been committed, and would send them to other members if this node became the leader.
 		err = s.DeleteRange(0, last)
 	}
 	if err != nil {
@@ -242,7 +239,7 @@ func (s *BoltStore) StoreLogs(logs []*raft.Log) error {
 	}
 	stored := make([]*raft.Log, len(logs))
 	for i, l := range logs {
-		entry := *l // raft goes on using its own
+		entry := *l // copy, because Raft continues to use the original
 		if s.Cipher != nil {
 			if entry.Data, err = s.Cipher.Encrypt(l.Data, entryContext(l)); err != nil {
 				return fmt.Errorf("encrypt entry %d: %w", l.Index, err)
@@ -254,8 +251,8 @@ func (s *BoltStore) StoreLogs(logs []*raft.Log) error {
 	return s.call(func() error { return s.bolt.StoreLogs(stored) })
 }
 
-// DeleteRange deletes the entries from lo to hi, some at a time. When these are
-// the newest ones it begins at the end, so that no crash leaves a gap.
+// DeleteRange deletes the entries from lo to hi in batches. When deleting the newest entries, it starts at the
+// end, so that a crash can't leave a gap.
 func (s *BoltStore) DeleteRange(lo, hi uint64) error {
 	first, err1 := s.FirstIndex()
 	last, err2 := s.LastIndex()
@@ -287,7 +284,7 @@ func (s *BoltStore) Set(name, value []byte) error {
 	return s.call(func() error { return s.bolt.Set(name, appendChecksum(value, name)) })
 }
 
-// Get reads a value that State stored.
+// Get reads a value that Set stored.
 func (s *BoltStore) Get(name []byte) (value []byte, err error) {
 	if err := s.call(func() (err error) { value, err = s.bolt.Get(name); return err }); err != nil {
 		return nil, err
@@ -312,18 +309,18 @@ func (s *BoltStore) GetUint64(name []byte) (uint64, error) {
 	return binary.BigEndian.Uint64(value), nil
 }
 
-// Cipher encrypts the data of entries for the disk. The context, which is not
-// secret, has to be the same again for decryption.
+// Cipher encrypts entry data for storage on disk. The context is not secret, but must be the same for
+// encryption and decryption.
 type Cipher interface {
 	Encrypt(data, context []byte) ([]byte, error)
 	Decrypt(data, context []byte) ([]byte, error)
 }
 
-// Names of values beside the log.
+// These are the names of the values that are stored alongside the log.
 const (
-	TermKey            = "CurrentTerm" // raft's
-	FormatKey          = "Format"      // at which the data directory began
+	TermKey            = "CurrentTerm" // defined by the raft library
+	FormatKey          = "Format"      // the format with which the data directory was created
 	NodeIDKey          = "NodeID"
-	StoreIDKey         = "StoreID"         // of the store that the node is a member of
-	PromisedStoreIDKey = "PromisedStoreID" // of the store that the node has promised to join
+	StoreIDKey         = "StoreID"         // the store that the node is a member of
+	PromisedStoreIDKey = "PromisedStoreID" // the store that the node has promised to join
 )

@@ -27,7 +27,7 @@ func mustOpen(t testing.TB, dir string) *BoltStore {
 	return s
 }
 
-// randomLog returns an entry with random content, now and then a large one.
+// randomLog returns an entry with random content. Occasionally the entry is large.
 func randomLog(random *rand.Rand, index uint64) *raft.Log {
 	size := 1 + random.IntN(300)
 	if random.IntN(50) == 0 {
@@ -43,7 +43,8 @@ func randomLog(random *rand.Rand, index uint64) *raft.Log {
 	return l
 }
 
-// Whatever raft does to its log, the store holds the same entries as a map.
+// TestBoltStoreKeepsEntries performs random Raft log operations and checks that the store holds the same
+// entries as a reference map.
 func TestBoltStoreKeepsEntries(t *testing.T) {
 	random := seeds.Rand(t)
 	dir := t.TempDir()
@@ -73,18 +74,18 @@ func TestBoltStoreKeepsEntries(t *testing.T) {
 		switch what := random.IntN(20); {
 		case what < 14:
 			appendSome()
-		case what < 16 && next > first: // another leader's entries replace them
+		case what < 16 && next > first: // a new leader's entries replace the tail
 			from := max(first, next-min(next, 1+random.Uint64N(40)))
 			remove(from, next-1)
 			next = from
-		case what < 18 && next > first: // behind a snapshot
+		case what < 18 && next > first: // compact the log after a snapshot
 			to := first + random.Uint64N(next-first)
 			remove(first, to)
 			first = to + 1
-		case what == 18: // a snapshot came from the leader
+		case what == 18: // install a snapshot from the leader
 			next += 1 + random.Uint64N(1000)
 			first = next
-			clear(want) // with the next entry
+			clear(want) // the store drops the old entries when the next entry is appended
 			appendSome()
 		default:
 			if err := s.SetUint64([]byte(TermKey), random.Uint64()); err != nil {
@@ -104,7 +105,7 @@ func TestBoltStoreKeepsEntries(t *testing.T) {
 	}
 }
 
-// mustHold compares an entry; want is nil when there is to be none.
+// mustHold checks that the entry at index equals want. If want is nil, the entry must not exist.
 func mustHold(t *testing.T, s *BoltStore, index uint64, want *raft.Log) {
 	t.Helper()
 	got := new(raft.Log)
@@ -115,7 +116,7 @@ func mustHold(t *testing.T, s *BoltStore, index uint64, want *raft.Log) {
 		}
 		return
 	}
-	if got.AppendedAt.Equal(want.AppendedAt) { // a time has bits that don't count
+	if got.AppendedAt.Equal(want.AppendedAt) { // equal times may differ in their internal representation
 		got.AppendedAt = want.AppendedAt
 	}
 	if err != nil || !reflect.DeepEqual(got, want) {
@@ -136,7 +137,8 @@ func TestBoltStoreValues(t *testing.T) {
 	}
 }
 
-// Whichever byte of a file flips: it is as it was, or damaged, and says so.
+// TestFlippedBytes corrupts random bytes of the log file. The store must either return the original data or
+// report that the file is damaged.
 func TestFlippedBytes(t *testing.T) {
 	random := seeds.Rand(t)
 	dir := t.TempDir()
@@ -158,7 +160,7 @@ func TestFlippedBytes(t *testing.T) {
 		data := slices.Clone(sound)
 		at := random.IntN(len(data))
 		if random.IntN(2) == 0 {
-			at = at/4096*4096 + random.IntN(128) // heads and elements have the most ways to go wrong
+			at = at/4096*4096 + random.IntN(128) // page headers and elements have the most failure modes
 		}
 		data[at] ^= 1 << random.IntN(8)
 		testfile.Write(t, path, data)
@@ -183,7 +185,7 @@ func TestFlippedBytes(t *testing.T) {
 	t.Logf("%d of 300 opened", opened)
 }
 
-// Files that are no log, or not all of one, are damaged.
+// TestOtherFiles checks that a file that is not a log, or is a truncated log, is reported as damaged.
 func TestOtherFiles(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, dir)
@@ -211,12 +213,12 @@ func TestOtherFiles(t *testing.T) {
 	}
 }
 
-// Damage that comes while the node runs is an error, and ends it: neither a wrong
-// entry nor a panic.
+// TestDamageWhileOpen damages the file while the node is running. The node must fail with an error, and must
+// not return a wrong entry or panic.
 func TestDamageWhileOpen(t *testing.T) {
 	for name, spoil := range map[string]func(path string) error{
 		"overwritten": func(path string) error {
-			return os.WriteFile(path, slices.Repeat([]byte{0xff}, 1<<20), 0o600) // which cuts it first
+			return os.WriteFile(path, slices.Repeat([]byte{0xff}, 1<<20), 0o600) // WriteFile truncates the file first
 		},
 		"cut": func(path string) error { return os.Truncate(path, 0) },
 	} {
@@ -236,7 +238,7 @@ func TestDamageWhileOpen(t *testing.T) {
 			if err := spoil(s.path); err != nil {
 				t.Fatal(err)
 			}
-			go w.GetLog(20, new(raft.Log)) // never answers
+			go w.GetLog(20, new(raft.Log)) // never returns
 			if err := <-failed; !errors.Is(err, ErrDamaged) {
 				t.Errorf("failed with %v, want that the file is damaged", err)
 			}
@@ -250,7 +252,7 @@ func TestDamageWhileOpen(t *testing.T) {
 	}
 }
 
-// TestDeleteLongRange deletes more entries than one transaction does, at both ends.
+// TestDeleteLongRange deletes ranges that need more than one transaction, from both ends of the log.
 func TestDeleteLongRange(t *testing.T) {
 	s := mustOpen(t, t.TempDir())
 	logs := make([]*raft.Log, 4*deleteBatch)
@@ -272,7 +274,8 @@ func TestDeleteLongRange(t *testing.T) {
 	}
 }
 
-// The checksum has the time in nanoseconds, which overflow.
+// TestEntryOfAbsurdTime checks that an extreme timestamp is detected as damage. The checksum covers the time in
+// nanoseconds, which overflows for such timestamps.
 func TestEntryOfAbsurdTime(t *testing.T) {
 	random := seeds.Rand(t)
 	s := mustOpen(t, t.TempDir())

@@ -29,7 +29,7 @@ func cutChecksum(data, context []byte) ([]byte, error) {
 	return data[:n:n], nil
 }
 
-// entryContext is everything about an entry but its data.
+// entryContext encodes all fields of l except its data.
 func entryContext(l *raft.Log) []byte {
 	b := make([]byte, 0, 32+len(l.Extensions))
 	b = binary.BigEndian.AppendUint64(b, l.Index)

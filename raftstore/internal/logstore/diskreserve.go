@@ -13,19 +13,17 @@ import (
 const (
 	// ReserveName is the reserve's file in the data directory.
 	ReserveName = "reserve"
-	// ReserveSize is room for votes, and for the entries that are under way when
-	// the disk turns out to be full.
+	// ReserveSize is the size of the reserve. It leaves room for votes, and for the entries that are in flight
+	// when the disk fills up.
 	ReserveSize = 4 << 20
-	// RoomNeeded is how much must be free before a node takes writes again: with
-	// less, the disk would soon be full once more.
+	// RoomNeeded is how much space must be free before a node accepts writes again. With less, the disk would
+	// soon fill up again.
 	RoomNeeded = 64 << 20
 )
 
-// DiskReserve is a file that does nothing but take up space. When the disk is
-// full the file is deleted, so that the write that found the disk full can be
-// repeated and succeeds, as do raft's votes and terms, without which raft panics.
-// From then on the node takes no proposals, until there is room for the file and
-// more.
+// DiskReserve is a ballast file that only takes up space. When the disk fills up, the file is deleted, so that
+// the failed write can be retried successfully and Raft can still store its votes and terms, without which it
+// panics. The node then accepts no proposals until RoomNeeded bytes are free and the file has been recreated.
 type DiskReserve struct {
 	path      string
 	freeSpace func(dir string) (uint64, error)
@@ -35,8 +33,8 @@ type DiskReserve struct {
 	mu sync.Mutex // guards the file and changes of full
 }
 
-// openReserve creates the file unless it exists. A disk that has no room for it
-// is full.
+// openReserve creates the reserve file unless it exists. If there is no room for the file, the disk is
+// considered full.
 func openReserve(dir string, freeSpace func(string) (uint64, error), m *metrics) (*DiskReserve, error) {
 	r := &DiskReserve{path: filepath.Join(dir, ReserveName), freeSpace: freeSpace, metrics: m}
 	if info, err := os.Stat(r.path); err == nil && info.Size() == ReserveSize {
@@ -60,11 +58,11 @@ func (r *DiskReserve) fill() error {
 	return nil
 }
 
-// IsFull reports whether the disk is full, and the node must take no proposals.
+// IsFull reports whether the disk is full, in which case the node must not accept proposals.
 func (r *DiskReserve) IsFull() bool { return r.full.Load() }
 
-// release frees the space, and notes that the disk is full. It returns false when
-// that happened before.
+// release deletes the reserve file and marks the disk as full. It returns false if the disk was already marked
+// as full.
 func (r *DiskReserve) release() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -76,8 +74,8 @@ func (r *DiskReserve) release() bool {
 	return os.RemoveAll(r.path) == nil
 }
 
-// Regain takes the space again, and ends the state of a full disk. It returns
-// false while there is too little room.
+// Regain recreates the reserve file and clears the disk-full state. It returns false if there is not enough
+// free space yet.
 func (r *DiskReserve) Regain() (bool, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

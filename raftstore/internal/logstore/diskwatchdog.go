@@ -20,21 +20,19 @@ type Store interface {
 	raft.StableStore
 }
 
-// Config says how to watch over a log's disk.
+// Config configures a [DiskWatchdog].
 type Config struct {
 	Dir        string                                     // data directory
 	Patience   time.Duration                              // how long one write may take
 	FreeSpace  func(dir string) (bytes uint64, err error) // usually FreeSpace
-	Fail       func(error)                                // called once, with the first error that ends the node
+	Fail       func(error)                                // called once, with the first fatal error
 	Registerer prometheus.Registerer                      // nil: metrics are not registered
 }
 
-// DiskWatchdog stands between raft and its log. It never repeats a write that
-// failed: after a failed sync nobody knows the content of the disk, and a second sync
-// that succeeds proves nothing about the first one. The node fails instead, and
-// finds out at its next start. It also fails when a write takes longer than
-// Patience: raft would wait forever, and go on telling its followers that it
-// leads them.
+// DiskWatchdog wraps the Raft log and fails the node on disk errors. It never retries a failed write: after a
+// failed sync the disk's content is unknown, and a second, successful sync proves nothing about the first. The
+// node fails instead, and verifies the log at its next start. The node also fails if a write takes longer than
+// Patience, because Raft would wait forever while continuing to send heartbeats as the leader.
 //
 // A full disk does not fail the node: see [DiskReserve].
 type DiskWatchdog struct {
@@ -46,20 +44,19 @@ type DiskWatchdog struct {
 	metrics  *metrics
 	failed   atomic.Pointer[error]
 
-	// truncated says that raft has deleted its newest entries and not yet
-	// appended those that replace them.
+	// truncated is true if Raft has deleted its newest entries and has not yet appended their replacements.
 	truncated bool
 }
 
-// Watch returns the watchdog for a log. Raft is to use it in place of the log.
+// Watch returns a watchdog for store. Raft must use the watchdog in place of store.
 func Watch(store Store, c Config) (*DiskWatchdog, error) {
 	m := newMetrics(c.Registerer)
 	reserve, err := openReserve(c.Dir, c.FreeSpace, m)
 	return &DiskWatchdog{Store: store, Reserve: reserve, patience: c.Patience, fail: c.Fail, metrics: m}, err
 }
 
-// write runs one write, unless an earlier one has failed. After an error that
-// wraps intent.ErrDiskFull nothing was written; any other error ends the node.
+// write runs the write f, unless an earlier write has failed. If the error wraps intent.ErrDiskFull, nothing
+// was written. Any other error fails the node.
 func (w *DiskWatchdog) write(what string, f func() error) error {
 	if err := w.failed.Load(); err != nil {
 		return *err
@@ -82,7 +79,7 @@ func (w *DiskWatchdog) write(what string, f func() error) error {
 	return w.end(fmt.Errorf("log store: %s: %w", what, err))
 }
 
-// end fails the node, and every write from here on.
+// end fails the node, and makes all later writes fail.
 func (w *DiskWatchdog) end(err error) error {
 	if w.failed.CompareAndSwap(nil, &err) {
 		w.fail(err)
@@ -90,7 +87,8 @@ func (w *DiskWatchdog) end(err error) error {
 	return *w.failed.Load()
 }
 
-// writeOrFail is like write, for data that raft can't do without: a full disk fails the node.
+// writeOrFail is like write, but a full disk also fails the node. It is for data that Raft can't continue
+// without.
 func (w *DiskWatchdog) writeOrFail(what string, f func() error) error {
 	err := w.write(what, f)
 	if errors.Is(err, intent.ErrDiskFull) {
@@ -99,11 +97,11 @@ func (w *DiskWatchdog) writeOrFail(what string, f func() error) error {
 	return err
 }
 
-var errStalled = errors.New("the disk does not answer")
+var errStalled = errors.New("the disk has not responded")
 
-// await runs a write, and gives it up when the disk does not answer; it may still
-// succeed later. The time is counted in ticks, of which a process that was stopped
-// for a while misses all but one: it must not blame its disk.
+// await runs the write f, and abandons it if the disk does not respond in time. The write may still succeed
+// later. Time is counted in ticks because a suspended process misses all but one of them, and so does not
+// mistake its suspension for a stalled disk.
 func (w *DiskWatchdog) await(f func() error) error {
 	const ticks = 10
 	done := make(chan error, 1)
@@ -120,8 +118,8 @@ func (w *DiskWatchdog) await(f func() error) error {
 	return fmt.Errorf("%w for %s: check the disk, then start the node again", errStalled, w.patience)
 }
 
-// isFull reports that a write found no room, and that the log is as it was. When a
-// sync finds no room, nobody knows the content of the file: bolt returns that error bare.
+// isFull reports whether err means that a write ran out of space and left the log unchanged. It returns false
+// if a sync ran out of space, because the file's content is then unknown. Bolt returns that error unwrapped.
 func isFull(err error) bool {
 	var op *fs.PathError
 	return errors.As(err, &op) && op.Op != "sync" && (errors.Is(op.Err, syscall.ENOSPC) || errors.Is(op.Err, syscall.EDQUOT))
@@ -130,8 +128,8 @@ func isFull(err error) bool {
 // StoreLog appends one entry.
 func (w *DiskWatchdog) StoreLog(l *raft.Log) error { return w.StoreLogs([]*raft.Log{l}) }
 
-// StoreLogs appends entries and syncs them. Raft copes with a full disk here,
-// unless it has just deleted other entries for these: it still believes in those.
+// StoreLogs appends entries and syncs them. Raft can recover from a full disk here, unless it has just deleted
+// entries to make way for logs, because it would still assume that the deleted entries exist.
 func (w *DiskWatchdog) StoreLogs(logs []*raft.Log) error {
 	start := time.Now()
 	write := w.write
@@ -159,14 +157,13 @@ func (w *DiskWatchdog) DeleteRange(lo, hi uint64) error {
 	return write("truncate", func() error { return w.Store.DeleteRange(lo, hi) })
 }
 
-// Set stores a value of raft's: its vote.
+// Set stores a value for Raft, such as its vote.
 func (w *DiskWatchdog) Set(key, value []byte) error {
 	return w.writeOrFail("store "+string(key), func() error { return w.Store.Set(key, value) })
 }
 
-// SetUint64 stores a number of raft's. Raft panics when its term can't be stored,
-// so it is not told: every vote and entry that could follow is refused, and the
-// node exits with the reason.
+// SetUint64 stores a number for Raft. Raft panics if it can't store its term, so that error is not returned.
+// Instead, all later votes and entries are refused, and the node exits with the reason.
 func (w *DiskWatchdog) SetUint64(key []byte, value uint64) error {
 	err := w.writeOrFail("store "+string(key), func() error { return w.Store.SetUint64(key, value) })
 	if string(key) == TermKey {
@@ -175,8 +172,8 @@ func (w *DiskWatchdog) SetUint64(key []byte, value uint64) error {
 	return err
 }
 
-// GetLog reads one entry. Raft panics when it can't read an entry that it has to
-// apply, so a damaged one lets the node end in order before raft hears of it.
+// GetLog reads one entry. Raft panics if it can't read an entry that it must apply, so for a damaged entry
+// GetLog fails the node and delays returning the error, which gives the node time to shut down cleanly.
 func (w *DiskWatchdog) GetLog(index uint64, l *raft.Log) error {
 	err := w.Store.GetLog(index, l)
 	if errors.Is(err, ErrDamaged) {

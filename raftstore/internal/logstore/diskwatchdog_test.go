@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/raftstore/internal/logstore/logstoretest"
 )
 
-// newWatchdog returns a watchdog on a log, and the errors that failed it.
+// newWatchdog returns a watchdog on a new log, and a pointer to the failures that the watchdog reports.
 func newWatchdog(t *testing.T, under func(Store) Store) (*DiskWatchdog, *[]error) {
 	t.Helper()
 	dir := t.TempDir()
@@ -120,8 +120,8 @@ func TestDeleteRange(t *testing.T) {
 	}
 }
 
-// With the reserve spent as well, entries are refused and nothing else is lost.
-// A failed write that raft can't do without ends the node.
+// TestFullDiskWithoutReserve checks that once the reserve is also used up, new entries are rejected but nothing
+// else is lost. If a write that Raft depends on fails, the node must fail.
 func TestFullDiskWithoutReserve(t *testing.T) {
 	for name, tc := range map[string]struct {
 		write func(*DiskWatchdog) error
@@ -155,8 +155,8 @@ func TestFullDiskWithoutReserve(t *testing.T) {
 	}
 }
 
-// raft goes on believing in the entries that it deleted when those in their
-// place can't be appended.
+// TestFullDiskAfterTruncation covers the case where Raft deletes entries and then can't append their
+// replacements. Raft then still assumes that the deleted entries exist.
 func TestFullDiskAfterTruncation(t *testing.T) {
 	full := false
 	w, failures := newWatchdog(t, breaks(func() error {

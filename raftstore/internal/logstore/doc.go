@@ -1,4 +1,3 @@
-// Package logstore keeps raft's log, term and vote on the disk: in a raft-boltdb
-// file, with checksums and encryption, and with an answer to a disk that fails,
-// stalls or is full.
+// Package logstore stores the Raft log, term and vote on disk in a raft-boltdb file. It adds checksums and
+// encryption, and handles a disk that fails, stalls or fills up.
 package logstore

@@ -20,10 +20,10 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 			Buckets: prometheus.ExponentialBuckets(0.0001, 2, 18), // 0.1 ms to 13 s
 		}),
 		faults: factory.NewCounterVec(prometheus.CounterOpts{
-			Name: "log_faults_total", Help: "Writes to the log that did not succeed, by kind: full, stalled, failed. The last two end the node.",
+			Name: "log_faults_total", Help: "Writes to the log that did not succeed, by kind: full, stalled, failed. The last two stop the node.",
 		}, []string{"kind"}),
 		full: factory.NewGauge(prometheus.GaugeOpts{
-			Name: "disk_full", Help: "1 while the data directory's disk is full and this node takes no writes, else 0.",
+			Name: "disk_full", Help: "1 while the data directory's disk is full and this node does not accept writes, else 0.",
 		}),
 	}
 	for _, kind := range []string{"full", "stalled", "failed"} {

@@ -9,10 +9,9 @@ import (
 	"os"
 )
 
-// Bolt's file format, in the machine's byte order. A page begins with its id
-// (8 bytes), type (2), number of elements (2) and number of further pages that
-// belong to it (4). Then come the elements, of 16 bytes each, then their keys and
-// values without a gap, then zeros.
+// These constants describe bolt's file format, which uses the machine's byte order. A page begins with a
+// header: its ID (8 bytes), type (2), element count (2) and overflow page count (4). The header is followed by
+// the elements, 16 bytes each, then their keys and values without gaps, then zeros.
 const (
 	headSize    = 16
 	elementSize = 16
@@ -26,16 +25,16 @@ type metaPage struct {
 	Root, Sequence, Freelist, Pages, Tx, Checksum uint64
 }
 
-// pageChecker finds pages that are not as bolt writes them. Bolt itself would end
-// the process at some of them, from a goroutine of its own, and miss others.
+// pageChecker detects corrupt pages. Bolt itself would crash the process on some corrupt pages, from one of its
+// own goroutines, and would not notice others.
 type pageChecker struct {
 	file   *os.File
 	newest metaPage
 	seen   map[uint64]bool // pages by id
-	last   []byte          // the key before, in the same bucket
+	last   []byte          // the previous key in the same bucket
 }
 
-// checkFile checks all but the entries of a log file that is not in use.
+// checkFile verifies the page structure of a log file that is not in use. It does not verify the entries.
 func checkFile(path string) error {
 	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
@@ -53,8 +52,8 @@ func checkFile(path string) error {
 	if first.Tx > second.Tx {
 		second = first
 	}
-	// The process that wrote these pages may have been killed before it synced them,
-	// or have ended because that failed, and then the system does not try again.
+	// The process that wrote these pages may have been killed before it synced them. Or it may have exited
+	// because the sync failed, in which case the OS does not retry.
 	if err := file.Sync(); err != nil {
 		return err
 	}
@@ -62,9 +61,9 @@ func checkFile(path string) error {
 	return c.checkPage(second.Root, "")
 }
 
-// readMeta reads a meta page, and writes it again so that the next sync includes
-// it. If its checksum is wrong, bolt would go back to the transaction before. But
-// no crash leaves such a page, since a disk writes a sector whole or not at all.
+// readMeta reads a meta page, and rewrites it so that the next sync includes it. A wrong checksum is an error.
+// Bolt would silently fall back to the previous transaction, but a crash can't produce such a page, because
+// disks write sectors atomically.
 func readMeta(file *os.File, at int64) (m metaPage, err error) {
 	b := make([]byte, headSize+binary.Size(m))
 	if _, err := file.ReadAt(b, at); err != nil {
@@ -73,7 +72,7 @@ func readMeta(file *os.File, at int64) (m metaPage, err error) {
 	sum := fnv.New64a()
 	sum.Write(b[headSize : len(b)-8])
 	if _, err := binary.Decode(b[headSize:], binary.NativeEndian, &m); err != nil || m.Checksum != sum.Sum64() {
-		return m, fmt.Errorf("byte %d is not the beginning of a meta page of bolt", at)
+		return m, fmt.Errorf("no valid bolt meta page at offset %d", at)
 	}
 	_, err = file.WriteAt(b, at)
 	return m, err
@@ -92,7 +91,7 @@ func (c *pageChecker) checkPage(id uint64, bucket string) error {
 	}
 	more := uint64(binary.NativeEndian.Uint32(b[12:]))
 	if binary.NativeEndian.Uint64(b) != id || id+more >= c.newest.Pages {
-		return fmt.Errorf("page %d has a wrong head", id)
+		return fmt.Errorf("page %d has an invalid header", id)
 	}
 	for i := id; i <= id+more; i++ {
 		if c.seen[i] {
@@ -109,27 +108,27 @@ func (c *pageChecker) checkPage(id uint64, bucket string) error {
 	return nil
 }
 
-var errElements = errors.New("its elements are not where they belong")
+var errElements = errors.New("invalid element layout")
 
 func (c *pageChecker) checkElements(page []byte, bucket string) error {
 	kind, count := binary.NativeEndian.Uint16(page[8:]), int(binary.NativeEndian.Uint16(page[10:]))
-	at := headSize + count*elementSize // the next key
+	at := headSize + count*elementSize // the offset of the next key
 	if kind != branchPage && kind != leafPage || at > len(page) {
 		return errElements
 	}
 	for i := range count {
 		start := headSize + i*elementSize
 		field := func(n int) int { return int(binary.NativeEndian.Uint32(page[start+4*n:])) }
-		position, keySize, valueSize := field(0), field(1), 0 // and the id of a page
+		position, keySize, valueSize := field(0), field(1), 0 // followed by a page ID
 		if kind == leafPage {
-			position, keySize, valueSize = field(1), field(2), field(3) // behind a flag for buckets
+			position, keySize, valueSize = field(1), field(2), field(3) // these follow the bucket flag
 		}
 		value := at + keySize
 		if start+position != at || value+valueSize > len(page) {
 			return errElements
 		}
 		key := page[at:value]
-		// The first key of a page may be the one by which a branch led to it.
+		// A page's first key may equal the key in the branch that points to the page.
 		if order := bytes.Compare(key, c.last); order < 0 || order == 0 && i > 0 {
 			return errElements
 		}
@@ -157,7 +156,7 @@ func (c *pageChecker) checkElements(page []byte, bucket string) error {
 // raft-boltdb does not use, and the page itself if the id is 0.
 func (c *pageChecker) checkBucket(name string, b []byte) error {
 	if name != "conf" && name != "logs" || len(b) < 16 {
-		return errElements // raft-boltdb would begin new ones
+		return errElements // raft-boltdb would silently create new buckets
 	}
 	outer := c.last
 	c.last = nil

@@ -9,9 +9,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// FormatAddress returns a node's address in raft's configuration: ID@HOST:PORT. When
-// another node gets the same HOST:PORT, it refuses the requests for this one, and so
-// can't vote twice.
+// FormatAddress returns a node's address as it appears in the Raft configuration: ID@HOST:PORT. If another node
+// takes over the same HOST:PORT, it refuses requests for the old ID, and therefore can't vote twice.
 func FormatAddress(id raft.ServerID, hostPort string) raft.ServerAddress {
 	return raft.ServerAddress(string(id) + "@" + hostPort)
 }
@@ -26,8 +25,8 @@ func ParseAddress(a raft.ServerAddress) (id raft.ServerID, hostPort string) {
 	return raft.ServerID(before), after
 }
 
-// Resolve returns all addresses that a host:port leads to. The certificate at each
-// of them must be for the host's name.
+// Resolve returns all addresses that hostPort resolves to. The certificate at each address must be valid for
+// the original host name.
 func (t *Transport) Resolve(ctx context.Context, hostPort string) ([]raft.ServerAddress, error) {
 	host, port, err := net.SplitHostPort(hostPort)
 	if err != nil {
@@ -46,8 +45,8 @@ func (t *Transport) Resolve(ctx context.Context, hostPort string) ([]raft.Server
 	return out, nil
 }
 
-// RememberAddress notes where a node answers. It takes precedence over the address in
-// raft's configuration, so that members find each other after all of them moved.
+// RememberAddress records the address at which a node responds. It takes precedence over the address in the
+// Raft configuration, so that members can find each other even after all of them have moved.
 func (t *Transport) RememberAddress(a raft.ServerAddress) {
 	if id, hostPort := ParseAddress(a); id != "" {
 		t.lastAddresses.Store(id, hostPort)
@@ -60,7 +59,7 @@ func (t *Transport) ForgetAddress(a raft.ServerAddress) {
 	t.lastAddresses.Delete(id)
 }
 
-// Addr returns the address under which raft's configuration has this node.
+// Addr returns this node's address as it appears in the Raft configuration.
 func (t *Transport) Addr() net.Addr { return raftAddr(t.Address) }
 
 // raftAddr is a [raft.ServerAddress] as a [net.Addr].

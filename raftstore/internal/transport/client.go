@@ -31,17 +31,17 @@ const (
 const protocolVersion = "3"
 
 const (
-	// dialTimeout bounds one dial. The next attempt may find another address behind a
-	// name, or a link that works again.
+	// dialTimeout limits a single dial. The next attempt may resolve the name to a different address, or find
+	// that the link has recovered.
 	dialTimeout = 3 * time.Second
-	// These bound the bytes of a message in JSON.
+	// These limit the size of a JSON message, in bytes.
 	maxRequest, maxResponse = 1 << 20, 64 << 20
 )
 
-// Call sends a request to another node and decodes its JSON response into a value,
-// unless that is nil. The body is sent as JSON, unless it is a []byte. The error is an
-// [*intent.Error] when the other node refuses, [intent.ErrUnavailable] when it certainly
-// did not carry the request out, else [intent.ErrUnknownOutcome].
+// Call sends a request to another node, and decodes the JSON response into response unless response is nil.
+// body is sent as JSON, unless it is a []byte. The error is an [*intent.Error] if the other node rejects the
+// request, [intent.ErrUnavailable] if the node definitely did not execute the request, and
+// [intent.ErrUnknownOutcome] otherwise.
 func (t *Transport) Call(ctx context.Context, method string, to raft.ServerAddress, path string, header http.Header, body, response any) error {
 	content, isEncoded := body.([]byte)
 	if body != nil && !isEncoded {
@@ -76,7 +76,7 @@ func (t *Transport) Call(ctx context.Context, method string, to raft.ServerAddre
 		return nil
 	}
 	if err := json.NewDecoder(io.LimitReader(resp.Body, maxResponse)).Decode(response); err != nil {
-		return fmt.Errorf("%w: read the response of %s: %w", intent.ErrUnknownOutcome, r.URL.Host, err)
+		return fmt.Errorf("%w: read the response from %s: %w", intent.ErrUnknownOutcome, r.URL.Host, err)
 	}
 	return nil
 }

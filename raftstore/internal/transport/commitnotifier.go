@@ -8,35 +8,34 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// CommitNotifier tells followers at once how far the log is committed. Raft tells
-// them with the next entry, or after CommitTimeout, which is late for a client that
-// waits on a follower for the write it sent there.
+// CommitNotifier immediately tells followers the commit index. Raft sends it only with the next entry or after
+// CommitTimeout, which is too slow for a client that sent a write to a follower and is waiting for it there.
 //
-// The message is raft's own: an AppendEntries without entries. It names its term, so
-// it stays true when another node leads by the time it arrives.
+// The message is an ordinary Raft AppendEntries without entries. It includes its term, so it remains correct
+// even if the leader has changed by the time it arrives.
 type CommitNotifier struct {
 	transport raft.Transport
 	header    raft.RPCHeader
 	running   sync.WaitGroup
 
 	last      atomic.Pointer[LogPosition]
-	notifying sync.Map // ids of the followers that have a goroutine
+	notifying sync.Map // the IDs of the followers that are currently being notified
 }
 
 // LogPosition identifies a log entry.
 type LogPosition struct{ Index, Term uint64 }
 
-// maxNotifyRejections bounds how often a follower is told about an entry that it does not
-// have yet: raft is sending it.
+// maxNotifyRejections limits how many times a follower is notified about an entry that it does not have yet
+// because Raft is still sending it.
 const maxNotifyRejections = 10
 
-// NewCommitNotifier returns the notifier of the node that has the id and address.
+// NewCommitNotifier returns a notifier for the node with the given id and address.
 func NewCommitNotifier(t raft.Transport, id raft.ServerID, address raft.ServerAddress) *CommitNotifier {
 	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(id), Addr: []byte(address)}
 	return &CommitNotifier{transport: t, header: header}
 }
 
-// Notify tells the other members that an entry is committed, and returns at once.
+// Notify tells the other members that an entry is committed. It does not block.
 func (n *CommitNotifier) Notify(committed LogPosition, members []raft.Server) {
 	n.last.Store(&committed)
 	for _, m := range members {
@@ -49,8 +48,7 @@ func (n *CommitNotifier) Notify(committed LogPosition, members []raft.Server) {
 	}
 }
 
-// notifyFollower tells one follower about the last committed entry, until there is
-// no later one.
+// notifyFollower notifies one follower of the last committed entry, and repeats until there is no newer entry.
 func (n *CommitNotifier) notifyFollower(m raft.Server) {
 	defer n.notifying.Delete(m.ID)
 	for rejections := 0; rejections < maxNotifyRejections; {
@@ -61,7 +59,7 @@ func (n *CommitNotifier) notifyFollower(m raft.Server) {
 		}
 		var response raft.AppendEntriesResponse
 		switch err := n.transport.AppendEntries(m.ID, m.Address, request, &response); {
-		case err != nil: // raft will reach it
+		case err != nil: // leave it to Raft to reach the follower
 			return
 		case !response.Success:
 			rejections++
@@ -72,5 +70,5 @@ func (n *CommitNotifier) notifyFollower(m raft.Server) {
 	}
 }
 
-// Wait returns when no notification is on its way. Close the transport first.
+// Wait blocks until no notification is in flight. Close the transport first.
 func (n *CommitNotifier) Wait() { n.running.Wait() }

@@ -1,3 +1,3 @@
-// Package transport connects the nodes of a store: mutual TLS, requests over
-// HTTP/2, and the streams by which raft replicates its log.
+// Package transport connects a store's nodes. It provides mutual TLS, requests over HTTP/2, and the streams
+// over which Raft replicates its log.
 package transport

@@ -11,15 +11,15 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Errors that end the node which gets them from the leader.
+// These errors are fatal for a node that receives them from the leader.
 var (
-	ErrRemoved       = errors.New("this node was removed from its store: to let it in again, start it with an empty data directory")
+	ErrRemoved       = errors.New("this node was removed from its store: to rejoin, start it with an empty data directory")
 	ErrReleaseTooOld = errors.New("this node must run a newer release")
-	ErrDuplicateNode = errors.New("another node runs with the same data directory, or a copy of it: start this one with an empty data directory")
+	ErrDuplicateNode = errors.New("another node is running with the same data directory, or a copy of it: start this node with an empty data directory")
 )
 
-// errorStatus lists the HTTP status of each error that is sent between nodes. The
-// first one that an error wraps counts.
+// errorStatus maps each error that is sent between nodes to its HTTP status. The first entry that matches an
+// error is used.
 var errorStatus = []struct {
 	err    error
 	status int
@@ -49,7 +49,7 @@ func Reply(w http.ResponseWriter, response any, err error) {
 		return
 	}
 	if response != nil {
-		_ = json.NewEncoder(w).Encode(response) // a caller that is gone asks again
+		_ = json.NewEncoder(w).Encode(response) // on error, the caller retries
 	}
 }
 

@@ -11,36 +11,37 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// checkRequest refuses requests that are meant for another node, or of a protocol
-// version that this release does not know. It takes HTTP/1 for raft's streams
-// alone: on an address without TLS, a web page could make its reader's browser send
-// HTTP/1 requests here (DNS rebinding).
+// checkRequest refuses requests that are meant for another node, or that use an unsupported protocol version.
+// It accepts HTTP/1 only for Raft streams, because on an address without TLS, a web page could make a visitor's
+// browser send HTTP/1 requests here (DNS rebinding).
 func (t *Transport) checkRequest(w http.ResponseWriter, r *http.Request) {
 	receiver, protocol := r.Header.Get(receiverHeader), r.Header.Get(protocolHeader)
 	own, sender := t.StoreID(), r.Header.Get(storeHeader)
+	isForOtherNode := receiver != "" && receiver != string(t.NodeID)
+	isFromOtherStore := own != "" && sender != "" && own != sender
 	switch {
 	case t.rejection != "":
 		t.refuse(w, r, http.StatusForbidden, "%s", t.rejection)
 	case r.ProtoMajor < 2 && r.Header.Get("Upgrade") != streamProtocol:
-		t.refuse(w, r, http.StatusHTTPVersionNotSupported, "this port is for nodes, which send HTTP/2 requests")
-	case receiver != "" && receiver != string(t.NodeID) && own != "" && sender != "" && own != sender: // it lost its disk, and was started without --join
-		t.refuse(w, r, http.StatusMisdirectedRequest, "this is node %s, which has a store of its own, not node %s: to make it a member of store %s, start it with --join and an empty data directory", t.NodeID, receiver, sender)
-	case receiver != "" && receiver != string(t.NodeID):
+		t.refuse(w, r, http.StatusHTTPVersionNotSupported, "this port only accepts HTTP/2 requests from other nodes")
+	case isForOtherNode && isFromOtherStore: // this node lost its disk, and was restarted without --join
+		t.refuse(w, r, http.StatusMisdirectedRequest, "this is node %s, which has its own store, not node %s: to make it a member of store %s, start it with --join and an empty data directory", t.NodeID, receiver, sender)
+	case isForOtherNode:
 		t.refuse(w, r, http.StatusMisdirectedRequest, "this is node %s, not node %s", t.NodeID, receiver)
 	case protocol != protocolVersion:
-		t.refuse(w, r, http.StatusNotImplemented, "this node speaks version %s of the protocol between nodes, not %q: run the same release on both", protocolVersion, protocol)
+		t.refuse(w, r, http.StatusNotImplemented, "this node uses version %s of the node-to-node protocol, not %q: run the same release on both nodes", protocolVersion, protocol)
 	default:
 		t.handlers.ServeHTTP(w, r)
 	}
 }
 
-// Handle sets the handler of a pattern of [http.ServeMux], for requests of any node.
+// Handle registers handler for an [http.ServeMux] pattern. It accepts requests from any node.
 func (t *Transport) Handle(pattern string, handler http.HandlerFunc) {
 	t.handlers.HandleFunc(pattern, handler)
 }
 
-// HandleMembers is [Transport.Handle] for requests of nodes that belong to this node's
-// store. It refuses all others.
+// HandleMembers is like [Transport.Handle], but refuses requests from nodes that don't belong to this node's
+// store.
 func (t *Transport) HandleMembers(pattern string, handler http.HandlerFunc) {
 	t.Handle(pattern, func(w http.ResponseWriter, r *http.Request) {
 		if own, sender := t.StoreID(), r.Header.Get(storeHeader); own == "" || own != sender {
@@ -69,7 +70,7 @@ func HandleJSON[Request any](handle func(context.Context, Request) (response any
 func (t *Transport) refuse(w http.ResponseWriter, r *http.Request, status int, format string, args ...any) {
 	reason, sender := truncate(fmt.Sprintf(format, args...)), truncate(r.Header.Get(senderHeader))
 	if t.limiter.Allow(sender + reason) {
-		t.log.Warn("refused a request of another node", "peer", r.RemoteAddr, "node", sender, "path", r.URL.Path, "reason", reason)
+		t.log.Warn("refused a request from another node", "peer", r.RemoteAddr, "node", sender, "path", r.URL.Path, "reason", reason)
 	}
 	http.Error(w, reason, status)
 }

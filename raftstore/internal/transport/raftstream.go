@@ -31,7 +31,7 @@ func (t *Transport) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn
 		t.ForgetAddress(to)
 		return nil, err
 	}
-	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) }) // ends a read or write that waits
+	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) }) // interrupts a blocked read or write
 	err = requestStream(conn, r)
 	if err == nil && !stop() {
 		err = ctx.Err()
@@ -50,8 +50,8 @@ func requestStream(conn net.Conn, r *http.Request) error {
 	if err := r.Write(conn); err != nil {
 		return err
 	}
-	// The reader can't buffer more than the response: raft's server side sends
-	// nothing before it is asked.
+	// The reader can't buffer more than the response, because Raft's server side sends nothing until it
+	// receives a request.
 	resp, err := http.ReadResponse(bufio.NewReader(conn), r) //nolint:bodyclose // The caller owns the connection.
 	if err != nil {
 		return err
@@ -71,7 +71,7 @@ func (t *Transport) dialSelf() (net.Conn, error) {
 // upgradeToStream turns a request into a stream and hands it to raft.
 func (t *Transport) upgradeToStream(w http.ResponseWriter, r *http.Request) {
 	if r.Header.Get("Upgrade") != streamProtocol {
-		http.Error(w, "this path needs the header Upgrade: "+streamProtocol, http.StatusBadRequest)
+		http.Error(w, "this path requires the header Upgrade: "+streamProtocol, http.StatusBadRequest)
 		return
 	}
 	conn, _, err := http.NewResponseController(w).Hijack()
@@ -85,18 +85,17 @@ func (t *Transport) upgradeToStream(w http.ResponseWriter, r *http.Request) {
 		_, err = conn.Write([]byte(response))
 	}
 	if err != nil {
-		_ = conn.Close() // the peer is gone, and dials again
+		_ = conn.Close() // the peer has disconnected, and will redial
 		return
 	}
 	_ = t.acceptStream(conn) // fails only while the transport closes
 }
 
-// stream is a connection that raft uses. It closes when the transport does, because
-// raft, when it shuts down, neither closes the streams that others opened nor stops
-// waiting for responses on its own.
+// stream is a connection used by Raft. It is closed when the transport closes, because on shutdown Raft neither
+// closes the streams that other nodes opened nor stops waiting for responses on its own streams.
 type stream struct {
 	net.Conn
-	forget func() bool // the transport no longer closes the stream
+	forget func() bool // stops the transport from closing the stream
 }
 
 func (t *Transport) newStream(conn net.Conn) *stream {

@@ -8,12 +8,11 @@ import (
 	"time"
 )
 
-// useTLS configures mutual TLS. current returns this node's certificate and, as
-// ClientCAs, the authorities of all nodes' certificates.
+// useTLS configures mutual TLS. current returns this node's certificate and, in ClientCAs, the CAs that sign
+// all nodes' certificates.
 //
-// A node shows the same certificate as a client and as a server. That has to be a
-// server's certificate, so that nobody gets in here with a mere client's from the
-// same authority.
+// A node presents the same certificate as a client and as a server. It must be a server certificate, so that an
+// ordinary client certificate from the same CA does not grant access.
 func (t *Transport) useTLS(current func() *tls.Config) {
 	t.serveTLS = &tls.Config{
 		MinVersion: tls.VersionTLS13,
@@ -24,7 +23,7 @@ func (t *Transport) useTLS(current func() *tls.Config) {
 				err := verifyPeerCertificate(state, c.ClientCAs)
 				peer := hello.Conn.RemoteAddr().String()
 				if host, _, _ := net.SplitHostPort(peer); err != nil && t.limiter.Allow("certificate of "+host) {
-					t.log.Warn("refused the connection of another node", "peer", peer, "reason", err.Error()) // TLS doesn't tell the peer why
+					t.log.Warn("refused a connection from another node", "peer", peer, "reason", err.Error()) // TLS doesn't tell the peer why
 				}
 				return err
 			}
@@ -34,7 +33,7 @@ func (t *Transport) useTLS(current func() *tls.Config) {
 	t.dialTLS = func() *tls.Config {
 		c := current()
 		if end := c.Certificates[0].Leaf.NotAfter; time.Now().After(end) && t.limiter.Allow("certificate") {
-			t.log.Error("this node's certificate has expired: the others refuse it", "notAfter", end)
+			t.log.Error("this node's certificate has expired, so other nodes refuse it", "notAfter", end)
 		}
 		return &tls.Config{
 			MinVersion: tls.VersionTLS13, RootCAs: c.ClientCAs,
@@ -43,8 +42,7 @@ func (t *Transport) useTLS(current func() *tls.Config) {
 	}
 }
 
-// verifyPeerCertificate checks that the client has a server's certificate that one
-// of the authorities signed.
+// verifyPeerCertificate checks that the client presented a server certificate signed by one of authorities.
 func verifyPeerCertificate(state tls.ConnectionState, authorities *x509.CertPool) error {
 	options := x509.VerifyOptions{
 		Roots: authorities, Intermediates: x509.NewCertPool(),

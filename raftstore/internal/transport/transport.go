@@ -19,29 +19,28 @@ import (
 	"github.com/meshwright/meshwright/internal/network"
 )
 
-// Config says how to open a [Transport].
+// Config configures a [Transport].
 type Config struct {
 	NodeID raft.ServerID
 	// StoreID is the store that the node belongs to; "" when it has none yet.
 	StoreID string
-	// ListenAddr is the host:port to listen on. AdvertiseAddr is the one under which
-	// other nodes reach it; "" means ListenAddr.
+	// ListenAddr is the host:port to listen on. AdvertiseAddr is the host:port at which other nodes reach this
+	// node, and defaults to ListenAddr.
 	ListenAddr, AdvertiseAddr string
-	// TLS returns, for each handshake, this node's certificate, and as ClientCAs the
-	// authorities of the other nodes' certificates. nil means plaintext.
+	// TLS is called for each handshake. It returns this node's certificate, and in ClientCAs the CAs that sign
+	// the other nodes' certificates. nil means plaintext.
 	TLS func() *tls.Config
-	// Rejection, unless it is "", is the answer to every request.
+	// Rejection, if not empty, makes the Transport refuse every request with this message.
 	Rejection string
 	Network   network.Network
 	Logger    *slog.Logger
 }
 
-// Transport is one node's connection to the others. A single listener takes
-// HTTP/2 requests and, as HTTP/1.1 upgrades, raft's streams, so one check of the
-// sender covers both. It implements [raft.StreamLayer].
+// Transport connects one node to the other nodes. A single listener accepts both HTTP/2 requests and Raft
+// streams (as HTTP/1.1 upgrades), so one check of the sender covers both. It implements [raft.StreamLayer].
 type Transport struct {
 	NodeID  raft.ServerID
-	Address raft.ServerAddress // this node's own
+	Address raft.ServerAddress // this node's address
 
 	network   network.Network
 	log       *slog.Logger
@@ -63,10 +62,10 @@ type Transport struct {
 	close   context.CancelFunc
 	serving sync.WaitGroup
 
-	incoming chan net.Conn // streams that others opened, for raft
+	incoming chan net.Conn // streams opened by other nodes, for Raft to accept
 }
 
-// Listen opens the listener. Nobody is answered before [Transport.Serve].
+// Listen opens the listener. No requests are served until [Transport.Serve] is called.
 func Listen(c Config) (*Transport, error) {
 	t := &Transport{
 		NodeID: c.NodeID, network: c.Network, rejection: c.Rejection, log: c.Logger, limiter: logging.NewLimiter(time.Minute, 1000),
@@ -88,7 +87,7 @@ func Listen(c Config) (*Transport, error) {
 	dial := func(ctx context.Context, _, hostPort string) (net.Conn, error) { return t.dial(ctx, hostPort, "h2") }
 	t.client = &http.Transport{
 		Protocols: &http2, DialContext: dial, DialTLSContext: dial, IdleConnTimeout: time.Minute,
-		// Pings find out that a leader is cut off, which closes no connection.
+		// Pings detect a partitioned leader, because a partition does not close connections.
 		HTTP2: &http.HTTP2Config{SendPingTimeout: 2 * time.Second, PingTimeout: 2 * time.Second},
 	}
 	return t, nil
@@ -105,7 +104,7 @@ func boundAddress(configured, bound string) string {
 	return net.JoinHostPort(host, port)
 }
 
-// Serve starts to answer requests with the handlers, and to accept raft's streams.
+// Serve starts serving requests with the registered handlers, and accepting Raft streams.
 func (t *Transport) Serve() {
 	t.HandleMembers("GET /raft", t.upgradeToStream)
 	var both http.Protocols
@@ -152,5 +151,5 @@ func (t *Transport) Close() error {
 // "" when it has none.
 func (t *Transport) StoreID() string { return *t.storeID.Load() }
 
-// SetStoreID changes the store that this node names in its requests.
+// SetStoreID sets the store ID that this node sends in its requests.
 func (t *Transport) SetStoreID(id string) { t.storeID.Store(&id) }

@@ -14,8 +14,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
-// serve starts a transport on loopback whose handler counts the requests that it
-// lets through.
+// serve starts a transport on loopback, with a handler that counts the requests that the transport accepts.
 func serve(t *testing.T, node, store string) (tr *Transport, log *process.Log, requests *int) {
 	t.Helper()
 	log, requests = &process.Log{}, new(int)
@@ -37,8 +36,8 @@ func serve(t *testing.T, node, store string) (tr *Transport, log *process.Log, r
 	return tr, log, requests
 }
 
-// TestRefuseRequests sends requests that are not from a member of the store, for this
-// node, and of this protocol version. The response and the log name the mismatch.
+// TestRefuseRequests sends requests that come from outside the store, are addressed to another node, or use
+// another protocol version. The response and the log must name the mismatch.
 func TestRefuseRequests(t *testing.T) {
 	tr, log, requests := serve(t, "a", "store-a")
 	for name, tc := range map[string]struct {
@@ -50,7 +49,7 @@ func TestRefuseRequests(t *testing.T) {
 		"request of another store":  {"POST", "/proposals", storeHeader, "other", http.StatusForbidden, "belongs to store"},
 		"request without a store":   {"POST", "/proposals", storeHeader, "", http.StatusForbidden, "belongs to store"},
 		"request for another node":  {"GET", "/raft", receiverHeader, "other", http.StatusMisdirectedRequest, "not node other"},
-		"another protocol version":  {"GET", "/status", protocolHeader, "9", http.StatusNotImplemented, "speaks version " + protocolVersion},
+		"another protocol version":  {"GET", "/status", protocolHeader, "9", http.StatusNotImplemented, "uses version " + protocolVersion},
 		"stream without an upgrade": {"GET", "/raft", "", "", http.StatusBadRequest, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -84,8 +83,8 @@ func TestRefuseRequests(t *testing.T) {
 	}
 }
 
-// TestRefuseBrowsers sends requests as a web page could have its reader's browser send
-// them: with any header, but by HTTP/1 and without an upgrade.
+// TestRefuseBrowsers sends requests that a malicious web page could make a browser send: with arbitrary
+// headers, but over HTTP/1 and without an upgrade.
 func TestRefuseBrowsers(t *testing.T) {
 	tr, _, requests := serve(t, "a", "store-a")
 	for _, tc := range []struct{ method, path string }{{"GET", "/status"}, {"POST", "/proposals"}, {"GET", "/raft"}} {

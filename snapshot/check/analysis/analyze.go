@@ -20,8 +20,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// analyzer is an analyzer, with a function that finds which of its messages are mere guesses,
-// because they are about objects that we don't know. It may be nil.
+// analyzer wraps an Istio analyzer. The optional isGuess function identifies messages that may be false
+// positives because they depend on objects that the hub cannot see.
 type analyzer struct {
 	analysis.Analyzer
 	isGuess func(*cluster, diag.Message) bool
@@ -30,7 +30,7 @@ type analyzer struct {
 // validator reports the result of Istio's validation for each object.
 var validator = analyzer{Analyzer: validationAnalyzer{}}
 
-// analyzers are all others, in the order in which they run.
+// analyzers lists all analyzers except validator, in the order in which they run.
 var analyzers = []analyzer{
 	{Analyzer: certificateVerificationAnalyzer{}},
 	{Analyzer: sharedCertificateAnalyzer{}},
@@ -40,7 +40,7 @@ var analyzers = []analyzer{
 	{Analyzer: &service.PortNameAnalyzer{}, isGuess: func(c *cluster, _ diag.Message) bool { return !c.knowsServices }},
 	{Analyzer: &serviceentry.ProtocolAddressesAnalyzer{}},
 	{Analyzer: &serviceentry.ConflictingServiceEntryProtocolAnalyzer{}},
-	{Analyzer: &sidecar.SelectorAnalyzer{}, isGuess: isAboutMissingObject}, // that no pod has the labels
+	{Analyzer: &sidecar.SelectorAnalyzer{}, isGuess: isAboutMissingObject}, // drops "no pod matches the selector"
 	{Analyzer: &telemetry.DefaultSelectorAnalyzer{}},
 	{Analyzer: &virtualservice.ConflictingMeshGatewayHostsAnalyzer{}},
 	{Analyzer: &virtualservice.DestinationHostAnalyzer{}, isGuess: isAboutUnknownService},
@@ -48,27 +48,26 @@ var analyzers = []analyzer{
 	{Analyzer: &virtualservice.GatewayAnalyzer{}},
 }
 
-// Analyze returns the analyzers' findings in all objects of one cluster, ordered by kind,
-// namespace and name.
+// Analyze returns the analyzers' findings for all of a cluster's objects, sorted by kind, namespace and name.
 //
-// The cluster has Services of its own. Unless the objects include them all, which the caller
-// says with knowsServices, nothing is said about hosts that may be such a Service.
+// The cluster also has its own Kubernetes Services. knowsServices indicates that objects includes all of them.
+// If it is false, Analyze reports nothing about hosts that could be such a Service.
 //
-// Nothing is said about a generated object either, unless it conflicts with one that somebody
-// wrote: it is as the intents want it.
+// Generated objects are correct by construction, so Analyze reports one only if it conflicts with a
+// user-written object.
 func Analyze(objects []resource.Config, knowsServices bool) []Finding {
 	c := newCluster(objects, knowsServices)
 	c.run(validator)
 	return c.analyze()
 }
 
-// AnalyzeChange returns the findings in the objects of a cluster that are new after a change.
-// It leaves out the results of Istio's validation for single objects.
+// AnalyzeChange returns the findings that a change introduces in a cluster's objects. It omits the results of
+// Istio's validation of individual objects.
 //
-// A finding that names other objects is not new if the object had one of the same code before:
-// Istio's analyzers tell only one conflict of an object, and not always the same.
+// A finding that mentions other objects does not count as new if the object already had a finding with the same
+// code. Istio's analyzers report only one conflict per object, and not always the same conflict.
 //
-// It calls before only if there are findings after the change, which is rare.
+// AnalyzeChange calls before only if there are findings after the change, which is rare.
 func AnalyzeChange(before func() []resource.Config, after []resource.Config) []Finding {
 	found := newCluster(after, false).analyze()
 	if len(found) == 0 {
@@ -93,7 +92,7 @@ func (c *cluster) analyze() []Finding {
 	return c.sortedFindings()
 }
 
-// sortedFindings returns the analyzers' findings, each once.
+// sortedFindings returns the analyzers' findings, sorted and deduplicated.
 func (c *cluster) sortedFindings() []Finding {
 	slices.SortFunc(c.findings, func(a, b Finding) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name),
@@ -102,8 +101,8 @@ func (c *cluster) sortedFindings() []Finding {
 	return slices.CompactFunc(c.findings, func(a, b Finding) bool { return a.id() == b.id() })
 }
 
-// run runs one analyzer. The objects may be such that nobody has tested the analyzer with
-// them, so a panic becomes a finding.
+// run runs one analyzer. The analyzer may never have been tested with objects like these, so a panic is
+// recovered and reported as a finding.
 func (c *cluster) run(a analyzer) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -114,21 +113,21 @@ func (c *cluster) run(a analyzer) {
 	a.Analyze(c)
 }
 
-// fail adds the finding that something could not be analyzed.
+// fail adds a finding that reports that the analysis is incomplete.
 func (c *cluster) fail(reason string) {
 	c.findings = append(c.findings, Finding{
-		Code: msg.InternalError.Code(), Level: msg.InternalError.Level().String(), Message: "Not everything was analyzed: " + reason,
+		Code: msg.InternalError.Code(), Level: msg.InternalError.Level().String(), Message: "The analysis is incomplete: " + reason,
 	})
 }
 
-// isAboutMissingObject reports whether a message says that something was not found.
+// isAboutMissingObject reports whether m says that a referenced resource was not found.
 func isAboutMissingObject(_ *cluster, m diag.Message) bool {
 	return m.Type == msg.ReferencedResourceNotFound
 }
 
-// isAboutUnknownService reports whether a message says that a host, or a port of it, was not
-// found which the cluster's own Services may have, or which only the namespaces of its clients
-// know: a generated ServiceEntry is exported to these, whichever namespace the route is in.
+// isAboutUnknownService reports whether m is a possibly false report of a missing host or port. The host may
+// belong to one of the cluster's own Services. It may also be visible only to its clients' namespaces, because
+// a generated ServiceEntry is exported to those namespaces regardless of which namespace contains the route.
 func isAboutUnknownService(c *cluster, m diag.Message) bool {
 	if m.Type != msg.ReferencedResourceNotFound {
 		return false
@@ -140,9 +139,8 @@ func isAboutUnknownService(c *cluster, m diag.Message) bool {
 	return !hasPort && c.generatedHosts()[host]
 }
 
-// isAboutExistingSubset reports whether a message says that a subset was not found which a
-// DestinationRule of another namespace has. Istio's analyzer only finds those for hosts that
-// end in cluster.local.
+// isAboutExistingSubset reports whether m says that a subset is missing although a DestinationRule in another
+// namespace defines it. Istio's analyzer finds such subsets only for hosts that end in cluster.local.
 func isAboutExistingSubset(c *cluster, m diag.Message) bool {
 	host, subset, _ := strings.Cut(fmt.Sprint(m.Parameters[1]), "+")
 	return strings.Contains(host, ".") && c.subsets()[hostSubset{host, subset}]

@@ -22,7 +22,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// lines writes findings as text.
+// lines formats findings as text, one per line.
 func lines(findings []Finding) string {
 	var out strings.Builder
 	for _, f := range findings {
@@ -31,7 +31,7 @@ func lines(findings []Finding) string {
 	return out.String()
 }
 
-// virtualService returns the manifest of a VirtualService that routes all calls of a host.
+// virtualService returns the manifest of a VirtualService that routes all calls for host to destination.
 func virtualService(namespace, name, host, destination, annotations string) string {
 	return fmt.Sprintf(`
 ---
@@ -108,7 +108,7 @@ spec: {hosts: [pay.example], http: [{route: [{destination: {host: pay.example, s
 	}
 }
 
-// TestFindingFor checks that a message names only objects that the reader may know.
+// TestFindingFor checks that a message names only objects that the reader is allowed to see.
 func TestFindingFor(t *testing.T) {
 	objects := readStream(t, virtualService("shop", "a", "a.example", "cart", "")+virtualService("bank", "b", "a.example", "cart", ""))
 	for i := range objects {
@@ -120,13 +120,13 @@ func TestFindingFor(t *testing.T) {
 			seen = append(seen, f.For(func(origins ...intent.Path) bool { return origins[0] == "/shop" }))
 		}
 	}
-	want := "Error IST0109 VirtualService shop/a: The VirtualServices (one that you may not read),shop/a associated with mesh gateway define the same host */a.example which can lead to undefined behavior. This can be fixed by merging the conflicting VirtualServices into a single resource.\n"
+	want := "Error IST0109 VirtualService shop/a: The VirtualServices (an object that you may not read),shop/a associated with mesh gateway define the same host */a.example which can lead to undefined behavior. This can be fixed by merging the conflicting VirtualServices into a single resource.\n"
 	if diff := cmp.Diff(want, lines(seen)); diff != "" {
 		t.Errorf("finding (-want +got):\n%s", diff)
 	}
 }
 
-// TestTooManyHosts checks that objects with very many hosts are not compared: that would take
+// TestTooManyHosts checks that objects with very many hosts are not compared, because the comparison would take
 // minutes.
 func TestTooManyHosts(t *testing.T) {
 	hosts := make([]string, 50_000)
@@ -135,14 +135,14 @@ func TestTooManyHosts(t *testing.T) {
 	}
 	route := &networking.VirtualService{Hosts: hosts, ExportTo: []string{"."}}
 	objects := []resource.Config{{Type: resource.Types[resource.VirtualService], Namespace: "shop", Name: "a", Spec: route}}
-	want := "Error IST0001  /: Not everything was analyzed: the objects name too many hosts to compare: 50000 in VirtualServices, 0 in their routes, 0 in ServiceEntries, 0 in Gateways\n"
+	want := "Error IST0001  /: The analysis is incomplete: the objects contain too many hosts to compare: 50000 in VirtualServices, 0 in their routes, 0 in ServiceEntries, 0 in Gateways\n"
 	if diff := cmp.Diff(want, lines(newCluster(objects, false).analyze())); diff != "" {
 		t.Errorf("findings (-want +got):\n%s", diff)
 	}
 }
 
-// TestGeneratedObjects checks that nothing is found in generated objects, only in the Istio
-// resources among them.
+// TestGeneratedObjects checks that the analyzers report no findings for generated objects. Findings are allowed
+// only for objects that come from IstioResources.
 func TestGeneratedObjects(t *testing.T) {
 	files := testfile.Glob(t, "../../generate/testdata/*/out.*.yaml")
 	for _, file := range files {
@@ -154,7 +154,7 @@ func TestGeneratedObjects(t *testing.T) {
 	}
 }
 
-// istioCase is one of the cases with which Istio tests its analyzers.
+// istioCase is a test case from Istio's analyzer tests.
 type istioCase struct {
 	name, analyzer string
 	files          []string
@@ -162,14 +162,14 @@ type istioCase struct {
 	expected       []string // such as "IST0101 VirtualService default/reviews"
 }
 
-// neededFromCluster lists the messages that an analyzer only gives if it knows the pods or the
-// namespaces of the cluster.
+// neededFromCluster lists, by analyzer, the messages that require information about the cluster's pods or
+// namespaces.
 var neededFromCluster = map[string][]string{
 	"sidecar.SelectorAnalyzer": {"IST0101", "IST0110", "IST0167"},
 }
 
-// TestIstioCases runs the cases of Istio's own tests, which are read from Istio's module. It
-// compares the messages of every analyzer that is used here.
+// TestIstioCases runs Istio's own analyzer test cases, which it reads from the Istio module. It checks the
+// messages of every analyzer that this package uses.
 func TestIstioCases(t *testing.T) {
 	module, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}", "istio.io/istio").Output()
 	if err != nil {
@@ -181,7 +181,7 @@ func TestIstioCases(t *testing.T) {
 		i := slices.IndexFunc(all, func(a analyzer) bool {
 			return a.Metadata().Name == test.analyzer || fmt.Sprintf("%T", a.Analyzer) == "*"+test.analyzer
 		})
-		if i < 0 || test.hasMeshConfig || test.name == "conflicting gateways detect by sub selector" { // that needs pods
+		if i < 0 || test.hasMeshConfig || test.name == "conflicting gateways detect by sub selector" { // that case needs pods
 			continue
 		}
 		tested[all[i].Metadata().Name]++
@@ -213,7 +213,7 @@ func TestIstioCases(t *testing.T) {
 	}
 }
 
-// readIstioCases reads the table of cases out of the source of Istio's test.
+// readIstioCases parses the table of test cases from the source code of Istio's test.
 func readIstioCases(t *testing.T, folder string) []istioCase {
 	t.Helper()
 	messages := testfile.Read(t, filepath.Join(folder, "msg", "messages.gen.go"))
@@ -260,17 +260,17 @@ func readIstioCases(t *testing.T, folder string) []istioCase {
 	return out
 }
 
-// analyzerName returns the type of an analyzer in the table, with its package.
+// analyzerName returns the package-qualified type name of an analyzer in the table.
 func analyzerName(e ast.Expr) string {
 	pointer, ok := e.(*ast.UnaryExpr)
 	if !ok {
-		return "schema.ValidationAnalyzer" // a function makes it
+		return "schema.ValidationAnalyzer" // this analyzer is created by a function call
 	}
 	name := pointer.X.(*ast.CompositeLit).Type.(*ast.SelectorExpr)
 	return name.X.(*ast.Ident).Name + "." + name.Sel.Name
 }
 
-// readStream reads the objects of a YAML stream, those in lists included.
+// readStream parses the objects in a YAML stream, including the items of lists.
 func readStream(t testing.TB, stream string) []resource.Config {
 	t.Helper()
 	var out []resource.Config

@@ -20,26 +20,26 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// suppressAnnotation lists the codes of findings that the author of an object does not want
-// to hear, or has *.
+// suppressAnnotation is the annotation that lists the finding codes to suppress for an object, or "*" to
+// suppress all.
 const suppressAnnotation = "galley.istio.io/analyze-suppress"
 
-// systemNamespaces have no sidecars. Istio analyzes nothing in them.
+// systemNamespaces lists the namespaces that have no sidecars and that Istio does not analyze.
 var systemNamespaces = []string{"kube-system", "kube-public", "kube-node-lease", "local-path-storage"}
 
-// cluster holds the objects of a cluster in the form in which Istio's analyzers read them. It
-// implements Istio's analysis.Context.
+// cluster holds a cluster's objects in the form that Istio's analyzers read. It implements Istio's
+// analysis.Context.
 type cluster struct {
 	kinds         map[config.GroupVersionKind][]*istioresource.Instance
 	names         map[objectName]*istioresource.Instance
 	knowsServices bool
 	tooMany       error // why the objects can't be compared, or nil
 
-	// These are filled when they are first needed.
+	// These fields are computed on first use.
 	knownSubsets   map[hostSubset]bool
 	knownGenerated map[string]bool
 
-	isGuess  func(*cluster, diag.Message) bool // of the analyzer that runs, or nil
+	isGuess  func(*cluster, diag.Message) bool // the running analyzer's isGuess, or nil
 	findings []Finding
 }
 
@@ -50,7 +50,7 @@ type objectName struct {
 
 type hostSubset struct{ host, subset string }
 
-// origin tells which object an instance is.
+// origin links an Istio resource instance to the object that it was created from.
 type origin struct{ *resource.Config }
 
 func newCluster(objects []resource.Config, knowsServices bool) *cluster {
@@ -63,13 +63,13 @@ func newCluster(objects []resource.Config, knowsServices bool) *cluster {
 	for _, o := range related {
 		c.add(o)
 	}
-	// Nobody knows the cluster's mesh configuration. An empty one stands for Istio's defaults.
+	// The cluster's mesh configuration is unknown. An empty MeshConfig represents Istio's defaults.
 	c.kinds[gvk.MeshConfig] = []*istioresource.Instance{{Message: &mesh.MeshConfig{DefaultConfig: &mesh.ProxyConfig{}}}}
 	return c
 }
 
-// add adds an object unless its kind is one that no analyzer reads, or another object has its
-// name: several intents can make the same one.
+// add adds o to the cluster. It skips kinds that no analyzer reads, and objects whose name is already taken,
+// since several intents can generate the same object.
 func (c *cluster) add(o *resource.Config) {
 	kind := config.GroupVersionKind{Group: o.Type.Group, Version: o.Type.Version, Kind: o.Type.Kind}
 	var spec any = o.Spec
@@ -77,7 +77,7 @@ func (c *cluster) add(o *resource.Config) {
 	case o.Type.ID == resource.Service:
 		spec = serviceSpec(o.Spec.(*structpb.Struct))
 	case o.Type.ID == resource.Gateway:
-		spec = proto.Clone(o.Spec) // because an analyzer changes it
+		spec = proto.Clone(o.Spec) // cloned because an analyzer modifies it
 	case !o.Type.IsXDS():
 		return
 	}
@@ -96,18 +96,18 @@ func (c *cluster) add(o *resource.Config) {
 	c.kinds[kind], c.names[objectName{kind, name}] = append(c.kinds[kind], instance), instance
 }
 
-// serviceSpec returns the spec of a Service in Kubernetes' form. Unreadable parts are left
-// out.
+// serviceSpec converts a Service manifest to a Kubernetes ServiceSpec. It omits any parts that can't be
+// decoded.
 func serviceSpec(manifest *structpb.Struct) *corev1.ServiceSpec {
 	var service corev1.Service
 	if text, err := manifest.MarshalJSON(); err == nil {
-		_ = json.Unmarshal(text, &service) //nolint:errcheck // the API server judges it
+		_ = json.Unmarshal(text, &service) //nolint:errcheck // the API server validates it
 	}
 	return &service.Spec
 }
 
-// named finds the object that a message about another one names. Some messages leave out the
-// namespace that both have.
+// named looks up an object by the name used in a message about the object about. Some messages omit the
+// namespace if both objects are in the same namespace.
 func (c *cluster) named(about *origin, name string) *origin {
 	kind := config.GroupVersionKind{Group: about.Type.Group, Version: about.Type.Version, Kind: about.Type.Kind}
 	other := c.names[objectName{kind, istioresource.NewShortOrFullName(istioresource.Namespace(about.Config.Namespace), name)}]
@@ -117,7 +117,7 @@ func (c *cluster) named(about *origin, name string) *origin {
 	return other.Origin.(*origin)
 }
 
-// subsets returns all subsets of the DestinationRules with their hosts.
+// subsets returns the host and subset pairs that the DestinationRules define.
 func (c *cluster) subsets() map[hostSubset]bool {
 	if c.knownSubsets == nil {
 		c.knownSubsets = map[hostSubset]bool{}
@@ -203,7 +203,8 @@ func (o *origin) Namespace() istioresource.Namespace {
 // Reference implements Istio's resource.Origin.
 func (o *origin) Reference() istioresource.Reference { return nil }
 
-// FieldMap implements Istio's resource.Origin. It is for the lines of a file.
+// FieldMap implements Istio's resource.Origin. It returns nil, because the object has no source file with line
+// numbers.
 func (o *origin) FieldMap() map[string]int { return nil }
 
 // Comparator implements Istio's resource.Origin.

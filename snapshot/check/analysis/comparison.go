@@ -13,12 +13,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// maxComparisons bounds how many pairs of hosts the analyzers compare, some of them each with all
-// others. So many take a second or two.
+// maxComparisons limits how many pairs of hosts the analyzers compare, since some analyzers compare every host
+// with every other host. This many comparisons take a second or two.
 const maxComparisons = 20_000_000
 
-// selectRelated returns the objects without the generated ones for hosts that no written object
-// names. Nothing could be found in these, and a cluster may have thousands.
+// selectRelated filters out the generated objects whose hosts are not mentioned by any user-written object.
+// These objects cannot produce findings, and a cluster may have thousands of them.
 func selectRelated(objects []resource.Config) []*resource.Config {
 	named := map[string]bool{}
 	var wildcards []string
@@ -49,8 +49,8 @@ func selectRelated(objects []resource.Config) []*resource.Config {
 // isGenerated reports whether an object was generated from intents.
 func isGenerated(o *resource.Config) bool { return strings.HasPrefix(o.Name, intent.GeneratedPrefix) }
 
-// hostsOf lists the hosts that an object is for, and those to which it routes. Short names of
-// services are completed.
+// hostsOf returns the hosts that o applies to or routes to. Short service names are expanded to fully qualified
+// names.
 func hostsOf(o *resource.Config) []string {
 	var hosts []string
 	switch spec := o.Spec.(type) {
@@ -70,8 +70,8 @@ func hostsOf(o *resource.Config) []string {
 	return hosts
 }
 
-// checkComparisons returns an error if the analyzers would have to compare too many hosts. One
-// object of a megabyte can name a hundred thousand.
+// checkComparisons returns an error if the analyzers would have to compare too many hosts. A single 1 MB object
+// can list 100,000 hosts.
 func checkComparisons(objects []*resource.Config) error {
 	var entryHosts, gatewayHosts, routeHosts, scopedHosts, destinations, subsets int
 	for _, o := range objects {
@@ -97,7 +97,7 @@ func checkComparisons(objects []*resource.Config) error {
 	}
 	n := destinations*(entryHosts+subsets) + routeHosts*gatewayHosts + scopedHosts*routeHosts
 	if n > maxComparisons {
-		return fmt.Errorf("the objects name too many hosts to compare: %d in VirtualServices, %d in their routes, %d in ServiceEntries, %d in Gateways", routeHosts, destinations, entryHosts, gatewayHosts)
+		return fmt.Errorf("the objects contain too many hosts to compare: %d in VirtualServices, %d in their routes, %d in ServiceEntries, %d in Gateways", routeHosts, destinations, entryHosts, gatewayHosts)
 	}
 	return nil
 }

@@ -1,8 +1,8 @@
-// Package analysis judges all objects of a cluster together, with the analyzers of istioctl
-// analyze. They find, for example, two VirtualServices for one host, or a route to a host
-// that is not there.
+// Package analysis checks all of a cluster's objects together, using the analyzers from istioctl analyze. The
+// analyzers find problems such as two VirtualServices for the same host, or a route to a host that does not
+// exist.
 //
-// Only those analyzers are here that need nothing from the running cluster, such as its pods.
-// Istio's packages of three others import most of istiod, so their rules are written again,
-// with Istio's codes and messages.
+// The package includes only analyzers that need no data from the running cluster, such as its pods. Three
+// analyzers are reimplemented here, with Istio's codes and messages, because their Istio packages import most
+// of istiod.
 package analysis

@@ -12,7 +12,7 @@ import (
 
 // Finding is an analyzer's message about one object.
 type Finding struct {
-	Code      string `json:"code"`  // Istio's, such as IST0101
+	Code      string `json:"code"`  // Istio's message code, such as IST0101
 	Level     string `json:"level"` // Error, Warning or Info
 	Kind      string `json:"kind"`
 	Namespace string `json:"namespace"`
@@ -23,11 +23,11 @@ type Finding struct {
 
 	template   string
 	parameters []any
-	others     map[string][]intent.Path // the origins of other objects that the message names, by these names
-	namesGiven bool                     // one of them is not generated
+	others     map[string][]intent.Path // the origins of the other objects that the message mentions, by name
+	namesGiven bool                     // whether any of those other objects is user-written
 }
 
-// findingID tells findings apart. The message is "" if it names other objects.
+// findingID identifies a finding. The message field is empty if the message mentions other objects.
 type findingID struct{ code, kind, namespace, name, message string }
 
 func (f *Finding) id() findingID {
@@ -38,7 +38,7 @@ func (f *Finding) id() findingID {
 	return id
 }
 
-// newFinding returns the finding that an analyzer has reported.
+// newFinding converts an analyzer's message to a Finding.
 func (c *cluster) newFinding(m diag.Message) Finding {
 	f := Finding{
 		Code: m.Type.Code(), Level: m.Type.Level().String(), Message: fmt.Sprintf(m.Type.Template(), m.Parameters...),
@@ -50,7 +50,7 @@ func (c *cluster) newFinding(m diag.Message) Finding {
 	about := m.Resource.Origin.(*origin)
 	f.Kind, f.Namespace, f.Name, f.Origins = about.Type.Kind, about.Config.Namespace, about.Config.Name, about.Origins
 	if m.Type == msg.ReferencedResourceNotFound {
-		return f // it names a reference of the object itself
+		return f // the message only quotes a reference from the object itself
 	}
 	for _, parameter := range m.Parameters {
 		eachName(parameter, func(name string) string {
@@ -64,14 +64,14 @@ func (c *cluster) newFinding(m diag.Message) Finding {
 	return f
 }
 
-// For returns the finding for a reader who may know only the objects of some intents. Its
-// message does not name an object unless canSee returns true for the origins of that object.
+// For returns a copy of the finding for a reader with limited access. The message mentions another object by
+// name only if canSee returns true for that object's origins.
 func (f Finding) For(canSee func(origins ...intent.Path) bool) Finding {
 	parameters := make([]any, len(f.parameters))
 	for i, parameter := range f.parameters {
 		parameters[i] = eachName(parameter, func(name string) string {
 			if origins, isOther := f.others[name]; isOther && !canSee(origins...) {
-				return "(one that you may not read)"
+				return "(an object that you may not read)"
 			}
 			return name
 		})
@@ -82,8 +82,8 @@ func (f Finding) For(canSee func(origins ...intent.Path) bool) Finding {
 	return f
 }
 
-// eachName returns a parameter of a message with each name in it replaced. Istio lists names
-// in a slice, or with commas in one text.
+// eachName returns a message parameter with replace applied to each name in it. Istio passes names as a slice
+// or as a comma-separated string.
 func eachName(parameter any, replace func(string) string) any {
 	switch p := parameter.(type) {
 	case string:

@@ -16,8 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 )
 
-// sharedCertificateAnalyzer finds Gateways of the same workload that use one certificate. It
-// stands for Istio's gateway.CertificateAnalyzer.
+// sharedCertificateAnalyzer finds Gateways for the same workload that share a certificate. It replaces Istio's
+// gateway.CertificateAnalyzer.
 type sharedCertificateAnalyzer struct{}
 
 // Metadata implements Istio's analysis.Analyzer.
@@ -25,11 +25,11 @@ func (sharedCertificateAnalyzer) Metadata() analysis.Metadata {
 	return analysis.Metadata{Name: "gateway.CertificateAnalyzer", Inputs: []config.GroupVersionKind{gvk.Gateway}}
 }
 
-// maxNames is how many other objects a message names.
+// maxNames is the maximum number of other objects that a message mentions.
 const maxNames = 10
 
-// Analyze implements Istio's analysis.Analyzer. Unlike Istio's, it has one message for each
-// Gateway, not one for each pair: many Gateways may share a wildcard certificate.
+// Analyze implements Istio's analysis.Analyzer. Unlike Istio's analyzer, it reports one message per Gateway
+// instead of one per pair, because many Gateways may share a wildcard certificate.
 func (sharedCertificateAnalyzer) Analyze(c analysis.Context) {
 	users := map[string][]*istioresource.Instance{} // by certificate
 	c.ForEach(gvk.Gateway, func(r *istioresource.Instance) bool {
@@ -40,7 +40,7 @@ func (sharedCertificateAnalyzer) Analyze(c analysis.Context) {
 	})
 	c.ForEach(gvk.Gateway, func(r *istioresource.Instance) bool {
 		if r.Origin.(*origin).isGenerated() {
-			return true // as its author wants it
+			return true // a generated Gateway shares its certificate on purpose
 		}
 		gateway, names := r.Message.(*networking.Gateway), []string{r.Metadata.FullName.String()}
 		for _, certificate := range certificatesOf(gateway) {
@@ -57,7 +57,7 @@ func (sharedCertificateAnalyzer) Analyze(c analysis.Context) {
 	})
 }
 
-// certificatesOf lists the certificates of a Gateway's servers, each once.
+// certificatesOf returns the distinct certificates that a Gateway's servers use.
 func certificatesOf(gateway *networking.Gateway) []string {
 	found := map[string]bool{}
 	for _, server := range gateway.Servers {
@@ -71,9 +71,9 @@ func certificatesOf(gateway *networking.Gateway) []string {
 	return slices.Sorted(maps.Keys(found))
 }
 
-// gatewayConflictAnalyzer finds Gateways that claim the same host at the same port of the same
-// workload. It stands for Istio's gateway.ConflictingGatewayAnalyzer. Like that one without
-// pods, it only compares Gateways with equal selectors.
+// gatewayConflictAnalyzer finds Gateways that claim the same host on the same port of the same workload. It
+// replaces Istio's gateway.ConflictingGatewayAnalyzer. Like Istio's analyzer when it has no pod data, it
+// compares only Gateways with equal selectors.
 type gatewayConflictAnalyzer struct{}
 
 // Metadata implements Istio's analysis.Analyzer.
@@ -81,7 +81,7 @@ func (gatewayConflictAnalyzer) Metadata() analysis.Metadata {
 	return analysis.Metadata{Name: "gateway.ConflictingGatewayAnalyzer", Inputs: []config.GroupVersionKind{gvk.Gateway}}
 }
 
-// gatewayHost is a host and port that only one Gateway may have.
+// gatewayHost is a host and port that only one Gateway may claim.
 type gatewayHost struct {
 	selector string
 	port     uint32

@@ -17,8 +17,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// certificateVerificationAnalyzer finds DestinationRules that begin TLS without verifying the
-// server. It stands for Istio's destinationrule.CaCertificateAnalyzer.
+// certificateVerificationAnalyzer finds DestinationRules that originate TLS without verifying the server. It
+// replaces Istio's destinationrule.CaCertificateAnalyzer.
 type certificateVerificationAnalyzer struct{}
 
 // Metadata implements Istio's analysis.Analyzer.
@@ -32,7 +32,7 @@ func (certificateVerificationAnalyzer) Analyze(c analysis.Context) {
 		rule, name := r.Message.(*networking.DestinationRule), r.Metadata.FullName
 		isUnverified := func(tls *networking.ClientTLSSettings) bool {
 			isSimpleOrMutual := tls.GetMode() == networking.ClientTLSSettings_SIMPLE || tls.GetMode() == networking.ClientTLSSettings_MUTUAL
-			hasCredential := tls.GetCredentialName() != "" && rule.WorkloadSelector != nil // only then do sidecars read it
+			hasCredential := tls.GetCredentialName() != "" && rule.WorkloadSelector != nil // sidecars use credentialName only if the rule has a workloadSelector
 			return isSimpleOrMutual && tls.GetCaCertificates() == "" && !hasCredential
 		}
 		if tls := rule.GetTrafficPolicy().GetTls(); isUnverified(tls) {
@@ -47,8 +47,8 @@ func (certificateVerificationAnalyzer) Analyze(c analysis.Context) {
 	})
 }
 
-// validationAnalyzer reports the result of Istio's validation for each object. It stands for
-// Istio's schema.ValidationAnalyzer.
+// validationAnalyzer reports the result of Istio's validation for each object. It replaces Istio's
+// schema.ValidationAnalyzer.
 type validationAnalyzer struct{}
 
 // Metadata implements Istio's analysis.Analyzer.
@@ -91,7 +91,7 @@ func newValidationWarning(r *istioresource.Instance, err error) diag.Message {
 	return msg.NewSchemaWarning(r, err)
 }
 
-// singleErrors returns the errors that Istio's validation has joined.
+// singleErrors splits an error from Istio's validation into its individual errors.
 func singleErrors(err error) []error {
 	var list *multierror.Error
 	switch {

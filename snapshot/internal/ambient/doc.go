@@ -1,14 +1,16 @@
-// Package ambient has the limits and the API of Istio's ambient mode: the policies that ztunnel
-// enforces, and the labels and Gateways of waypoints. It is pure. Package
-// generate decides where these objects go.
+// Package ambient describes the API and limitations of Istio's ambient mode: the policies that ztunnel
+// enforces, and the labels and Gateways for waypoints. Its functions are pure. Package generate decides where
+// the objects go.
 //
-// These facts are from the source of Istio 1.31 and of its ztunnel, and test/kubernetes checks those of
-// istiod:
+// The following behavior was determined from the source of Istio 1.31 and its ztunnel. The tests in
+// test/kubernetes verify the points that concern istiod.
 //
-//   - istiod configures ztunnel from the Kubernetes API server alone, never from a config source.
-//   - ztunnel drops an ALLOW rule that it can't evaluate, and ignores such fields of a DENY rule. If that
-//     leaves an operation or a condition empty, the rule denies nothing.
-//   - Sidecars never call a waypoint, and ingress gateways only if the Service has a label.
-//   - A waypoint sees the port of the service, and the pods see the identity of the waypoint.
-//   - ztunnel ignores exportTo. Of the services at one address it takes that of the caller's namespace.
+//   - istiod configures ztunnel only from the Kubernetes API server, never from a config source.
+//   - ztunnel drops an ALLOW rule that has a field that it can't evaluate, and ignores such fields in a DENY
+//     rule. If this leaves an operation or a condition empty, the rule denies nothing.
+//   - Sidecars never send calls through a waypoint. Ingress gateways do so only if the Service opts in with a
+//     label.
+//   - A waypoint sees the service's port, and the pods see the waypoint's identity.
+//   - ztunnel ignores exportTo. If several services share an address, it picks the one in the caller's
+//     namespace.
 package ambient

@@ -23,8 +23,8 @@ const (
 
 const hbonePort = 15008
 
-// Waypoint returns the spec of a Gateway for which istiod deploys a waypoint. Its service account has
-// the Gateway's name, and only services of its own namespace can use it.
+// Waypoint returns the spec of a Gateway that makes istiod deploy a waypoint. The waypoint's service account is
+// named after the Gateway, and only services in the same namespace can use the waypoint.
 func Waypoint() proto.Message {
 	return kubernetes.NewSpec(&gatewayv1.Gateway{Spec: gatewayv1.GatewaySpec{
 		GatewayClassName: "istio-waypoint",
@@ -32,12 +32,12 @@ func Waypoint() proto.Message {
 	}})
 }
 
-// Target returns the reference by which a policy applies to a Service or a ServiceEntry at its waypoint.
+// Target returns the reference that attaches a policy to a Service or ServiceEntry at its waypoint.
 func Target(id resource.TypeID, name string) *apitype.PolicyTargetReference {
 	return &apitype.PolicyTargetReference{Group: resource.Types[id].Group, Kind: resource.Types[id].Kind, Name: name}
 }
 
-// Route returns the spec of an HTTPRoute for the calls to one port of some targets.
+// Route returns the spec of an HTTPRoute for calls to the given port of the targets.
 func Route(targets []*apitype.PolicyTargetReference, port int, rules []gatewayv1.HTTPRouteRule) proto.Message {
 	spec := gatewayv1.HTTPRouteSpec{Rules: rules}
 	for _, t := range targets {

@@ -23,10 +23,10 @@ func Targets(spec proto.Message) []*apitype.PolicyTargetReference {
 	return nil
 }
 
-// Limitation says why an Istio object has another effect on ambient pods than on sidecars, and names
-// the fix. It returns "" if the effect is the same.
+// Limitation returns a message that explains why an Istio object affects ambient pods differently than
+// sidecars, and how to fix it. It returns "" if the effect is the same.
 func Limitation(spec proto.Message) string {
-	const remedy = ": attach it to a service with a waypoint, by targetRefs"
+	const remedy = ": use targetRefs to attach the object to a service that has a waypoint"
 	if len(Targets(spec)) > 0 {
 		return ""
 	}
@@ -34,25 +34,25 @@ func Limitation(spec proto.Message) string {
 	case *networking.EnvoyFilter:
 		return "an EnvoyFilter has no effect on ambient pods: write a TrafficExtension for a waypoint, or keep the app on sidecars"
 	case *networking.Sidecar:
-		return "a Sidecar has no effect on ambient pods: limit their calls with the clients of each service, or a NetworkPolicy"
+		return "a Sidecar has no effect on ambient pods: restrict their calls by declaring each service's clients, or use a NetworkPolicy"
 	case *networking.VirtualService:
 		if len(spec.Gateways) == 0 || slices.Contains(spec.Gateways, "mesh") {
-			return "a VirtualService and its subsets have no effect on ambient pods unless the host has a waypoint: write routes, which bring one"
+			return "a VirtualService and its subsets have no effect on ambient pods unless the host has a waypoint: define routes on the service instead, which creates a waypoint"
 		}
 	case *networking.DestinationRule:
-		return "a DestinationRule has no effect on ambient pods unless the host has a waypoint: use the trafficPolicy of a service, or keep the app on sidecars"
+		return "a DestinationRule has no effect on ambient pods unless the host has a waypoint: use the service's trafficPolicy, or keep the app on sidecars"
 	case *security.AuthorizationPolicy:
 		if !IsL4(spec) {
-			return "ztunnel can't see HTTP, so on ambient pods such an ALLOW rule allows nothing, such a DENY rule denies too much or nothing, and CUSTOM and AUDIT do nothing" + remedy
+			return "ztunnel can't inspect HTTP, so on ambient pods an ALLOW rule with HTTP fields allows nothing, a DENY rule with HTTP fields denies too much or nothing, and CUSTOM and AUDIT policies have no effect" + remedy
 		}
 	case *security.PeerAuthentication:
 		if spec.GetMtls().GetMode() == security.PeerAuthentication_MutualTLS_DISABLE {
-			return "ztunnel ignores the mode DISABLE: use PERMISSIVE to accept plain text"
+			return "ztunnel ignores mode DISABLE: use PERMISSIVE to accept plaintext"
 		}
 	case *security.RequestAuthentication:
-		return "ztunnel checks no tokens" + remedy
+		return "ztunnel does not validate tokens" + remedy
 	case *extensions.WasmPlugin, *extensions.TrafficExtension:
-		return "ztunnel runs no extensions" + remedy
+		return "ztunnel does not run extensions" + remedy
 	}
 	return ""
 }

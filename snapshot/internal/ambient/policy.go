@@ -10,12 +10,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// IsL4 reports whether ztunnel enforces a policy as a sidecar does.
+// IsL4 reports whether ztunnel enforces p in the same way as a sidecar.
 func IsL4(p *security.AuthorizationPolicy) bool {
 	return (p.Action == security.AuthorizationPolicy_ALLOW || p.Action == security.AuthorizationPolicy_DENY) && proto.Equal(p, WithoutL7(p))
 }
 
-// WithoutL7 returns a policy without the fields that ztunnel can't evaluate. Its rules match more calls.
+// WithoutL7 returns a copy of p without the fields that ztunnel can't evaluate. The resulting rules may match
+// more calls.
 func WithoutL7(p *security.AuthorizationPolicy) *security.AuthorizationPolicy {
 	p = proto.CloneOf(p)
 	for _, rule := range p.Rules {
@@ -33,29 +34,31 @@ func WithoutL7(p *security.AuthorizationPolicy) *security.AuthorizationPolicy {
 	return p
 }
 
-// dropEmptyOperations removes all operations if one of them matches every call: Istio refuses it.
+// dropEmptyOperations removes all of a rule's operations if one of them is empty. An empty operation would
+// match every call, but Istio rejects it.
 func dropEmptyOperations(rule *security.Rule) {
 	if slices.ContainsFunc(rule.To, func(to *security.Rule_To) bool { return proto.Size(to.Operation) == 0 }) {
 		rule.To = nil
 	}
 }
 
-// WithPorts returns a DENY policy in which each operation has a field that ztunnel evaluates, so that
-// it denies all connections that may have such requests. Sidecars deny the same as before.
+// WithPorts returns a copy of a DENY policy in which every operation has a field that ztunnel can evaluate.
+// ztunnel then denies every connection that could carry a matching request. The effect on sidecars is
+// unchanged.
 func WithPorts(p *security.AuthorizationPolicy) *security.AuthorizationPolicy {
 	p = proto.CloneOf(p)
 	for _, rule := range p.Rules {
 		for _, to := range rule.To {
 			if o := to.Operation; len(o.Ports)+len(o.NotPorts) == 0 {
-				o.NotPorts = []string{strconv.Itoa(hbonePort)} // no app can have it
+				o.NotPorts = []string{strconv.Itoa(hbonePort)} // no app can listen on this port
 			}
 		}
 	}
 	return p
 }
 
-// ForSidecarsOnly returns an ALLOW policy by which ztunnel lets nobody in, and sidecars the same callers as
-// before. It adds a condition that always holds, and that ztunnel can't evaluate.
+// ForSidecarsOnly returns a copy of an ALLOW policy that allows nothing at ztunnel and has an unchanged effect
+// on sidecars. It adds a condition that is always true but that ztunnel can't evaluate.
 func ForSidecarsOnly(p *security.AuthorizationPolicy) *security.AuthorizationPolicy {
 	p = proto.CloneOf(p)
 	for _, rule := range p.Rules {

@@ -1,3 +1,3 @@
-// Package naming derives the names of generated objects, subsets and labels from intents.
-// The names are stable: changing one replaces objects in every cluster.
+// Package naming derives the names of generated objects, subsets and labels from intents. The names must stay
+// stable, because changing one replaces objects in every cluster.
 package naming

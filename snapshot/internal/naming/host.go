@@ -2,15 +2,16 @@ package naming
 
 import "strings"
 
-// The domains of hosts that only proxies know.
+// Domains for host names that only proxies use.
 const (
-	PodsDomain    = "pods.meshwright"    // of the local pods of a service, for failover that can't use the Kubernetes name
-	IngressDomain = "ingress.meshwright" // of a service for ingress gateways that reach other clusters
-	EgressDomain  = "egress.meshwright"  // of an external service at the egress gateway
+	PodsDomain    = "pods.meshwright"    // a service's local pods, for failover that can't use the Kubernetes name
+	IngressDomain = "ingress.meshwright" // a service, as called by ingress gateways that can reach other clusters
+	EgressDomain  = "egress.meshwright"  // an external service at the egress gateway
 )
 
-// InstanceHost returns the name of a service's instance on provider/cluster: cluster.provider.host. A name
-// that is no DNS label gets a hash, so that two clusters never have the same one.
+// InstanceHost returns the host name of a service's instance on a cluster. For the cluster provider/name, it is
+// name.provider.host. A provider or name that is not a valid DNS label is sanitized and given a hash suffix, so
+// that two clusters never share a host name.
 func InstanceHost(cluster, host string) string {
 	label := func(name string) string {
 		safe := DNSLabel(name)

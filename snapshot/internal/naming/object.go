@@ -9,31 +9,31 @@ import (
 )
 
 const (
-	// Prefix begins the name of every generated object. The name of an Istio
-	// resource that a user writes may not begin with it, so the two can't collide.
+	// Prefix is the name prefix of every generated object. User-written IstioResources may not use it, so the
+	// names can't collide.
 	Prefix = intent.GeneratedPrefix
 
 	maxObjectName = 63
 	hashLength    = 16 // in base32: 80 bits, so that nobody can craft a name that collides
 )
 
-// A Role distinguishes objects of the same kind that one intent has in one
-// namespace. It is part of their names.
+// A Role distinguishes the objects of the same kind that one intent generates in one namespace. It is part of
+// their names.
 type Role string
 
-// The roles of the objects that plans and warnings refer to. Package generate has the others.
+// Roles of the objects that plans and warnings refer to. Package generate defines the other roles.
 const (
-	Main       Role = "" // the one object of its kind
+	Main       Role = "" // the only object of its kind
 	Waypoint   Role = "waypoint"
 	Egress     Role = "egress"     // for the egress gateway
 	External   Role = "external"   // for clients outside the mesh
-	Peers      Role = "peers"      // for calls between the pods of a service
-	Quarantine Role = "quarantine" // for calls from stolen clusters
+	Peers      Role = "peers"      // for calls between a service's pods
+	Quarantine Role = "quarantine" // for calls from quarantined clusters
 )
 
-// Object returns the name of an object of an intent: project, group, intent and
-// role in readable words, then a hash of role and path, which makes it unique. It is
-// a DNS-1123 label of at most 63 characters.
+// Object returns the name of the object that the intent at p generates for role r. The name consists of the
+// project, group, intent and role in readable form, followed by a hash of the role and path that makes it
+// unique. It is a DNS-1123 label of at most 63 characters.
 func Object(p intent.Path, r Role) string {
 	words := []string{p.Segment(2), p.Segment(7)} // project, group
 	if in := p.Service(); in != "" {
@@ -48,18 +48,18 @@ func Object(p intent.Path, r Role) string {
 	return withHash(words, r, string(p))
 }
 
-// ForSecret returns the name of an object that belongs to a Secret rather than to one of the
-// intents that use it, so that it stays while these come and go.
+// ForSecret returns the name of an object that is tied to a Secret rather than to one of the intents that use
+// the Secret, so that the name stays the same as intents are added and removed.
 func ForSecret(secret string, r Role) string { return withHash([]string{secret, string(r)}, r, secret) }
 
-// withHash returns a name with some words, and the hash of a role and its owner.
+// withHash returns a name that consists of words followed by a hash of r and owner.
 func withHash(words []string, r Role, owner string) string {
 	room := maxObjectName - len(Prefix) - len("-") - hashLength
 	return Prefix + joinWords(words, room) + "-" + Hash(string(r)+"\x00"+owner)
 }
 
-// Copy returns the name of an intent's own copy of a generated object. It has the words of the
-// original, and another hash.
+// Copy returns the name for a copy of a generated object that belongs to the intent at p. It has the same words
+// as original, but a different hash.
 func Copy(original string, p intent.Path) string { return Variant(original, string(p)) }
 
 // Variant returns a name with the words of the original, and a hash that also depends on key.
@@ -67,8 +67,8 @@ func Variant(original, key string) string {
 	return original[:len(original)-hashLength] + Hash(original+"\x00"+key)
 }
 
-// joinWords joins words with dashes to at most room characters. If they are too
-// long, it cuts each to an equal share.
+// joinWords joins words with dashes into at most room characters. If the result would be too long, each word is
+// truncated to an equal share.
 func joinWords(words []string, room int) string {
 	for i, w := range words {
 		words[i] = DNSLabel(w)
@@ -84,8 +84,7 @@ func joinWords(words []string, room int) string {
 	return strings.Join(words, "-")
 }
 
-// DNSLabel returns a word in lower case, with a dash for each character that a
-// DNS-1123 label can't have.
+// DNSLabel lowercases word and replaces each character that is not allowed in a DNS-1123 label with a dash.
 func DNSLabel(word string) string {
 	safe := strings.Map(func(c rune) rune {
 		switch {
@@ -101,7 +100,7 @@ func DNSLabel(word string) string {
 
 var lowerBase32 = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
 
-// Hash returns the suffix that makes the name for a text unique.
+// Hash returns a short hash of text, for use as a unique name suffix.
 func Hash(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return lowerBase32.EncodeToString(sum[:])[:hashLength]

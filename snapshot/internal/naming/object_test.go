@@ -13,7 +13,7 @@ import (
 
 const namedGroup = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main"
 
-// TestObjectName compares the names of some objects.
+// TestObjectName checks the generated names of some example objects.
 func TestObjectName(t *testing.T) {
 	long := strings.Repeat("Long_name.", 6) + "end"
 	var got []string
@@ -41,13 +41,13 @@ func TestObjectName(t *testing.T) {
 	}
 }
 
-// TestObjectNamesAreUnique checks names for paths that are easily confused: with few
-// different words, which differ in case or in characters that names can't have.
+// TestObjectNamesAreUnique checks that similar paths produce different names. The paths are built from a few
+// words that differ only in case or in characters that are not allowed in names.
 func TestObjectNamesAreUnique(t *testing.T) {
 	legal := regexp.MustCompile(`^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$`)
 	word := rapid.SampledFrom([]string{"a", "A", "a-b", "a.b", "a_b", "a-", "b", "allow", "gateway", strings.Repeat("x", 62) + "y", strings.Repeat("x", 62) + "z"})
 	roles := rapid.SampledFrom([]Role{Main, "service", "alias", "gateway", "allow", "deny"})
-	seen := map[string][2]string{} // over all draws
+	seen := map[string][2]string{} // shared across all draws
 	rapid.Check(t, func(rt *rapid.T) {
 		w := rapid.SliceOfN(word, 7, 7).Draw(rt, "words")
 		path := "/v2/projects/" + w[0] + "/composite-apps/" + w[1] + "/" + w[2] + "/deployment-intent-groups/" + w[3] +

@@ -8,14 +8,12 @@ import (
 	"github.com/meshwright/meshwright/api/intent/routing"
 )
 
-// Subset returns the name of the subset that selects a version, a cluster or
-// both, or "" for neither. It is a DNS-1123 label of at most 63 characters. A
-// version with one label whose key has no dash is written out: version-v2. A name
-// that is long, or that could mean another selection too, ends in two dashes and a
-// hash.
+// Subset returns the name of the subset that selects a version, a cluster or both, or "" for neither. The name
+// is a DNS-1123 label of at most 63 characters. A version with a single label whose key has no dash gets a
+// plain name, such as version-v2. A name that would be too long or ambiguous ends in two dashes and a hash.
 func Subset(version *routing.Version, cluster string) string {
 	if version == nil && !strings.Contains(cluster, "/") {
-		return cluster // no cluster, or several
+		return cluster // either empty or a name that represents several clusters
 	}
 	var words, exact []string
 	if version != nil {
@@ -31,8 +29,10 @@ func Subset(version *routing.Version, cluster string) string {
 	}
 
 	plain := strings.Join(exact, "-")
-	if cluster == "" && len(exact) == 2 && DNSLabel(plain) == plain && exact[1] != "" && len(plain) <= maxObjectName &&
-		!strings.Contains(exact[0], "-") && !strings.Contains(plain, "--") {
+	isOneLabel := cluster == "" && len(exact) == 2 && exact[1] != ""
+	isValidName := DNSLabel(plain) == plain && len(plain) <= maxObjectName
+	isUnambiguous := isOneLabel && !strings.Contains(exact[0], "-") && !strings.Contains(plain, "--")
+	if isValidName && isUnambiguous {
 		return plain
 	}
 	hash := Hash(strings.Join(exact, "\x00"))[:8]
@@ -41,8 +41,8 @@ func Subset(version *routing.Version, cluster string) string {
 	return joinWords(words[:min(len(words), 8)], room) + "--" + hash
 }
 
-// Cluster returns provider/cluster as the value of a label: provider.cluster,
-// with a hash if that is too long or could mean another cluster too.
+// Cluster converts provider/cluster to the label value provider.cluster. It appends a hash if the value would
+// be too long or ambiguous.
 func Cluster(cluster string) string {
 	provider, name, _ := strings.Cut(cluster, "/")
 	value := provider + "." + name

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// Unique returns the elements of a list, each once, in order. It does not change the list.
+// Unique returns a sorted copy of s without duplicates.
 func Unique[S ~string](s []S) []S {
 	if len(s) == 0 {
 		return nil
@@ -16,7 +16,8 @@ func Unique[S ~string](s []S) []S {
 	return slices.Compact(s)
 }
 
-// Lists collects lists, most of which are the same slice, and keeps each slice once. The zero value is empty.
+// Lists collects slices, most of which are expected to be the very same slice, and stores each distinct slice
+// once. The zero value is empty.
 type Lists[S ~string] struct {
 	byAddress map[listKey[S]][]S
 }
@@ -26,7 +27,7 @@ type listKey[S any] struct {
 	length int
 }
 
-// Add adds a list, which must not change afterwards.
+// Add adds a list, which must not be modified afterward.
 func (l *Lists[S]) Add(list []S) {
 	if l.byAddress == nil {
 		l.byAddress = map[listKey[S]][]S{}
@@ -36,7 +37,7 @@ func (l *Lists[S]) Add(list []S) {
 	}
 }
 
-// Union returns the elements of all lists, each once, in order.
+// Union returns the elements of all lists, sorted and without duplicates.
 func (l *Lists[S]) Union() []S {
 	return Unique(slices.Concat(slices.Collect(maps.Values(l.byAddress))...))
 }

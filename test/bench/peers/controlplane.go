@@ -23,7 +23,8 @@ func newLinearCache() (discovery.AggregatedDiscoveryServiceServer, updateFunc) {
 	}
 }
 
-// newSnapshotCache uses the cache at its best: all edges share a snapshot, and no object is hashed.
+// newSnapshotCache configures the cache for its best case: all clients share one snapshot, and no object is
+// hashed.
 func newSnapshotCache() (discovery.AggregatedDiscoveryServiceServer, updateFunc) {
 	c := cache.NewSnapshotCache(false, sameNode{}, nil)
 	last := &snapshot{resources: map[string]types.Resource{}, withTTL: map[string]types.ResourceWithTTL{}, versions: map[string]string{}}
@@ -41,7 +42,7 @@ type sameNode struct{}
 
 func (sameNode) ID(*core.Node) string { return "" }
 
-// snapshot implements cache.ResourceSnapshot. The one of the library takes only Envoy's types.
+// snapshot implements cache.ResourceSnapshot. The library's implementation accepts only Envoy's types.
 type snapshot struct {
 	version   string
 	resources map[string]types.Resource

@@ -12,12 +12,13 @@ import (
 	mcp "istio.io/api/mcp/v1alpha1"
 )
 
-// naive is the server that one would write first: it encodes each response for each stream. With the delta
-// protocol it replays a list of all changes and ignores acknowledgments, and so shows the cost of gRPC alone.
+// naive is the simplest possible xDS server: it encodes each response separately for each stream. With the
+// delta protocol it replays a list of all changes and ignores acknowledgments, so it measures the cost of gRPC
+// alone.
 type naive struct {
 	discovery.UnimplementedAggregatedDiscoveryServiceServer
 
-	mu      sync.Mutex                       // guards the rest
+	mu      sync.Mutex                       // guards the fields below
 	objects map[string]map[string]*anypb.Any // by type and name
 	changes map[string][]*discovery.Resource // by type
 	changed chan struct{}
@@ -57,7 +58,7 @@ func (n *naive) StreamAggregatedResources(stream discovery.AggregatedDiscoverySe
 	})
 }
 
-// DeltaAggregatedResources sends the changes that a stream has not had.
+// DeltaAggregatedResources sends the changes that a stream has not yet received.
 func (n *naive) DeltaAggregatedResources(stream discovery.AggregatedDiscoveryService_DeltaAggregatedResourcesServer) error {
 	return n.serve(stream.Context(), func() (request, error) { return stream.Recv() }, func(typeURL, version string, changes []*discovery.Resource) error {
 		return stream.Send(&discovery.DeltaDiscoveryResponse{TypeUrl: typeURL, Nonce: version, Resources: changes})

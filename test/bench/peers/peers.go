@@ -1,5 +1,5 @@
-// Package peers has the xDS servers with which Meshwright is compared. They keep their objects in memory
-// only, validate nothing, and give all edges the same.
+// Package peers contains the xDS servers that Meshwright is compared with. They keep their objects only in
+// memory, validate nothing, and serve the same configuration to all clients.
 package peers
 
 import (
@@ -44,7 +44,7 @@ func Serve(name, xdsAddr, httpAddr string) error {
 	if err != nil {
 		return err
 	}
-	// These are the options that save Meshwright the most.
+	// These are the gRPC options that benefit Meshwright the most.
 	server := grpc.NewServer(grpc.StaticStreamWindowSize(256<<10), grpc.StaticConnWindowSize(1<<20), grpc.ReadBufferSize(4<<10), grpc.WriteBufferSize(64<<10))
 	discovery.RegisterAggregatedDiscoveryServiceServer(server, ads)
 	failed := make(chan error, 2)
@@ -53,7 +53,7 @@ func Serve(name, xdsAddr, httpAddr string) error {
 	return <-failed
 }
 
-// ServeHTTP takes an update.
+// ServeHTTP applies the update in the request body.
 func (update updateFunc) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var manifests []intent.KubernetesObject
 	err := json.NewDecoder(r.Body).Decode(&manifests)

@@ -77,7 +77,7 @@ func addBars(chart *plot.Plot, figures []*Figure) error {
 	return nil
 }
 
-// addSeries draws the measurements of one server, one after the other.
+// addSeries draws one server's measurements as a line, in order.
 func addSeries(chart *plot.Plot, figures []*Figure) error {
 	var points plotter.XYs
 	for i, y := range figures[0].Samples {

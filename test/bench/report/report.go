@@ -17,7 +17,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 )
 
-// Report has the results of one run.
+// Report holds the results of one run.
 type Report struct {
 	Date    string  `json:"date"`
 	Machine string  `json:"machine"`
@@ -28,16 +28,16 @@ type Report struct {
 type Part struct {
 	Name     string            `json:"name"`
 	Title    string            `json:"title"`
-	Settings map[string]string `json:"settings"` // all that is not a default, by server
+	Settings map[string]string `json:"settings"` // non-default settings, by server
 	Figures  []*Figure         `json:"figures"`
 
 	Plotted []string `json:"-"` // the metrics to draw
 }
 
-// Figure has the repeated measurements of one metric of one server.
+// Figure holds the repeated measurements of one metric for one server.
 type Figure struct {
 	Server  string    `json:"server"`
-	Metric  string    `json:"metric"` // with its unit
+	Metric  string    `json:"metric"` // includes the unit
 	Samples []float64 `json:"samples"`
 	Goal    *Goal     `json:"goal,omitempty"`
 }
@@ -48,7 +48,7 @@ type Goal struct {
 	AtLeast float64 `json:"atLeast,omitempty"`
 }
 
-// Figure returns a figure, which it adds if it is new.
+// Figure returns the figure for server and metric, creating it if necessary.
 func (p *Part) Figure(server, metric string) *Figure {
 	if i := slices.IndexFunc(p.Figures, func(f *Figure) bool { return f.Server == server && f.Metric == metric }); i >= 0 {
 		return p.Figures[i]
@@ -63,12 +63,12 @@ func (p *Part) Add(server, metric string, value float64) {
 	f.Samples = append(f.Samples, math.Round(value*1000)/1000)
 }
 
-// Quantile returns the value that a share of some values does not exceed.
+// Quantile returns the empirical quantile of values at share, which is between 0 and 1.
 func Quantile(values []float64, share float64) float64 {
 	return stat.Quantile(share, stat.Empirical, slices.Sorted(slices.Values(values)), nil)
 }
 
-// Median returns the middle one of the measurements.
+// Median returns the median of the measurements.
 func (f *Figure) Median() float64 { return Quantile(f.Samples, 0.5) }
 
 func (f *Figure) verdict() string {

@@ -20,8 +20,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// bareRaft is hashicorp/raft with raft-boltdb, set up as package raftstore does, and
-// with an FSM that does nothing.
+// bareRaft is hashicorp/raft with raft-boltdb, configured as in package raftstore, with a no-op FSM.
 type bareRaft struct {
 	nodes []*raft.Raft
 	logs  []*raftboltdb.BoltStore
@@ -61,7 +60,7 @@ func startBareRaft(dir string, nodes int) (_ store, err error) {
 }
 
 func (b *bareRaft) startNode(dir string, id raft.ServerID, members raft.Configuration, t raft.Transport, first bool) error {
-	snaps, err := raft.NewFileSnapshotStoreWithLogger(dir, 2, hclog.NewNullLogger()) // makes the directory, too
+	snaps, err := raft.NewFileSnapshotStoreWithLogger(dir, 2, hclog.NewNullLogger()) // also creates the directory
 	if err != nil {
 		return err
 	}
@@ -84,8 +83,7 @@ func (b *bareRaft) startNode(dir string, id raft.ServerID, members raft.Configur
 	return err
 }
 
-// waitForLeader waits until the first node leads. The others learn from it who the
-// members are.
+// waitForLeader waits until the first node is the leader. The other nodes learn the membership from the leader.
 func (b *bareRaft) waitForLeader() error {
 	select {
 	case <-b.nodes[0].LeaderCh():
@@ -105,7 +103,7 @@ func (b *bareRaft) stop() error {
 	return errors.Join(errs...)
 }
 
-// emptyFSM ignores all entries. It takes them in batches.
+// emptyFSM ignores all entries. It supports batching.
 type emptyFSM struct{}
 
 func (emptyFSM) Apply(*raft.Log) any                 { return nil }
@@ -113,7 +111,8 @@ func (emptyFSM) ApplyBatch(logs []*raft.Log) []any   { return make([]any, len(lo
 func (emptyFSM) Snapshot() (raft.FSMSnapshot, error) { return nil, raft.ErrNothingNewToSnapshot }
 func (emptyFSM) Restore(r io.ReadCloser) error       { return r.Close() }
 
-// bareRaftHTTP is bareRaft behind a handler that does nothing else: no REST API on these libraries can be faster.
+// bareRaftHTTP is bareRaft behind a minimal HTTP handler. It gives an upper bound for any REST API built on
+// these libraries.
 type bareRaftHTTP struct {
 	store
 	server *httptest.Server

@@ -16,11 +16,11 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 )
 
-// etcd is an embedded etcd with its default settings. Its own client writes to the
-// leader by gRPC, with one connection for all writers.
+// etcd is an embedded etcd with default settings. etcd's own client writes to the leader over gRPC, with one
+// connection shared by all writers.
 type etcd struct {
 	nodes  []*embed.Etcd
-	url    string // of the leader
+	url    string // the leader's URL
 	client *clientv3.Client
 }
 
@@ -91,8 +91,8 @@ func (e *etcd) stop() error {
 	return err
 }
 
-// etcdHTTP is etcd behind its JSON gateway. It gets JSON over HTTP/1.1 from the same
-// client as Meshwright's REST API.
+// etcdHTTP is etcd behind its JSON gateway. It receives JSON over HTTP/1.1 from the same client that is used
+// for Meshwright's REST API.
 type etcdHTTP struct {
 	*etcd
 	http *http.Client

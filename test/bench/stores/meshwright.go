@@ -14,8 +14,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 )
 
-// meshwright is a store of Meshwright nodes with default settings, and an HTTP client
-// of the leader.
+// meshwright is a store of Meshwright nodes with default settings, and an HTTP client for the leader.
 type meshwright struct {
 	nodes  []*node.Node
 	client *http.Client
@@ -24,8 +23,8 @@ type meshwright struct {
 
 const collection = "/v2/cluster-providers/acme/clusters"
 
-// object returns the path and body of the object with a number. All stores that have
-// a client write the same objects.
+// object returns the path and body of the object with the given number. All stores that have a client write the
+// same objects.
 func object(number int64) (path, body string) {
 	return fmt.Sprintf("%s/edge-%d", collection, number),
 		fmt.Sprintf(`{"metadata":{"name":"edge-%d"},"spec":{"network":"n%d"}}`, number, number)
@@ -63,7 +62,7 @@ func newMeshwright(dir string, nodes int) (*meshwright, error) {
 	})
 }
 
-// waitFor waits until a path answers with 200 and a body that is accepted.
+// waitFor waits until path returns 200 with a body for which accepts returns true.
 func (m *meshwright) waitFor(path string, accepts func([]byte) bool) error {
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
 		answer, err := m.client.Get(m.url + path)

@@ -1,6 +1,6 @@
-// Package stores measures how many durable writes a second Meshwright's REST API takes, and other stores:
-// hashicorp/raft with raft-boltdb, without an API and behind an empty HTTP handler, and an embedded etcd.
-// Each syncs every write to the disk, and gets the requests at its leader, over loopback.
+// Package stores measures durable writes per second for Meshwright's REST API and for other stores: an embedded
+// etcd, and hashicorp/raft with raft-boltdb, both without an API and behind a minimal HTTP handler. Every store
+// syncs each write to disk, and receives requests at its leader over loopback.
 package stores
 
 import (
@@ -22,14 +22,14 @@ import (
 // Contender is a kind of store to measure.
 type Contender struct {
 	Name string
-	// start starts a store of several nodes, with their data below a directory.
+	// start starts a store with the given number of nodes, which keep their data under dir.
 	start func(dir string, nodes int) (store, error)
 	// objects is the number of small objects in one write.
 	objects int
 }
 
 type store interface {
-	// write writes new objects. Each call has another number.
+	// write writes new objects. number is different for each call.
 	write(ctx context.Context, number int64) error
 	stop() error
 }
@@ -47,8 +47,8 @@ var Contenders = []Contender{
 // Result is one round of one contender with some number of writers.
 type Result struct {
 	Writers   int
-	PerSecond float64       // objects
-	CPU       time.Duration // of the whole process, for each object
+	PerSecond float64       // objects written per second
+	CPU       time.Duration // CPU time of the whole process, per object
 }
 
 var allWriters = []int{1, 16, 128}
@@ -56,8 +56,8 @@ var allWriters = []int{1, 16, 128}
 // duration is how long one measurement takes.
 const duration = time.Second
 
-// Measure measures a contender with each number of writers, and writes the results as JSON. It should have
-// a process of its own, so that no store pays for another one's garbage.
+// Measure measures a contender with each number of writers, and writes the results to out as JSON. Run it in a
+// separate process, so that one store does not pay for collecting another store's garbage.
 func Measure(name string, nodes int, out io.Writer) error {
 	c := Contenders[slices.IndexFunc(Contenders, func(c Contender) bool { return c.Name == name })]
 	dir, err := os.MkdirTemp("", "throughput-")
@@ -85,7 +85,7 @@ func Measure(name string, nodes int, out io.Writer) error {
 	return errors.Join(s.stop(), json.NewEncoder(out).Encode(round))
 }
 
-// writeFor writes from several goroutines for a while.
+// writeFor writes to s from the given number of goroutines for duration.
 func writeFor(s store, writers int, duration time.Duration, next *atomic.Int64) (Result, error) {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	defer cancel(nil)
@@ -121,7 +121,7 @@ func newClient() *http.Client {
 	return &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: slices.Max(allWriters)}}
 }
 
-// post sends a JSON document, and returns an error for any status but one.
+// post sends a JSON document, and returns an error unless the response status is want.
 func post(ctx context.Context, client *http.Client, url, body string, want int) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, strings.NewReader(body))
 	if err != nil {

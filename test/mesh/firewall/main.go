@@ -1,5 +1,5 @@
-// Command firewall enforces NetworkPolicies on the node of a test cluster. It is the controller of
-// kube-router, as k3s embeds it, and reads the file kubeconfig in its working directory.
+// Command firewall enforces NetworkPolicies on a test cluster's node. It runs kube-router's controller the way
+// k3s embeds it, and reads the file kubeconfig in its working directory.
 package main
 
 import (
@@ -19,7 +19,7 @@ import (
 
 func main() { log.Fatal(run()) }
 
-// run returns only with an error.
+// run runs the controller. It returns only on error.
 func run() error {
 	access, err := clientcmd.BuildConfigFromFlags("", "kubeconfig")
 	if err != nil {
@@ -59,6 +59,6 @@ func run() error {
 	heartbeats := make(chan *healthcheck.ControllerHeartbeat)
 	go controller.Run(heartbeats, nil, &running)
 	for {
-		<-heartbeats // The controller blocks unless somebody reads them.
+		<-heartbeats // The controller blocks unless its heartbeats are read.
 	}
 }

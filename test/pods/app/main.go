@@ -1,10 +1,10 @@
-// Command app is the program in the pods of the tests.
+// Command app is the program that runs in the test pods.
 //
 //	app               waits; the tests can't pull Kubernetes' pause image
-//	app serve SOCKET  answers all requests at port 8080, and is an HTTP proxy at a Unix socket
+//	app serve SOCKET  answers all requests on port 8080, and serves an HTTP proxy on a Unix socket
 //	app get URL       makes one call, and fails unless the status is 200
 //
-// The proxy lets a test make calls that start in the pod, with the pod's DNS and sidecar.
+// The proxy lets a test make calls that originate in the pod, using the pod's DNS and sidecar.
 package main
 
 import (

@@ -1,4 +1,4 @@
-# The example fleet, with calls in both directions and within each site.
+# The example fleet, with calls in both directions and within each cluster.
 apiVersion: meshwright.io/v1
 kind: Cluster
 metadata: { name: shop-1, labels: { tier: shop } }

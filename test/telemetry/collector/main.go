@@ -1,7 +1,6 @@
-// Command collector runs the filelog receiver of the OpenTelemetry Collector, and writes each log
-// record that it reads to standard output, as one JSON object a line. Its argument is a
-// file with the receivers, as a configuration of the collector has them. The collector
-// itself would take three times as long to build.
+// Command collector runs the OpenTelemetry Collector's filelog receiver, and writes each log record to stdout
+// as one line of JSON. Its argument is a file that configures the receivers in the Collector's format. The full
+// Collector would take three times as long to build.
 package main
 
 import (

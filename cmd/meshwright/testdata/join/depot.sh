@@ -1,12 +1,13 @@
 #!/bin/sh
-# Makes kubectl's current cluster a member of the fleet, as edge/depot.
-# You can run it again: it keeps the values of its Helm releases, and changes no Istio that it did not install.
-# Its join token is a secret until *. It reads these variables:
+# Joins kubectl's current cluster to the fleet as edge/depot.
+# You can safely run this script again. It preserves the values of its Helm releases, and never modifies an
+# Istio installation that it did not create.
+# The script contains a join token, so keep it secret until *. It reads these environment variables:
 #
-#   CHART          Meshwright's chart meshwright-agent; default: deploy/helm/meshwright-agent
+#   CHART          the meshwright-agent Helm chart; default: deploy/helm/meshwright-agent
 #   IMAGE          Meshwright's image, such as registry.example/meshwright:1
 #   ISTIO          the directory of an Istio release
-#   ISTIO_OPTIONS  more options for Istio's charts, such as --set global.hub=registry.example/istio
+#   ISTIO_OPTIONS  additional Helm options for Istio's charts, such as --set global.hub=registry.example/istio
 set -eu
 : "${IMAGE:?}" "${ISTIO:?}"
 charts=$ISTIO/manifests/charts
@@ -34,7 +35,7 @@ $current_values
 EOF
 }
 
-# A control plane outside the cluster has only a webhook here.
+# Look for another Istio installation. An external control plane has only a webhook in this cluster.
 own_istiod=$(find_release istio-system istiod $own_label)
 if [ -n "$own_istiod" ]; then
   other_istio=$(kubectl get deployments --all-namespaces --selector 'app=istiod,istio.io/rev!=default' --output name)
@@ -60,7 +61,7 @@ if [ -z "$other_istio" ]; then
   install_release istio-system istio-base "$charts/base" ${ISTIO_OPTIONS:-} </dev/null
 fi
 
-# Istiod exits at its start unless the agent answers.
+# Install the agent first, because istiod exits at startup if the agent doesn't respond.
 install_release istio-system agent "${CHART:-deploy/helm/meshwright-agent}" \
   --set-string image.repository="${IMAGE%:*}",image.tag="${IMAGE##*:}" <<'EOF'
 hubs:

@@ -2,12 +2,12 @@
 {{- if contains "agent" .Release.Name }}{{ .Release.Name | trunc 53 | trimSuffix "-" }}{{ else }}{{ .Release.Name | trunc 36 | trimSuffix "-" }}-meshwright-agent{{ end }}
 {{- end }}
 
-{{- /* The port for istiods, which is also its name. */}}
+{{- /* The name and number of the port that istiod connects to. */}}
 {{- define "meshwright-agent.port" -}}
 {{ if .Values.certificate }}{ name: xds-tls, port: 15012 }{{ else }}{ name: xds, port: 15010 }{{ end }}
 {{- end }}
 
-{{- /* The agent's settings, by the names of its flags. */}}
+{{- /* The agent's settings, keyed by flag name. */}}
 {{- define "meshwright-agent.settings" -}}
 {{- /* Neither istiod nor the kubelet can authenticate. The NetworkPolicy restricts access to the ports. */}}
 {{- $s := dict "hub" .Values.hubs "state-secret" (printf "%s-state" (include "meshwright-agent.name" .)) "http-addr" ":15020" "insecure" (list "unauthenticated-xds" "unauthenticated-http") }}

@@ -1,6 +1,6 @@
 {{- /*
-The templates for the values that all charts of Meshwright have. Each chart has a copy of
-this file, so that it installs without dependencies. A test keeps the copies equal.
+Templates for the values that all Meshwright charts share. Each chart contains a copy of this
+file, so that it can be installed without dependencies. A test checks that the copies are identical.
 */}}
 
 {{- define "meshwright.selector" -}}
@@ -15,12 +15,12 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version | replace "+" "_" }}
 {{- end }}
 
-{{- /* A value as text. Helm reads 1000000 from a file as a float, which toString prints as 1e+06. */}}
+{{- /* Formats a value as a string. Helm reads 1000000 from a file as a float, which toString prints as 1e+06. */}}
 {{- define "meshwright.text" -}}
 {{- if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end }}
 {{- end }}
 
-{{- /* A map whose values are text. Helm reads `--set podLabels.version=1` as a number. */}}
+{{- /* Formats a map's values as strings. Helm reads `--set podLabels.version=1` as a number. */}}
 {{- define "meshwright.strings" -}}
 {{- $strings := dict }}
 {{- range $key, $value := . }}{{ $_ := set $strings $key (include "meshwright.text" $value) }}{{ end }}
@@ -31,7 +31,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version | replace "+" "_" }}
 {{- include "meshwright.text" .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
 
-{{- /* The labels of a pod. Those of the selector can't be replaced. */}}
+{{- /* A pod's labels. podLabels can't override the selector labels. */}}
 {{- define "meshwright.podLabels" -}}
 {{- include "meshwright.strings" (merge (include "meshwright.selector" . | fromYaml) .Values.podLabels) }}
 {{- end }}
@@ -83,7 +83,7 @@ securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 resources: {{- toYaml .Values.resources | nindent 2 }}
 {{- end }}
 
-{{- /* The items of `env`, with their values as text. */}}
+{{- /* The items of `env`, with their values formatted as strings. */}}
 {{- define "meshwright.env" -}}
 {{- range .Values.env }}
 {{- $variable := deepCopy . }}
@@ -92,7 +92,7 @@ resources: {{- toYaml .Values.resources | nindent 2 }}
 {{- end }}
 {{- end }}
 
-{{- /* A map of settings as the items of `args`. */}}
+{{- /* Formats a map of settings as the items of `args`. */}}
 {{- define "meshwright.flags" -}}
 {{- range $name, $value := . }}
 - {{ printf "--%s=%s" $name (kindIs "slice" $value | ternary (join "," $value) (include "meshwright.text" $value)) | quote }}

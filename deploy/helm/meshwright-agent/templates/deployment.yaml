@@ -14,7 +14,8 @@ spec:
     metadata:
       labels:
         {{- include "meshwright.podLabels" . | nindent 8 }}
-        # A proxy needs istiod to start, and istiod needs the agent.
+        # Keep the agent out of the mesh: a proxy can't start without istiod, and istiod can't start without the
+        # agent.
         sidecar.istio.io/inject: "false"
         istio.io/dataplane-mode: none
       {{- with .Values.podAnnotations }}

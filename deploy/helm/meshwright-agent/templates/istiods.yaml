@@ -1,5 +1,6 @@
 {{- if .Values.istiods.readBack }}
-# Gives the agent the address of each istiod. Istio's own Service leads to a random one.
+# This headless Service lets the agent discover every istiod pod. Istio's own Service routes to a random
+# pod.
 apiVersion: v1
 kind: Service
 metadata:
@@ -7,10 +8,10 @@ metadata:
   namespace: {{ .Values.istiods.namespace | default .Release.Namespace }}
   labels: {{- include "meshwright.labels" . | nindent 4 }}
   annotations:
-    networking.istio.io/exportTo: "." # the proxies of other namespaces need not know it
+    networking.istio.io/exportTo: "." # proxies in other namespaces don't need this Service
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true # an istiod that is not ready keeps the proxies that it has
+  publishNotReadyAddresses: true # an istiod that is not ready still serves its connected proxies
   selector: {{- toYaml .Values.istiods.podLabels | nindent 4 }}
   ports:
     - { name: http-monitoring, port: 15014 }

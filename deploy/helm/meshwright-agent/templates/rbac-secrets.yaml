@@ -2,7 +2,8 @@
 {{- $others := eq .Values.permissions "none" | ternary list .Values.secretNamespaces }}
 {{- range prepend $others .Release.Namespace | uniq }}
 ---
-# The agent applies the intents' Secrets. In its own namespace, it also stores its state and renews the mesh's CA.
+# The agent applies the Secrets that intents require. In its own namespace, it also uses Secrets to store
+# its state and to renew the mesh CA.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,6 +1,6 @@
 {{- if ne .Values.permissions "none" }}
 {{- $name := include "meshwright-agent.name" . }}
-{{- /* ClusterRoles have no namespace, so their names do. */}}
+{{- /* ClusterRoles are cluster-scoped, so their names include the namespace. */}}
 {{- $global := printf "%s-%s" .Release.Namespace $name }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -31,7 +31,7 @@ rules:
     resources: [peerauthentications, requestauthentications, authorizationpolicies]
     verbs: *all
   - apiGroups: [networking.istio.io]
-    resources: [envoyfilters] # policies with paths depend on them
+    resources: [envoyfilters] # policies that match paths depend on an EnvoyFilter
     verbs: *all
   {{- if eq .Values.permissions "all" }}
   - apiGroups: [networking.istio.io]
@@ -65,7 +65,7 @@ metadata:
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $global }} }
 subjects: [{ kind: ServiceAccount, name: {{ include "meshwright.serviceAccountName" . }}, namespace: {{ .Release.Namespace }} }]
 ---
-# The ConfigMap that records the installed objects.
+# Grants access to the ConfigMap that records the installed objects.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -74,7 +74,7 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [configmaps]
-    verbs: [create] # a rule for a name can't allow this
+    verbs: [create] # a rule with resourceNames can't grant create
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [meshwright-installer]

@@ -1,6 +1,6 @@
 {{- $name := include "meshwright-agent.name" . }}
 {{- $port := include "meshwright-agent.port" . | fromYaml }}
-# For istiods.
+# The Service for xDS clients.
 apiVersion: v1
 kind: Service
 metadata:
@@ -12,7 +12,7 @@ spec:
     - { name: {{ $port.name }}, port: {{ $port.port }}, targetPort: {{ $port.name }} }
 {{- if .Values.serviceMonitor.enabled }}
 ---
-# For Prometheus.
+# The Service that Prometheus scrapes.
 apiVersion: v1
 kind: Service
 metadata:
@@ -22,7 +22,7 @@ metadata:
     app.kubernetes.io/component: metrics
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true # an alert fires when the agent does not become ready
+  publishNotReadyAddresses: true # lets Prometheus alert on an agent that does not become ready
   selector: {{- include "meshwright.selector" . | nindent 4 }}
   ports:
     - { name: http, port: 15020, targetPort: http }

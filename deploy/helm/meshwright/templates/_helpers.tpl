@@ -2,12 +2,12 @@
 {{- if contains "meshwright" .Release.Name }}{{ .Release.Name | trunc 40 | trimSuffix "-" }}{{ else }}{{ .Release.Name | trunc 29 | trimSuffix "-" }}-meshwright{{ end }}
 {{- end }}
 
-{{- /* The DNS domain in which each pod has its name, ready or not. */}}
+{{- /* The DNS domain that contains a name for each pod, whether or not the pod is ready. */}}
 {{- define "meshwright.members" -}}
 {{ include "meshwright.name" . }}-members.{{ .Release.Namespace }}.svc
 {{- end }}
 
-{{- /* The names of the Secrets with certificates. An empty name of clients means that callers use only tokens. */}}
+{{- /* The names of the certificate Secrets. If "clients" is empty, callers authenticate only with tokens. */}}
 {{- define "meshwright.secrets" -}}
 {{- $name := include "meshwright.name" . }}
 {{- $tls := .Values.tls }}
@@ -20,7 +20,7 @@ members: {{ required "tls.members must name a Secret, because tls.certManager is
 server: {{ required "tls.server must name a Secret, because tls.certManager is false" $tls.server }}
 clients: {{ $tls.clients | quote }}
 {{- if not (or $tls.clients (index .Values.settings "oidc-issuer")) }}
-{{- fail "callers need credentials: name a Secret in tls.clients, or set settings.oidc-issuer" }}
+{{- fail "callers need credentials: specify a Secret in tls.clients, or set settings.oidc-issuer" }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -28,7 +28,7 @@ clients: {{ $tls.clients | quote }}
 {{- /* The node's settings file. */}}
 {{- define "meshwright.settings" -}}
 {{- $secrets := include "meshwright.secrets" . | fromYaml }}
-{{- /* Each pod is listed by its name. The name of the Service would hide those that do not run, which may have the store. */}}
+{{- /* List each pod individually. The Service's DNS name omits pods that aren't running, and those pods may hold the store. */}}
 {{- $join := list }}
 {{- range until (int .Values.replicas) }}
 {{- $join = append $join (printf "%s-%d.%s:9019" (include "meshwright.name" $) . (include "meshwright.members" $)) }}

@@ -2,9 +2,9 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  # The arguments of a pod can't change, so the two runs have different names.
+  # A pod's arguments are immutable, so the inspection pod and the recovery pod have different names.
   name: {{ . }}-{{ if $.Values.recovery.confirm }}recover{{ else }}inspect{{ end }}
-  # It lacks the labels of the nodes, so that no Service and no budget counts it.
+  # This pod doesn't have the nodes' labels, so the Services and the PodDisruptionBudget don't select it.
   labels: {{- include "meshwright.strings" (merge (dict "app.kubernetes.io/name" "meshwright-recovery") (include "meshwright.labels" $ | fromYaml) $.Values.podLabels) | nindent 4 }}
   {{- with $.Values.podAnnotations }}
   annotations: {{- include "meshwright.strings" . | nindent 4 }}

@@ -1,5 +1,5 @@
 {{- $name := include "meshwright.name" . }}
-# The REST API, on the nodes that accept writes.
+# The Service for the REST API. It routes only to nodes that accept writes.
 apiVersion: v1
 kind: Service
 metadata:
@@ -11,13 +11,13 @@ metadata:
 spec:
   type: {{ .Values.rest.service.type }}
   {{- if ne .Values.rest.service.type "ClusterIP" }}
-  externalTrafficPolicy: Local # keeps the caller's address, which the NetworkPolicy needs
+  externalTrafficPolicy: Local # preserves the client's source address, which the NetworkPolicy needs
   {{- end }}
   selector: {{- include "meshwright.selector" . | nindent 4 }}
   ports:
     - { name: rest, port: 9018, targetPort: rest, appProtocol: https }
 ---
-# For istiods.
+# The Service for xDS clients.
 apiVersion: v1
 kind: Service
 metadata:
@@ -28,11 +28,11 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.xds.service.type }}
-  # A node without a leader is not ready, but still serves clusters. A node that has not caught up
-  # since its start sends nothing, and closes the connection so that the client tries another node.
+  # A node without a leader is not ready, but still serves clusters. A node that has not caught up since it
+  # started sends nothing, and closes the connection so that the client tries another node.
   publishNotReadyAddresses: true
   {{- if ne .Values.xds.service.type "ClusterIP" }}
-  externalTrafficPolicy: Local # keeps the caller's address, which the NetworkPolicy needs
+  externalTrafficPolicy: Local # preserves the client's source address, which the NetworkPolicy needs
   {{- end }}
   selector: {{- include "meshwright.selector" . | nindent 4 }}
   ports:
@@ -41,7 +41,8 @@ spec:
     - { name: xds, port: 15010, targetPort: xds }
     {{- end }}
 ---
-# Names for the members, by which they find each other before they are ready.
+# This headless Service provides the DNS names that the members use to find each other before they are
+# ready.
 apiVersion: v1
 kind: Service
 metadata:

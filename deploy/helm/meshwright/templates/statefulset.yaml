@@ -8,8 +8,8 @@ metadata:
 spec:
   replicas: {{ if .Values.recovery.pod }}0{{ else }}{{ .Values.replicas }}{{ end }}
   serviceName: {{ $name }}-members
-  # New nodes bootstrap a store together, so none is ready before the others run. Updates still
-  # replace the pods one at a time, and wait until each is ready.
+  # New nodes bootstrap the store together, so no node becomes ready until the others are running. Updates
+  # still replace the pods one at a time, and wait for each pod to become ready.
   podManagementPolicy: Parallel
   minReadySeconds: 10
   selector:
@@ -53,7 +53,8 @@ spec:
             httpGet: { path: /healthz, port: rest, scheme: HTTPS }
             periodSeconds: 10
             timeoutSeconds: 5
-          # A node that can't accept writes leaves the REST Service, and the disruption budget counts it as down.
+          # A node that can't accept writes is removed from the REST Service, and the PodDisruptionBudget counts it
+          # as unavailable.
           readinessProbe:
             httpGet: { path: /readyz, port: rest, scheme: HTTPS }
             periodSeconds: 2
@@ -61,7 +62,7 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              sleep: { seconds: 5 } # the REST Service stops sending new connections meanwhile
+              sleep: { seconds: 5 } # gives the REST Service time to stop sending new connections
           volumeMounts:
             - { name: data, mountPath: /var/lib/meshwright }
             - { name: settings, mountPath: /etc/meshwright/settings, readOnly: true }

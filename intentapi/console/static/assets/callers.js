@@ -14,7 +14,7 @@ export function verdictBadge(verdict) {
 }
 
 /** Formats a message from the hub as a sentence. A message that starts with an app's name is not capitalized. */
-export const describe = (message) => message.replace(/^(the|an?|no|its?|by|some|only|calls|mutual|client|service|route|accesspoint) /, sentence).replace(/[^.]$/, '$&.');
+export const describe = (message) => message.replace(/^(the|an?|no|its?|by|some|only|calls|mutual|client|service|route|rule|accesspoint) /, sentence).replace(/[^.]$/, '$&.');
 
 /** Returns the URL of the Why page for a question. */
 export const whyURL = (question) => `/ui/why?${new URLSearchParams(Object.entries(question).filter(([, value]) => value))}`;

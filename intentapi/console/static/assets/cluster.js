@@ -32,10 +32,10 @@ function findings(status, items) {
   }
   const { agent, installer, ignoredFields } = status;
   if (ignoredFields) add('warned', `The installer's change to ${ignoredFields.join(', ')} was ignored`, "An admin can update the cluster record, or allow the change in the installer's role binding.");
-  if (agent?.heldBack) add('refused', 'The agent has paused updates', agent.heldBack);
-  for (const object of agent?.hold?.objects ?? []) add('warned', `${objectName(object)} would be ${object.effect} by the paused update`);
+  if (agent?.pauseReason) add('refused', 'The agent has paused updates', agent.pauseReason);
+  for (const object of agent?.pausedUpdate?.objects ?? []) add('warned', `${objectName(object)} would be ${object.effect} by the paused update`);
   for (const object of agent?.unused ?? []) add('refused', `Istiod does not use ${objectName(object)}`, object.message, originsOfNamed(items, object));
-  for (const object of agent?.surplusObjects ?? []) add('warned', `Istiod has an extraneous object: ${objectName(object)}`, object.message);
+  for (const object of agent?.extraneousObjects ?? []) add('warned', `Istiod has an extraneous object: ${objectName(object)}`, object.message);
   if (installer?.state === 'Rejected') {
     for (const object of installer.objects) add('refused', `The installer could not apply ${objectName(object)}`, object.message, originsOfNamed(items, object));
   }
@@ -105,7 +105,7 @@ function whyUnused(object, status) {
 const maxListed = 200;
 
 /** Returns the revision that a cluster is still running, or 0 if the cluster is up to date or its revision is unknown. */
-const earlierRevision = ({ pending }) => (pending && !pending.message ? pending.confirmedRevision : 0);
+const earlierRevision = ({ pending }) => (pending && !pending.message ? pending.acknowledgedRevision : 0);
 
 /** Lists the changes that a cluster has not acknowledged. */
 const pendingPanel = ({ calls = [], tooManyCalls, intents }) => panel('Pending changes',
@@ -118,7 +118,7 @@ function objectsNote({ pending }) {
   if (!pending) return null;
   return h('p.notice.warned', icon('warning'), h('span', pending.message
     ? `These are the objects that the cluster should have, because ${pending.message}.`
-    : `These are the objects of revision ${pending.confirmedRevision}, the last one that the cluster has acknowledged.`));
+    : `These are the objects of revision ${pending.acknowledgedRevision}, the last one that the cluster has acknowledged.`));
 }
 
 function objectList(items, status, text) {

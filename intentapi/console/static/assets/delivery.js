@@ -19,7 +19,7 @@ export function deliveryPanel(status) {
     h('ul.delivery', status.clusters.map((row) => h('li', link(row.cluster), h('span.conditions', badges(row)),
       h('p.faint', row.problems[0]?.message ?? messageOf(row)),
       row.findings?.map(({ level, check, message, fix }) => h('p', h('b', `${level}: ${check}. `), message, ' ', fix)),
-      row.stillInForce && objects(row.stillInForce)))));
+      row.stillInEffect && objects(row.stillInEffect)))));
 }
 
 /** Returns the URL of the page that tracks the deletion of an intent. */

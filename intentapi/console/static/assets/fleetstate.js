@@ -12,7 +12,7 @@ export const states = {
   Incomplete: { label: 'Incomplete', icon: 'warning', phrase: (n) => `${n === 1 ? 'has' : 'have'} generation problems` },
   Pending: { label: 'Pending', icon: 'clock', phrase: (n) => `${n === 1 ? 'is' : 'are'} pending` },
   Disconnected: { label: 'Disconnected', icon: 'away', phrase: (n) => `${n === 1 ? 'is' : 'are'} disconnected` },
-  NeverSeen: { label: 'Never connected', icon: 'dot', phrase: (n) => `${n === 1 ? 'has' : 'have'} never connected` },
+  NeverSeen: { label: 'Never seen', icon: 'dot', phrase: (n) => `${n === 1 ? 'has' : 'have'} never connected` },
   Unknown: { label: 'Unknown', icon: 'question', phrase: (n) => `${n === 1 ? 'has' : 'have'} no snapshot yet` },
   Planned: { label: 'Planned', icon: 'clock' },
   Retired: { label: 'Retired', icon: 'away' },

@@ -1,9 +1,9 @@
-// Package logstoretest has a log store whose writes can fail or stall.
+// Package logstoretest provides a log store whose writes can fail or stall.
 package logstoretest
 
 import "github.com/hashicorp/raft"
 
-// Store is logstore.Store, whose own tests import this package.
+// Store duplicates logstore.Store, to avoid an import cycle with that package's tests.
 type Store interface {
 	raft.LogStore
 	raft.StableStore

@@ -25,10 +25,11 @@ spec:
   - apps: [carts, catalog, intruder, orders, web]
     clusters: [shop-1]
 ---
-# TODO: Port 8080 was called without an Istio identity. Give the callers sidecars, or admit them by their cidrs.
-# TODO: The caller with service account bank/intruder is not in this group. To admit it, add a client with its app and
+# TODO: Port 8080 was called without an Istio identity. Add sidecars to the callers, or allow their addresses with
+#       cidrs.
+# TODO: The caller with service account bank/intruder is not in this group. To allow it, add a client with its app and
 #       group.
-# TODO: The caller with service account shop/unknown is not in this group. To admit it, add a client with its app and
+# TODO: The caller with service account shop/unknown is not in this group. To allow it, add a client with its app and
 #       group.
 apiVersion: meshwright.io/v1
 kind: Service
@@ -40,7 +41,7 @@ spec:
   targetPort: 8080
   clients: [web]
 ---
-# TODO: Several apps use service account default, so the log can't tell which of them called. All were added.
+# TODO: Several apps use service account default, so the log doesn't show which of them called. All were added.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: catalog-headless, project: shop, group: shop}
@@ -55,8 +56,9 @@ spec:
   targetPort: 8080
   clients: [carts, orders]
 ---
-# TODO: Port 8080 was called without an Istio identity. Give the callers sidecars, or admit them by their cidrs.
-# TODO: The app called itself from another cluster. To admit that, add it as a client and set peers: allow.
+# TODO: Port 8080 was called without an Istio identity. Add sidecars to the callers, or allow their addresses with
+#       cidrs.
+# TODO: The app called itself from another cluster. To allow that, add the app as a client and set peers: allow.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: web, project: shop, group: shop}

@@ -52,8 +52,10 @@ spec:
   headless: true
   targetPort: 5432
 ---
-# TODO: Port 2379 declares no protocol that Istio knows, and is treated as TCP. Set protocol if it serves HTTP or gRPC.
-# TODO: peers: allow admits every pod with service account default. Check that no unrelated app uses it.
+# TODO: "peers: allow" allows calls from every pod with service account default. Check that no unrelated app uses that
+#       account.
+# TODO: Port 2379 declares no protocol that Istio recognizes, so it is treated as TCP. Set protocol if it serves HTTP or
+#       gRPC.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: etcd, project: shop, group: prod}
@@ -63,8 +65,10 @@ spec:
   peers: allow
   targetPort: 2379
 ---
-# TODO: Port 2379 declares no protocol that Istio knows, and is treated as TCP. Set protocol if it serves HTTP or gRPC.
-# TODO: Port 2380 declares no protocol that Istio knows, and is treated as TCP. Set protocol if it serves HTTP or gRPC.
+# TODO: Port 2379 declares no protocol that Istio recognizes, so it is treated as TCP. Set protocol if it serves HTTP or
+#       gRPC.
+# TODO: Port 2380 declares no protocol that Istio recognizes, so it is treated as TCP. Set protocol if it serves HTTP or
+#       gRPC.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: etcd-headless, project: shop, group: prod}
@@ -78,7 +82,8 @@ spec:
   - {port: 2380, targetPort: 2380}
   targetPort: 2379
 ---
-# TODO: peers: allow admits every pod with service account orders. Check that no unrelated app uses it.
+# TODO: "peers: allow" allows calls from every pod with service account orders. Check that no unrelated app uses that
+#       account.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: orders-primary, project: shop, group: prod}
@@ -101,7 +106,8 @@ spec:
   peers: allow
   targetPort: 5432
 ---
-# TODO: peers: allow admits every pod with service account orders. Check that no unrelated app uses it.
+# TODO: "peers: allow" allows calls from every pod with service account orders. Check that no unrelated app uses that
+#       account.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: orders-read, project: shop, group: prod}

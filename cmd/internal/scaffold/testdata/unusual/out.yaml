@@ -37,11 +37,14 @@ spec:
   authorization: audit
   targetPort: 6379
 ---
-# TODO: Port 53 declares no protocol that Istio knows, and is treated as TCP. Set protocol if it serves HTTP or gRPC.
+# TODO: Port 53 declares no protocol that Istio recognizes, so it is treated as TCP. Set protocol if it serves HTTP or
+#       gRPC.
 # TODO: Port 53/UDP bypasses the sidecars, so only a NetworkPolicy can protect it.
-# TODO: Port 84 declares no protocol that Istio knows, and is treated as TCP. Set protocol if it serves HTTP or gRPC.
+# TODO: Port 84 declares no protocol that Istio recognizes, so it is treated as TCP. Set protocol if it serves HTTP or
+#       gRPC.
 # TODO: Port 84 has no targetPort, because the container port "missing" is missing or differs between the pods.
-# TODO: This Service is exposed outside the cluster. Admit those callers by their cidrs before you end the audit.
+# TODO: This Service is exposed outside the cluster. Allow the external callers' addresses with cidrs before you turn
+#       off audit mode.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: dns, project: shop, group: shop}

@@ -15,17 +15,17 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// A site is a node, with the terminal of somebody who reads the documentation.
-type site struct {
+// A cluster is a single-node cluster, with a terminal in which the test follows the documentation.
+type cluster struct {
 	*Node
 	shell  *doctest.Session
 	blocks []*doctest.Block
 }
 
-// newSite starts a node, and opens a terminal on it in the directory dir.
-func newSite(t *testing.T, name, dir string, blocks []*doctest.Block) *site {
+// newCluster starts a node, and opens a terminal on it in the directory dir.
+func newCluster(t *testing.T, name, dir string, blocks []*doctest.Block) *cluster {
 	bin := repository.Path(t, "bin")
-	s := &site{Node: StartNode(t, name, bin+"/pods/images"), blocks: blocks}
+	s := &cluster{Node: StartNode(t, name, bin+"/pods/images"), blocks: blocks}
 	s.shell = doctest.NewSession(t, doctest.Config{
 		Dir: dir, Prefix: s.Prefix(dir), Timeout: patience,
 		Env: []string{"PATH=" + bin + ":" + os.Getenv("PATH"), "ISTIO=" + bin + "/pods/istio"},
@@ -34,8 +34,8 @@ func newSite(t *testing.T, name, dir string, blocks []*doctest.Block) *site {
 	return s
 }
 
-// deploy creates or restores the Deployments and Services of some apps.
-func (s *site) deploy(t *testing.T, apps ...string) {
+// deploy creates or restores the Deployments and Services for apps.
+func (s *cluster) deploy(t *testing.T, apps ...string) {
 	t.Helper()
 	for _, app := range apps {
 		s.Apply(t, strings.ReplaceAll(testfile.Read(t, "testdata/app.yaml"), "APP", app))
@@ -43,14 +43,14 @@ func (s *site) deploy(t *testing.T, apps ...string) {
 }
 
 // awaitRollouts waits until all Deployments in a namespace are up to date, and their old pods are gone.
-func (s *site) awaitRollouts(t *testing.T, namespace string) {
+func (s *cluster) awaitRollouts(t *testing.T, namespace string) {
 	t.Helper()
 	s.Await(t, "kubectl -n "+namespace+" rollout status deployment --timeout=30s")
 	s.await(t, "kubectl -n "+namespace+" get pods -o jsonpath='{..deletionTimestamp}'", "^$")
 }
 
-// block returns the one block of the documentation that has a text.
-func (s *site) block(t *testing.T, text string) *doctest.Block {
+// block returns the only documentation block that contains text.
+func (s *cluster) block(t *testing.T, text string) *doctest.Block {
 	t.Helper()
 	found := slices.DeleteFunc(slices.Clone(s.blocks), func(b *doctest.Block) bool { return !strings.Contains(b.Content(), text) })
 	if len(found) != 1 {
@@ -59,14 +59,14 @@ func (s *site) block(t *testing.T, text string) *doctest.Block {
 	return found[0]
 }
 
-// follow runs the commands of the block that has a text.
-func (s *site) follow(t *testing.T, text string) {
+// follow runs the commands of the documentation block that contains text.
+func (s *cluster) follow(t *testing.T, text string) {
 	t.Helper()
 	s.shell.Run(t, s.block(t, text).Commands...)
 }
 
 // followForwarded is like follow, for a block whose first command forwards a port.
-func (s *site) followForwarded(t *testing.T, text string, port int) {
+func (s *cluster) followForwarded(t *testing.T, text string, port int) {
 	t.Helper()
 	commands := s.block(t, text).Commands
 	s.shell.Run(t, commands[0])
@@ -75,8 +75,8 @@ func (s *site) followForwarded(t *testing.T, text string, port int) {
 	s.shell.Exec(t, "kill $!; wait")
 }
 
-// await repeats a command of the terminal until it succeeds and its output matches a pattern.
-func (s *site) await(t *testing.T, command, pattern string) (output string) {
+// await repeats a command in the terminal until it succeeds and its output matches pattern.
+func (s *cluster) await(t *testing.T, command, pattern string) (output string) {
 	t.Helper()
 	wait.Every(t, time.Second, patience, command+" to print "+pattern, func() error {
 		var code int

@@ -12,44 +12,44 @@ import (
 	"github.com/meshwright/meshwright/server/agent"
 )
 
-const maxEdges = 3
+const maxClusters = 3
 
-var edgeNames = [maxEdges]string{"a", "b", "c"}
+var clusterNames = [maxClusters]string{"a", "b", "c"}
 
-func namesOf(edges [maxEdges]bool) (names []string) {
-	for i, isChosen := range edges {
+func namesOf(clusters [maxClusters]bool) (names []string) {
+	for i, isChosen := range clusters {
 		if isChosen {
-			names = append(names, edgeNames[i])
+			names = append(names, clusterNames[i])
 		}
 	}
 	return names
 }
 
-// hubName is the name that agents dial. Like a load balancer, it leads to each hub that runs in turn.
+// hubName is the name that agents dial. Like a load balancer, it routes to each running hub in turn.
 const hubName = "hub.example"
 
-// edge is a cluster with an agent and an istiod.
-type edge struct {
+// cluster is a cluster with an agent and an istiod.
+type cluster struct {
 	knowledge // the model
 
 	world   *world
 	index   int
 	name    string
 	config  agent.Config
-	machine *memorynetwork.Network // between the agent and the istiod
+	machine *memorynetwork.Network // the network between the agent and istiod
 	agent   *agent.Agent           // nil while it is down
 	istiod  *istiod
 
-	cutAt     time.Time                // of its link; zero while the link works
-	hubAddrs  atomic.Pointer[[]string] // to which hubName leads
+	cutAt     time.Time                // when the cluster's link was cut; zero while the link works
+	hubAddrs  atomic.Pointer[[]string] // the addresses that hubName resolves to
 	dialCount atomic.Int64
 
-	bundle bundle // the last one that was fetched
-	isHeld bool   // as the hub said last
+	bundle bundle // the most recently fetched bundle
+	isHeld bool   // whether updates are paused, as last reported by the hub
 }
 
-func (w *world) newEdge(index int) *edge {
-	e := &edge{world: w, index: index, name: edgeNames[index], config: agent.DefaultConfig(), machine: memorynetwork.New(0, 1), istiod: newIstiod(index)}
+func (w *world) newCluster(index int) *cluster {
+	e := &cluster{world: w, index: index, name: clusterNames[index], config: agent.DefaultConfig(), machine: memorynetwork.New(0, 1), istiod: newIstiod(index)}
 	e.asked = map[change]bool{}
 	c := &e.config
 	c.Hubs, c.DataDir, c.Logger = []string{hubName + ":15012"}, w.newDir(), slog.New(slog.DiscardHandler)
@@ -59,18 +59,18 @@ func (w *world) newEdge(index int) *edge {
 	c.Network = new(e.machine.Of("localhost"))
 	c.Network.Dial = func(ctx context.Context, _ string) (net.Conn, error) {
 		addrs := *e.hubAddrs.Load()
-		// A hub is skipped now and then. Otherwise calls that alternate would each always get the same hub.
+		// Skip a hub occasionally. Otherwise, two alternating callers would each always reach the same hub.
 		n := int(e.dialCount.Add(1))
 		return w.links.Of(e.name).Dial(ctx, addrs[(n+n/7)%len(addrs)])
 	}
 	return e
 }
 
-func (e *edge) path() string { return "/v2/cluster-providers/edge/clusters/" + e.name }
+func (e *cluster) path() string { return "/v2/cluster-providers/edge/clusters/" + e.name }
 
-func (e *edge) isCut() bool { return !e.cutAt.IsZero() }
+func (e *cluster) isCut() bool { return !e.cutAt.IsZero() }
 
-func (e *edge) start() {
+func (e *cluster) start() {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer time.AfterFunc(patience, cancel).Stop() // an agent without a certificate waits for a hub
 	var err error
@@ -80,7 +80,7 @@ func (e *edge) start() {
 	e.istiod.connect(e.agent.XDSAddr().String(), e.machine.Of("localhost").Dial)
 }
 
-func (e *edge) stop() {
+func (e *cluster) stop() {
 	if a := e.agent; a != nil {
 		e.agent = nil
 		e.istiod.disconnect()

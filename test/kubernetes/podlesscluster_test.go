@@ -11,11 +11,11 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// A site is a cluster in which no pod runs: the test writes the objects and their status.
-type site struct{ *Cluster }
+// A podlessCluster is a cluster in which no pod runs: the test writes the objects and their status.
+type podlessCluster struct{ *Cluster }
 
 // apply writes an object with server-side apply.
-func (s *site) apply(t *testing.T, path, format string, args ...any) {
+func (s *podlessCluster) apply(t *testing.T, path, format string, args ...any) {
 	t.Helper()
 	var object unstructured.Unstructured
 	if err := yaml.Unmarshal(fmt.Appendf(nil, format, args...), &object.Object); err != nil {
@@ -28,11 +28,11 @@ func (s *site) apply(t *testing.T, path, format string, args ...any) {
 }
 
 func asJSON(value any) string {
-	text, _ := json.Marshal(value) // of maps and strings
+	text, _ := json.Marshal(value) // cannot fail for maps and strings
 	return string(text)
 }
 
-func (s *site) addService(t *testing.T, namespace, name string, labels map[string]string, ports string) {
+func (s *podlessCluster) addService(t *testing.T, namespace, name string, labels map[string]string, ports string) {
 	t.Helper()
 	s.apply(t, "/api/v1/namespaces/"+namespace+"/services/"+name, "{apiVersion: v1, kind: Service, metadata: {labels: %s}, spec: {selector: %[1]s, ports: [%s]}}", asJSON(labels), ports)
 }

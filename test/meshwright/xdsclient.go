@@ -20,46 +20,46 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Edge simulates the istiod of a cluster. Unlike a real one, it can refuse a response.
-type Edge struct {
-	Authority string   // by which the nodes know the cluster
-	Addrs     []string // of the nodes; it tries one after the other
-	// ReservedPort makes the edge refuse services with this port.
+// XDSClient simulates a cluster's istiod. Unlike a real istiod, it can reject a response.
+type XDSClient struct {
+	Authority string   // the :authority by which the nodes identify the cluster
+	Addrs     []string // node addresses, which are tried in turn
+	// ReservedPort makes the XDSClient reject any response that contains a service with this port.
 	ReservedPort uint32
 
-	// Disconnect ends the connection. Connect sets it.
+	// Disconnect closes the connection. It is set by Connect.
 	Disconnect func()
 
 	mu       sync.Mutex // guards versions
 	versions map[string]string
 }
 
-// Connect keeps the edge connected until the test ends, or until Disconnect is called.
-func (e *Edge) Connect(t testing.TB) {
+// Connect keeps c connected until the test ends or Disconnect is called.
+func (c *XDSClient) Connect(t testing.TB) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() {
 		for i := 0; ctx.Err() == nil; i++ {
-			_ = e.receive(ctx, e.Addrs[i%len(e.Addrs)]) // tests kill nodes
+			_ = c.receive(ctx, c.Addrs[i%len(c.Addrs)]) // errors are expected, because tests kill nodes
 			select {
 			case <-ctx.Done():
 			case <-time.After(100 * time.Millisecond):
 			}
 		}
 	})
-	e.Disconnect = func() { cancel(); running.Wait() }
-	t.Cleanup(e.Disconnect)
+	c.Disconnect = func() { cancel(); running.Wait() }
+	t.Cleanup(c.Disconnect)
 }
 
 // Versions returns the hash of the accepted resources of each type.
-func (e *Edge) Versions() map[string]string {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	return maps.Clone(e.versions)
+func (c *XDSClient) Versions() map[string]string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return maps.Clone(c.versions)
 }
 
-func (e *Edge) receive(ctx context.Context, addr string) error {
-	conn, err := grpc.NewClient("passthrough:///"+addr, grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithAuthority(e.Authority))
+func (c *XDSClient) receive(ctx context.Context, addr string) error {
+	conn, err := grpc.NewClient("passthrough:///"+addr, grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithAuthority(c.Authority))
 	if err != nil {
 		return err
 	}
@@ -73,31 +73,31 @@ func (e *Edge) receive(ctx context.Context, addr string) error {
 	for err == nil {
 		var response *discovery.DiscoveryResponse
 		if response, err = stream.Recv(); err == nil {
-			err = stream.Send(e.answer(response))
+			err = stream.Send(c.answer(response))
 		}
 	}
 	return err
 }
 
 // answer returns the ACK or the NACK of a response.
-func (e *Edge) answer(response *discovery.DiscoveryResponse) *discovery.DiscoveryRequest {
+func (c *XDSClient) answer(response *discovery.DiscoveryResponse) *discovery.DiscoveryRequest {
 	request := &discovery.DiscoveryRequest{TypeUrl: response.TypeUrl, VersionInfo: response.VersionInfo, ResponseNonce: response.Nonce}
 	for _, packed := range response.Resources {
 		var r mcp.Resource
 		var service networking.ServiceEntry
 		if packed.UnmarshalTo(&r) != nil || r.Body.UnmarshalTo(&service) != nil {
-			continue // it is another kind
+			continue // not a ServiceEntry
 		}
-		if slices.ContainsFunc(service.Ports, func(p *networking.ServicePort) bool { return p.Number == e.ReservedPort }) {
-			request.ErrorDetail = &status.Status{Message: fmt.Sprintf("ServiceEntry %s: port %d is reserved on this cluster", r.Metadata.Name, e.ReservedPort)}
+		if slices.ContainsFunc(service.Ports, func(p *networking.ServicePort) bool { return p.Number == c.ReservedPort }) {
+			request.ErrorDetail = &status.Status{Message: fmt.Sprintf("ServiceEntry %s: port %d is reserved on this cluster", r.Metadata.Name, c.ReservedPort)}
 			return request
 		}
 	}
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if e.versions == nil {
-		e.versions = map[string]string{}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.versions == nil {
+		c.versions = map[string]string{}
 	}
-	e.versions[response.TypeUrl] = response.VersionInfo
+	c.versions[response.TypeUrl] = response.VersionInfo
 	return request
 }
