@@ -15,18 +15,18 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// agentType is a type to which an agent has subscribed.
+// agentType holds a stream's state for one resource type that the agent receives.
 type agentType struct {
 	typeURL        string
 	id             resource.TypeID
-	initialVersion string                // the short version that the agent had when it connected
-	isListDue      bool                  // the agent was asked to list its resources for initial, and has not answered
-	initial        map[string]string     // the fingerprints of its resources, if the version was not enough
-	acked          *snapshot.ResourceSet // the agent's resources; nil while only initial describes them
+	initialVersion string                // the abbreviated hash of the agent's resources when it connected
+	isListDue      bool                  // the node has asked the agent to list its resources, and is waiting for the list
+	initial        map[string]string     // that list, as fingerprints by name; requested only if initialVersion differs
+	acked          *snapshot.ResourceSet // the resources that the agent is known to have; if nil, use initial
 }
 
 // subscribe records the types that the agent requests and is allowed to receive. versions maps each type URL to
-// the agent's short version of that type.
+// the abbreviated hash of the agent's resources of that type (see [checkpoint.ShortVersion]).
 func (s *agentStream) subscribe(versions map[string]string) {
 	s.subscribed = true
 	mayHaveSecrets := s.client.identity != nil && s.client.identity.IsAgentOf(s.cluster)
@@ -41,7 +41,7 @@ func (s *agentStream) subscribe(versions map[string]string) {
 	slices.SortFunc(s.types, func(a, b *agentType) int { return cmp.Compare(a.id, b.id) })
 }
 
-// has reports whether the agent has a resource already, so that no update contains it.
+// has reports whether the agent already has resource o with the same content, in which case updates omit o.
 func (t *agentType) has(o *resource.Resource) bool {
 	if t.acked == nil {
 		return t.initial[o.FullName()] == o.Fingerprint()
@@ -62,8 +62,9 @@ func (s *agentStream) connectedWith(snap *snapshot.Snapshot) bool {
 		!slices.ContainsFunc(s.types, func(t *agentType) bool { return !t.connectedWith(snap) })
 }
 
-// compareVersions finds the types for which the agent already matches snap, and asks the agent to list its
-// resources of the other types. An agent that is up to date therefore lists nothing.
+// compareVersions compares the version of each type that the agent sent when it connected with the version in
+// snap. If they differ and the agent has resources of that type, the agent is asked to list them, so that the
+// node can send only the difference. An agent that is up to date lists nothing.
 func (s *agentStream) compareVersions(snap *snapshot.Snapshot) error {
 	s.isCompared = true
 	response := &discovery.DeltaDiscoveryResponse{TypeUrl: checkpoint.ListTypeURL}
@@ -85,19 +86,20 @@ func (s *agentStream) isWaitingForLists() bool {
 	return slices.ContainsFunc(s.types, func(t *agentType) bool { return t.isListDue })
 }
 
-// handleList records the agent's resources of a type.
+// handleList records the list of resources that the agent sent for one type. It returns an error unless
+// compareVersions asked for that list.
 func (s *agentStream) handleList(r request) error {
 	i := slices.IndexFunc(s.types, func(t *agentType) bool { return t.isListDue && t.typeURL == r.typeURL })
 	if i < 0 {
-		return status.Errorf(codes.InvalidArgument, "the hub did not request a list of type %.100q: an agent may subscribe only to checkpoints", r.typeURL)
+		return status.Errorf(codes.InvalidArgument, "unexpected request for type %.100q: an agent may subscribe only to checkpoints, and may list its resources of another type only when the hub asks for that list", r.typeURL)
 	}
 	s.types[i].isListDue, s.types[i].initial = false, r.initialVersions
 	return nil
 }
 
 // changedXDSTypes yields the name and new version of each xDS type that differs between the updates old and
-// next. old may be nil. Other types are not passed to the Tracker, because only a report can show that they
-// were applied.
+// next. old may be nil. It skips the types that go to the cluster's API server instead of istiod, because only
+// the agent's status report can show that those were applied.
 func (s *agentStream) changedXDSTypes(old, next *sentCheckpoint) iter.Seq2[string, string] {
 	return func(yield func(name, version string) bool) {
 		for _, t := range s.types {

@@ -29,15 +29,16 @@ type Config struct {
 	// serves its debug pages only to service accounts in its own namespace, and to callers on localhost, which
 	// need no token. The file is reread for each comparison, because Kubernetes rotates the token.
 	TokenFile string
-	// AgentVersion is the version of this program.
+	// AgentVersion is the agent's version, which is included in reports.
 	AgentVersion string
 
 	// Timeout limits each request to an istiod.
 	Timeout time.Duration
 	// SettleTime is how long to wait for an istiod to process a response, or to push a change to its proxies.
 	SettleTime time.Duration
-	// ReadInterval is how often an istiod's objects are read while nothing new is sent, because other config
-	// sources may change. The interval is extended for an istiod that is slow to list its objects.
+	// ReadInterval is how often an istiod's objects are reread while the agent sends it nothing new. Rereading is
+	// needed because istiod's other config sources may change. The interval is extended for an istiod that is slow
+	// to list its objects.
 	ReadInterval time.Duration
 }
 
@@ -79,7 +80,7 @@ type istiod struct {
 	ca            CA
 	metricsReadAt time.Time
 
-	target     Target   // the target that its objects were last compared with
+	target     Target   // the target that this istiod's objects were last compared with
 	checksum   uint64   // the checksum of its objects from Meshwright
 	policies   []Policy // the policies that Meshwright does not manage
 	readAt     time.Time
@@ -88,7 +89,7 @@ type istiod struct {
 	retryAt    time.Time     // when to try again
 	unused     map[*resource.Resource]finding
 	extraneous map[response.ObjectRef]string // the explanation for each extraneous object
-	fields     map[*resource.Resource]string // the field that this Istio release does not support, or "" if it supports all
+	fields     map[*resource.Resource]string // for each resource, a field that this Istio release does not support, or ""
 }
 
 // finding says why an istiod does not use a resource as it was sent.
@@ -106,7 +107,8 @@ func New(config Config) (*Reader, error) {
 	return &Reader{config: config, client: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 1, IdleConnTimeout: time.Minute}}, istiods: map[string]*istiod{}}, nil
 }
 
-// maxUnused is the maximum number of unused resources, and of extraneous objects, that a report lists.
+// maxUnused is the maximum number of unused resources that a report lists. The same limit applies to extraneous
+// objects.
 const maxUnused = 20
 
 // A Comparison is the result of [Reader.Compare]. It covers the istiods that responded.
@@ -117,14 +119,14 @@ type Comparison struct {
 	IsDebugDisabled bool
 }
 
-// Compare queries all istiods for the objects of target that they use, and then for their proxies. It may be
-// called every few seconds. After a change it waits for the istiods to settle, so a call can take several
-// seconds. The error describes the istiods that did not respond. revisions lists the Istio revision of each
-// istiod, in any order, if the caller knows them.
+// Compare asks each istiod which of target's objects it uses, and then for the status of its proxies. Compare
+// may be called every few seconds. After a change it pauses to let the istiods process the change, so a call
+// can take several seconds. The error describes the istiods that did not respond. revisions lists the Istio
+// revision of each istiod, in any order, and may be omitted if the revisions are unknown.
 func (r *Reader) Compare(ctx context.Context, target Target, revisions ...string) (Comparison, error) {
 	asked, err := r.findIstiods(ctx)
 	errs, disabled := []error{err}, 0
-	// ask runs a step for each istiod, and drops the istiods for which it fails.
+	// ask runs a step for each istiod, and removes an istiod from asked if the step fails.
 	ask := func(step func(*istiod) error) {
 		asked = slices.DeleteFunc(asked, func(i *istiod) bool {
 			err := step(i)
@@ -133,7 +135,7 @@ func (r *Reader) Compare(ctx context.Context, target Target, revisions ...string
 			}
 			if err != nil {
 				errs = append(errs, fmt.Errorf("istiod at %s: %w", i.address, err))
-				i.readAt, i.metricsReadAt = time.Time{}, time.Time{} // it may be restarting
+				i.readAt, i.metricsReadAt = time.Time{}, time.Time{} // the istiod may be restarting, so reread everything next time
 			}
 			return err != nil
 		})
@@ -154,7 +156,8 @@ func (r *Reader) Compare(ctx context.Context, target Target, revisions ...string
 	return Comparison{report, r.observe(ctx, asked, proxies, err), isDebugDisabled}, err
 }
 
-// findIstiods returns the current istiods, with their earlier findings.
+// findIstiods resolves the configured URLs to istiods. An istiod whose address is already known keeps its
+// findings from earlier comparisons.
 func (r *Reader) findIstiods(ctx context.Context) (found []*istiod, err error) {
 	addresses, err := r.findAddresses(ctx)
 	token, tokenErr := r.readToken()
@@ -172,8 +175,9 @@ func (r *Reader) findIstiods(ctx context.Context) (found []*istiod, err error) {
 	return found, errors.Join(err, tokenErr)
 }
 
-// awaitPush waits for the istiods to push their objects to the proxies, if the objects have changed. Until the
-// push, every proxy appears to be in sync.
+// awaitPush sleeps for SettleTime if the bundle or the istiods' objects have changed since the last call. This
+// gives the istiods time to push the change to their proxies, but awaitPush does not check that they did.
+// Before the push, istiod reports every proxy as in sync, although none has the change.
 func (r *Reader) awaitPush(ctx context.Context, target Target, asked []*istiod) {
 	var checksums []uint64
 	for _, i := range asked {
@@ -186,8 +190,8 @@ func (r *Reader) awaitPush(ctx context.Context, target Target, asked []*istiod) 
 	}
 }
 
-// checkStarted returns an error if the istiod may not have synced with the API server yet. Until it has, it
-// serves its debug pages but accepts no proxies.
+// checkStarted returns an error if the istiod may not have synced with the API server yet. An istiod that has
+// not synced yet serves its debug pages but accepts no proxies.
 func (i *istiod) checkStarted() error {
 	if len(i.unused) > 0 && i.proxies.all == 0 {
 		return errors.New("istiod has no proxies and is missing objects that are in the API server: it is still starting, or does not read those objects")

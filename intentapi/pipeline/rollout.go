@@ -14,9 +14,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
-// leaveDeletionsToRollouts marks the deletions that an active rollout is already delivering, so that they stay
-// in that rollout. It applies only if the write itself requests a rollout, in which case its author does not
-// want them to take effect immediately.
+// leaveDeletionsToRollouts finds the write's deletions that an active rollout is already delivering, and marks
+// them as Prune so that the rollout continues to deliver them in waves. It does so only if the write requests a
+// rollout, because the author then does not want the deletions to take effect immediately.
 func leaveDeletionsToRollouts(_ context.Context, w *write) error {
 	if w.Strategy == nil {
 		return nil
@@ -36,8 +36,8 @@ func leaveDeletionsToRollouts(_ context.Context, w *write) error {
 // replaceRollouts handles a write that requests a rollout while other rollouts are changing the same objects or
 // services.
 //
-// A write that only reverts their change or revokes access takes effect immediately. Any other write replaces
-// those rollouts, as a new revision of a Deployment does.
+// A write that only reverts those rollouts' changes or revokes access takes effect immediately. Any other write
+// replaces those rollouts, just as updating a Deployment replaces its rollout in progress.
 func replaceRollouts(ctx context.Context, w *write) error {
 	if w.Strategy == nil || w.decision.Repeated {
 		return nil
@@ -67,9 +67,9 @@ func replaceRollouts(ctx context.Context, w *write) error {
 	return applyRules(ctx, w)
 }
 
-// supersedeRepeatedRollouts makes a write that requests a rollout replace the rollouts whose changes it repeats
-// and depends on, and reports whether there are any. The write can then refer to objects that exist only in
-// those rollouts.
+// supersedeRepeatedRollouts handles a write that requests a rollout and repeats changes that active rollouts
+// are delivering. If the write depends on those changes, it replaces those rollouts, so that it can refer to
+// objects that so far exist only in them. The result reports whether any rollout is replaced.
 func (w *write) supersedeRepeatedRollouts() bool {
 	if w.Strategy == nil || len(w.command.Supersedes) > 0 {
 		return false
@@ -79,7 +79,7 @@ func (w *write) supersedeRepeatedRollouts() bool {
 			w.supersede(o.Rollout)
 		}
 	}
-	for i := range slices.Backward(w.command.Supersedes) { // applying a whole directory also repeats unrelated rollouts; keep those
+	for i := range slices.Backward(w.command.Supersedes) { // don't replace a rollout if the write is valid without replacing it
 		trial := w.command
 		trial.Supersedes = slices.Delete(slices.Clone(trial.Supersedes), i, i+1)
 		if _, err := rules.Decide(w.state, trial); err == nil {
@@ -90,8 +90,8 @@ func (w *write) supersedeRepeatedRollouts() bool {
 }
 
 // supersede makes the write replace rollout o. It returns false unless the write includes all of the rollout's
-// objects, so that a caller can't drop a change by accident, or drop a change that they are not allowed to
-// write.
+// objects, so that a user can't discard a change by accident, or discard a change to an object that the user
+// may not write.
 func (w *write) supersede(o *intent.Object) bool {
 	own := intent.RolloutSpec{Ops: w.command.Ops}
 	if slices.ContainsFunc(o.RolloutSpec().Ops, func(op intent.Op) bool { return !own.Writes(op.Path) }) {
@@ -113,8 +113,8 @@ func (w *write) competingRollouts(inWaves *diff.Diff) []*intent.Object {
 	return slices.DeleteFunc(competing, func(o *intent.Object) bool { return slices.Contains(w.command.Supersedes, o.Path) })
 }
 
-// onlyRevokes reports whether the only changes that the operations make to stored intents are deletions that
-// revoke access.
+// onlyRevokes reports whether every change that the write makes to a stored intent is a deletion that revokes
+// access.
 func (w *write) onlyRevokes() bool {
 	return !slices.ContainsFunc(w.command.Ops, func(op intent.Op) bool {
 		was, is := w.diff.Old.Stored(op.Path), w.diff.New.Stored(op.Path)
@@ -128,7 +128,7 @@ func isRevocation(d *diff.Diff, deleted *intent.Object) bool {
 	if deleted.Kind() != intent.KindClient && deleted.Kind() != intent.KindAccessPoint {
 		return false
 	}
-	if d.New.IsInherited(deleted.Path) || d.New.IsInherited(deleted.Path.Parent()) { // the group's entry may allow more
+	if d.New.IsInherited(deleted.Path) || d.New.IsInherited(deleted.Path.Parent()) { // the group's client entry now applies, and may allow more calls
 		return false
 	}
 	if client := d.New.Get(deleted.Path.Parent()); client != nil && deleted.Kind() == intent.KindAccessPoint {
@@ -138,8 +138,8 @@ func isRevocation(d *diff.Diff, deleted *intent.Object) bool {
 	return is != nil && intent.RestrictsCallers(is) && d.Old.ListsAddresses(was) == d.New.ListsAddresses(is)
 }
 
-// planRollout turns the write into the start of a rollout, if it requests one and changes any cluster's
-// objects.
+// planRollout turns the write into the start of a rollout, if the write requests a rollout and changes any
+// cluster's objects.
 func planRollout(ctx context.Context, w *write) error {
 	if w.Strategy == nil || w.decision.Repeated {
 		return nil
@@ -174,7 +174,8 @@ func planRollout(ctx context.Context, w *write) error {
 	return err
 }
 
-// diffInWaves returns the part of the write that a rollout can deliver, and the remaining operations.
+// diffInWaves returns the part of the write that a rollout can deliver, and the operations that must take
+// effect immediately instead.
 func (w *write) diffInWaves() (*diff.Diff, []intent.Op, error) {
 	immediate := w.command
 	immediate.Ops = rules.ImmediateOps(w.command.Ops, w.decision.Effects)
@@ -199,7 +200,8 @@ func nameObjects(paths []intent.Path) string {
 	return name
 }
 
-// warnOfAmendedRollouts returns a warning for each rollout that a transaction amends or ends.
+// warnOfAmendedRollouts returns a warning for each way in which the write changes, replaces or cancels an
+// active rollout.
 func warnOfAmendedRollouts(_ context.Context, w *write) (out []string, _ error) {
 	if w.command.Kind != rules.Transact {
 		return nil, nil
@@ -234,7 +236,7 @@ func warnOfAmendedRollouts(_ context.Context, w *write) (out []string, _ error) 
 			out = append(out, fmt.Sprintf("this change overrides %s in rollout %s, and takes effect on all clusters immediately; %s", name(o.Overriding), c.Path.Name(), outcome))
 		}
 		if len(o.Withdrawing) > 0 {
-			out = append(out, fmt.Sprintf("rollout %s was still creating %s, which this change immediately removes from the clusters that the rollout has reached; %s", c.Path.Name(), name(o.Withdrawing), outcome))
+			out = append(out, fmt.Sprintf("this change deletes %s, which rollout %s was still creating; the deletion takes effect on all clusters immediately; %s", name(o.Withdrawing), c.Path.Name(), outcome))
 		}
 		if len(o.Overriding)+len(o.Withdrawing) == 0 && isSuperseded(c) {
 			out = append(out, "this change conflicts with rollout "+c.Path.Name()+" and cancels it; the rollout's change is immediately reverted on all clusters")

@@ -46,7 +46,7 @@ type Agent struct {
 func Run(ctx context.Context, c Config) error {
 	a, err := Start(ctx, c)
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
-		return nil // the agent was stopped while it waited for a hub
+		return nil // the agent was stopped while it waited for the hub
 	}
 	if err != nil {
 		return err
@@ -54,8 +54,8 @@ func Run(ctx context.Context, c Config) error {
 	return a.Wait()
 }
 
-// Start starts an agent. It returns once the agent has a certificate and is serving istiods, whether or not a
-// hub is reachable. It waits for a hub only if the agent has no certificate for its cluster. The agent runs
+// Start starts an agent. It returns once the agent has a certificate and is serving istiods, whether or not the
+// hub is reachable. It waits for the hub only if the agent has no certificate for its cluster. The agent runs
 // until ctx is done or [Agent.Stop] is called.
 func Start(ctx context.Context, c Config) (*Agent, error) {
 	if err := c.Validate(); err != nil {

@@ -14,7 +14,7 @@ type hubClock struct {
 	skew time.Duration
 }
 
-// set records the time that a hub has just reported.
+// set records the time that a node has just reported.
 func (c *hubClock) set(hub time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -21,7 +21,7 @@ import (
 // Config configures an agent. Unless noted otherwise, each field corresponds to a flag of `meshwright agent`.
 // Certificates, keys and CAs are PEM files.
 type Config struct {
-	// Hubs lists the host:port of each hub, which is a node's TLS port for xDS.
+	// Hubs lists the host:port of each node's TLS port for xDS.
 	Hubs []string
 	// Token is a join token. The agent exchanges it for a certificate, unless it has done so
 	// already.

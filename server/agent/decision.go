@@ -30,7 +30,7 @@ func (h *pauseError) Error() string {
 }
 
 // isOutdated reports whether a configuration was rejected because the agent has already seen a later one. The
-// agent then tries another hub.
+// agent then tries another node.
 func isOutdated(err error) bool {
 	return errors.Is(err, timeline.ErrBehind) || errors.Is(err, timeline.ErrReplaced)
 }
@@ -58,7 +58,7 @@ func (c *configuration) decide(next *version) error {
 	}
 	next.position = have.MoveTo(offered)
 	if paused != nil && paused.position.Timeline.ID == offered.Timeline.ID && paused.position.At.Before(have.At) {
-		have.At = paused.position.At // an acceptance during a pause counts, even if an earlier hub's clock was ahead
+		have.At = paused.position.At // an acceptance during a pause counts, even if the previous node's clock was ahead
 	}
 	err := timeline.Decide(have, offered, effect)
 	if reason, isHold := errors.AsType[timeline.PauseError](err); isHold {

@@ -75,7 +75,7 @@ func (f *fleet) restoreToNewStore(backup *state.State) *fleet {
 	return next
 }
 
-// replaceHub stops a hub, and starts a hub of this fleet at the same address.
+// replaceHub stops a node, and starts a node of this fleet at the same address.
 func (f *fleet) replaceHub(h *hub) *hub {
 	h.stop()
 	return f.startHub(h.addr)
@@ -109,7 +109,7 @@ func TestWritesNeverPauseUpdates(t *testing.T) {
 	}
 }
 
-// TestEmptiedWithoutWrite checks that an agent pauses updates when a faulty hub sends an empty configuration
+// TestEmptiedWithoutWrite checks that an agent pauses updates when a faulty node sends an empty configuration
 // without a corresponding write.
 func TestEmptiedWithoutWrite(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
@@ -342,8 +342,8 @@ func TestOlderBackup(t *testing.T) {
 	revokeAndRestore()
 }
 
-// TestOutdatedAcceptance accepts a restored backup, and loses that hub before the agent learns of the
-// acceptance. The agent syncs with a store that was recovered from before the restore, and then the lost hub
+// TestOutdatedAcceptance accepts a restored backup, and loses that store before the agent learns of the
+// acceptance. The agent syncs with a store that was recovered from before the restore, and then the lost store
 // comes back.
 func TestOutdatedAcceptance(t *testing.T) {
 	lost, cluster := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(0)
@@ -399,7 +399,8 @@ func TestBackupWithLastChange(t *testing.T) {
 }
 
 // TestPredecessorReturns recovers a store, and then brings the old store back. An agent that has seen the new
-// store must reject the old hub and report the reason to it. Other agents stay with the old hub until it stops.
+// store must reject the old store's node and report the reason to it. Other agents stay with that node until
+// it stops.
 func TestPredecessorReturns(t *testing.T) {
 	for _, name := range []string{"applied", "held"} {
 		t.Run(name, func(t *testing.T) {

@@ -11,10 +11,10 @@
 //	join.go            joining: exchanges a token for a certificate
 //	renewal.go         certificate renewal
 //	identity.go        the file with the certificate, its key, and the hub's CAs
-//	upstream.go        the connection to one of several hubs
+//	upstream.go        the connection to one of the hub's nodes
 //	link.go            the stream that delivers the cluster's configuration
 //	configuration.go   the cluster's desired state: verified, stored, published
-//	lastknowngood.go   the file that lets the agent restart without a hub
+//	lastknowngood.go   the file that lets the agent restart without the hub
 //	downstream.go      the xDS server for istiods
 //	installation.go    passes the objects for the API server to the installer
 //	report.go          reports to the hub which objects the istiods use

@@ -30,7 +30,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// testStore is the store of the test's hubs.
+// testStore is the store of the test's nodes.
 type testStore struct{ *fleettest.MemoryStore }
 
 func (testStore) WaitCurrent(context.Context) error { return nil }
@@ -46,15 +46,15 @@ func (s testStore) Propose(ctx context.Context, o *state.Outcome) (state.Result,
 	return s.MemoryStore.Propose(ctx, o)
 }
 
-// fleet is a store with hubs that serve it, and the credentials for agents to join them.
+// fleet is a store with nodes that serve it, and the credentials for agents to join them.
 type fleet struct {
 	t       testing.TB
 	store   testStore
 	ca      *access.CA
 	servers *accesstest.CA
 
-	maxRequestBytes int          // the hubs' request size limit; 0 means the default
-	hubLogger       *slog.Logger // if nil, the hubs log nothing
+	maxRequestBytes int          // the nodes' request size limit; 0 means the default
+	hubLogger       *slog.Logger // if nil, the nodes log nothing
 }
 
 var errCutOff = errors.New("the hub is cut off from the others")
@@ -82,11 +82,11 @@ type hub struct {
 	stop      func()
 }
 
-// startHub starts a hub on addr, or on a free address if addr is empty.
+// startHub starts a node on addr, or on a free address if addr is empty.
 func (f *fleet) startHub(addr string) *hub {
 	f.t.Helper()
 	if addr == "" {
-		addr = process.FreeAddr(f.t) // A test may start another hub there later.
+		addr = process.FreeAddr(f.t) // A test may start another node there later.
 	}
 	log := cmp.Or(f.hubLogger, slog.New(slog.DiscardHandler))
 	cache := snapshot.DefaultConfig()
@@ -185,7 +185,7 @@ func (f *fleet) startInSync(c Config, h *hub) *Agent {
 	return r
 }
 
-// startHubAndAgent starts a hub and an agent for cluster 1, and waits until the agent is in sync.
+// startHubAndAgent starts a node and an agent for cluster 1, and waits until the agent is in sync.
 func (f *fleet) startHubAndAgent() (*hub, *Agent) {
 	f.t.Helper()
 	h := f.startHub("")

@@ -150,7 +150,7 @@ func (f *identityFile) store(id *identity) error {
 	return nil
 }
 
-// newIdentity returns the identity for the credentials that a hub has issued for a cluster.
+// newIdentity returns the identity for the credentials that a node has issued for a cluster.
 func newIdentity(c *agentpb.Credentials, cluster intent.Path, key *ecdsa.PrivateKey, tokenHash string) (*identity, error) {
 	id := &identity{cluster: cluster, key: key, tokenHash: tokenHash}
 	var err error
@@ -166,7 +166,7 @@ func newIdentity(c *agentpb.Credentials, cluster intent.Path, key *ecdsa.Private
 	return id, nil
 }
 
-// clientCertificate implements tls.Config.GetClientCertificate for connections to hubs.
+// clientCertificate implements tls.Config.GetClientCertificate for connections to nodes.
 func (f *identityFile) clientCertificate(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 	id := f.current.Load()
 	if id == nil { // the agent is about to join

@@ -39,7 +39,7 @@ type joiner struct {
 	failure error      // the error from the last attempt
 }
 
-// enroll returns once the agent has determined which cluster it serves. It waits for a hub only if the agent
+// enroll returns once the agent has determined which cluster it serves. It waits for the hub only if the agent
 // has no certificate, or has a token for a different cluster than its certificate, because a copy of another
 // agent's disk must not configure this cluster. Any other token is handled later, by run.
 func (j *joiner) enroll(ctx context.Context) error {
@@ -111,7 +111,7 @@ func (j *joiner) canKeepCluster(token string) bool {
 	return id != nil && (cluster == "" || cluster == id.cluster)
 }
 
-// tryToken makes one attempt to join. It returns true if a hub has accepted or refused the
+// tryToken makes one attempt to join. It returns true if a node has accepted or refused the
 // token, and false if another attempt is needed.
 func (j *joiner) tryToken(ctx context.Context, token string) (isDecided bool) {
 	err := j.exchangeToken(ctx, token)

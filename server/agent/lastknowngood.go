@@ -176,7 +176,7 @@ func (f *lastKnownGood) write(v *version) error {
 	return nil
 }
 
-// decode reads a resource as a hub sends it.
+// decode reads a resource as a node sends it.
 func decode(t *resource.Type, body *anypb.Any) (*resource.Resource, error) {
 	encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(body)
 	if err != nil {

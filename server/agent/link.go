@@ -26,8 +26,8 @@ type link struct {
 	status        *linkStatus
 }
 
-// run receives updates from the hubs until ctx is done. When a hub fails, run tries the next hub immediately,
-// and backs off only after all hubs have failed.
+// run receives updates from the hub until ctx is done. When a node fails, run tries the next node immediately,
+// and backs off only after all nodes have failed.
 func (l *link) run(ctx context.Context) error {
 	pauses, failed := newBackoff(), 0
 	for ctx.Err() == nil {
@@ -41,7 +41,7 @@ func (l *link) run(ctx context.Context) error {
 			return nil //nolint:nilerr // The agent was asked to stop.
 		}
 		l.status.disconnected(err)
-		if !needsUpdateAgain(err) || isOutdated(err) { // otherwise the hub is not at fault
+		if !needsUpdateAgain(err) || isOutdated(err) { // otherwise the node is not at fault
 			l.upstream.abandon(conn)
 		}
 		l.upstream.release(conn)
@@ -59,13 +59,13 @@ func (l *link) run(ctx context.Context) error {
 	return nil
 }
 
-// needsUpdateAgain reports whether the agent must reconnect after it has rejected an update with err. A hub
+// needsUpdateAgain reports whether the agent must reconnect after it has rejected an update with err. A node
 // does not resend an update on the same stream.
 func needsUpdateAgain(err error) bool {
 	return errors.Is(err, errOutOfStep) || errors.Is(err, errNotStored) || errors.Is(err, errUnknownCA) || isOutdated(err)
 }
 
-// follow opens a stream, and applies its updates until the stream ends. wasServed is true if the hub sent at
+// follow opens a stream, and applies its updates until the stream ends. wasServed is true if the node sent at
 // least one update that the agent does not need to request again.
 func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed bool, err error) {
 	ctx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx, checkpoint.VersionKey, checkpoint.Version))
@@ -123,8 +123,8 @@ func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed boo
 	}
 }
 
-// sendLast sends a request, and waits until the hub ends the stream. Canceling the stream earlier could
-// discard the request. Errors are ignored, because the agent leaves this hub in any case.
+// sendLast sends a request, and waits until the node ends the stream. Canceling the stream earlier could
+// discard the request. Errors are ignored, because the agent leaves this node in any case.
 func sendLast(stream discovery.AggregatedDiscoveryService_DeltaAggregatedResourcesClient, request *discovery.DeltaDiscoveryRequest) {
 	_ = stream.Send(request)
 	_ = stream.CloseSend()

@@ -58,7 +58,7 @@ func newMetrics(reg prometheus.Registerer, identity *identityFile) *metrics {
 // messageHeader is the size of gRPC's prefix of each message.
 const messageHeader = 5
 
-// trafficMeter counts the bytes of messages to and from hubs.
+// trafficMeter counts the bytes of messages to and from the hub.
 type trafficMeter struct{ bytes *prometheus.CounterVec }
 
 func (m trafficMeter) HandleRPC(_ context.Context, event stats.RPCStats) {

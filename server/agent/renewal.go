@@ -28,14 +28,14 @@ type renewer struct {
 	log      *slog.Logger
 
 	wake            chan struct{}
-	isRefused       atomic.Bool // a hub has refused the certificate
-	lacksCA         atomic.Bool // a hub has signed with a key that the agent does not recognize
-	hopeless        *identity   // the identity that a hub has permanently refused to renew
+	isRefused       atomic.Bool // a node has refused the certificate
+	lacksCA         atomic.Bool // a node has signed with a key that the agent does not recognize
+	hopeless        *identity   // the identity that a node has permanently refused to renew
 	isCheckComplete bool        // the last check does not need to be retried
 	failure         string      // the error from the last renewal
 }
 
-// linkServed tells the renewer that a hub can be reached.
+// linkServed tells the renewer that the hub can be reached.
 func (r *renewer) linkServed() {
 	select {
 	case r.wake <- struct{}{}:
@@ -74,7 +74,7 @@ func (r *renewer) run(ctx context.Context) error {
 		if !isDue && !r.isCheckComplete {
 			var err error
 			isDue, err = r.check(ctx)
-			r.isCheckComplete = err == nil // the link already logs that no hub responds
+			r.isCheckComplete = err == nil // the link already logs that no node responds
 		}
 		if isDue {
 			r.tryRenewal(ctx, isRefused)
@@ -154,7 +154,7 @@ func (r *renewer) renew(ctx context.Context, old *identity, isRefused bool) erro
 	})
 }
 
-// isFinalRejection reports whether every hub would reject the certificate request with the same error, so that
+// isFinalRejection reports whether every node would reject the certificate request with the same error, so that
 // retrying is pointless.
 func isFinalRejection(err error) bool {
 	return slices.Contains([]codes.Code{codes.Unauthenticated, codes.PermissionDenied, codes.InvalidArgument, codes.NotFound}, status.Code(err))

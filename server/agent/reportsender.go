@@ -19,13 +19,13 @@ type reportSender struct {
 	upstream *upstream
 	observer *observer
 
-	sent      *agentpb.ReportRequest // the abridged form of the last report that a hub accepted
+	sent      *agentpb.ReportRequest // the abridged form of the last report that a node accepted
 	sentAt    time.Time
 	linkSince time.Time // the link's start time when that report was sent
 }
 
 // send sends report with the current facts, if anything has changed. It also repeats the report on each new
-// link, because a hub that failed may not have stored the last report.
+// link, because a node that failed may not have stored the last report.
 func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, linkSince time.Time) error {
 	full := proto.CloneOf(report)
 	full.Revision = 0 // it may advance while the cluster's configuration stays the same

@@ -82,7 +82,7 @@ func storesKey(t *testing.T, c Config) (found bool) {
 	return found
 }
 
-// TestWhoGetsSecrets requests cluster 1's Secrets from a hub and from an agent, using every credential that can
+// TestWhoGetsSecrets requests cluster 1's Secrets from the hub and from an agent, using every credential that can
 // read the cluster's other objects.
 func TestWhoGetsSecrets(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))

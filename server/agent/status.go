@@ -18,7 +18,7 @@ import (
 	"github.com/meshwright/meshwright/server"
 )
 
-// linkStatus records whether the agent is connected to a hub, and since when.
+// linkStatus records whether the agent is connected to the hub, and since when.
 type linkStatus struct {
 	gauge prometheus.Gauge
 	log   *slog.Logger
@@ -28,7 +28,7 @@ type linkStatus struct {
 	isConnected bool
 	since       time.Time
 	reason      string // why the last stream ended
-	rejection   string // the same reason, if a hub accepted the certificate but refused the stream
+	rejection   string // the same reason, if a node accepted the certificate but refused the stream
 }
 
 func (s *linkStatus) connected() {
@@ -56,7 +56,7 @@ func (s *linkStatus) disconnected(err error) {
 	}
 }
 
-// lastRejection returns why a hub refused the stream, or "" if none has since the agent was last connected.
+// lastRejection returns why a node refused the stream, or "" if none has since the agent was last connected.
 func (s *linkStatus) lastRejection() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -68,7 +68,7 @@ type clusterStatus struct {
 	Cluster     string    `json:"cluster"` // provider/cluster
 	Connected   bool      `json:"connected"`
 	Since       time.Time `json:"since,omitzero"`               // when Connected last changed
-	Reason      string    `json:"reason,omitempty"`             // why the agent is not connected to a hub
+	Reason      string    `json:"reason,omitempty"`             // why the agent is not connected to the hub
 	Timeline    string    `json:"timeline,omitempty"`           // the timeline of Revision
 	Revision    uint64    `json:"revision"`                     // the revision of the cluster's configuration
 	Resources   int       `json:"resources"`                    // the number of resources in that configuration

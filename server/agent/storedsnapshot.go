@@ -12,7 +12,7 @@ import (
 const reconnectTime = 3 * time.Minute
 
 // storedSnapshot returns the agent's [server.Config.PreviousSnapshot]. It must be called before the link
-// starts. A restarted agent often receives updates from a hub before its istiods reconnect, and the istiods
+// starts. A restarted agent often receives updates from a node before its istiods reconnect, and the istiods
 // then still have the stored configuration.
 func storedSnapshot(c *configuration) func(*snapshot.Snapshot) *snapshot.Snapshot {
 	var stored atomic.Pointer[snapshot.Snapshot]

@@ -34,7 +34,7 @@ func (c *configuration) typeVersions() map[string]string {
 // the hub's limits for a request and for a stream. Tests change it.
 var maxListBytes = 3 << 20
 
-// fingerprints lists the agent's resources of the type typeURL, so that a hub sends only the resources that
+// fingerprints lists the agent's resources of the type typeURL, so that a node sends only the resources that
 // differ. If the list exceeds maxBytes, the agent requests the full configuration on its next stream.
 func (c *configuration) fingerprints(typeURL string, maxBytes int) (have map[string]string, size int, err error) {
 	c.mu.Lock()

@@ -70,7 +70,7 @@ type cost struct {
 	wire     int // including TLS and HTTP/2 overhead
 }
 
-// connectionCost starts an agent and returns the cost of its connection. It stops the agent once the hub at
+// connectionCost starts an agent and returns the cost of its connection. It stops the agent once the node at
 // addr has served it and isDone returns true.
 func connectionCost(t *testing.T, c Config, addr string, isDone func() bool) cost {
 	t.Helper()
@@ -85,7 +85,7 @@ func connectionCost(t *testing.T, c Config, addr string, isDone func() bool) cos
 	return cost{up + down, int(meter.up.Load() + meter.down.Load())}
 }
 
-// waitBuilt waits until a hub has built a cluster's current snapshot. If the build is slow, the hub closes the
+// waitBuilt waits until a node has built a cluster's current snapshot. If the build is slow, the node closes the
 // agent's first stream, and the second stream would inflate the measured cost.
 func (f *fleet) waitBuilt(h *hub, cluster intent.Path) *hub {
 	f.t.Helper()

@@ -12,8 +12,8 @@ import (
 var errUnknownHub = errors.New("the hub does not have the agent CA that the agent's certificate or join token refers to: " +
 	"if the hub's store is new, restore a backup or start the agent with a new join token")
 
-// hubTrust authenticates hubs. A node proves its identity by holding the key of an agent CA. The proof depends
-// on neither --xds-cert nor a clock.
+// hubTrust authenticates the hub's nodes. A node proves its identity by holding the key of an agent CA. The
+// proof depends on neither --xds-cert nor a clock.
 type hubTrust struct {
 	identity *identityFile
 	pin      string // a join token's key fingerprint; if set, the identity's CAs are ignored
@@ -30,11 +30,11 @@ func (t *hubTrust) fingerprints() []string {
 	return nil
 }
 
-// tlsConfig returns the configuration for a connection to a hub.
+// tlsConfig returns the configuration for a connection to a node.
 func (t *hubTrust) tlsConfig() *tls.Config {
 	c := &tls.Config{
 		MinVersion: tls.VersionTLS13, GetClientCertificate: t.identity.clientCertificate,
-		InsecureSkipVerify: true, // VerifyConnection verifies the hub instead
+		InsecureSkipVerify: true, // VerifyConnection verifies the node instead
 		VerifyConnection:   func(s tls.ConnectionState) error { return t.verify(s.PeerCertificates) },
 	}
 	for _, fingerprint := range t.fingerprints() {
@@ -43,7 +43,7 @@ func (t *hubTrust) tlsConfig() *tls.Config {
 	return c
 }
 
-// verify checks the certificates of a hub. TLS checks that the hub has the key of the first one.
+// verify checks the certificates of a node. TLS checks that the node has the first certificate's key.
 func (t *hubTrust) verify(chain []*x509.Certificate) error {
 	if !slices.Contains(t.fingerprints(), access.KeyFingerprint(chain[0].RawSubjectPublicKeyInfo)) {
 		return errUnknownHub

@@ -28,10 +28,11 @@ const (
 	maxMessageSize = 256 << 20
 )
 
-// upstream is the connection to a hub. It is shared by the link and by all calls except joins. If there are
-// several hubs, each agent starts with a random hub to spread the load, and moves to the next hub on failure.
+// upstream is the connection to one of the hub's nodes. It is shared by the link and by all calls except joins.
+// If there are several nodes, each agent starts with a random node to spread the load, and moves to the next node
+// on failure.
 //
-// The timeouts start short, so that an unresponsive hub costs little time. Each failure doubles them, because
+// The timeouts start short, so that an unresponsive node costs little time. Each failure doubles them, because
 // the cause may be a slow network.
 type upstream struct {
 	hubs           []string
@@ -43,7 +44,7 @@ type upstream struct {
 	conn     *grpc.ClientConn
 	next     int                      // index in hubs
 	users    map[*grpc.ClientConn]int // the number of users of each open connection
-	failures int                      // since a hub last served the agent
+	failures int                      // since a node last served the agent
 }
 
 func newUpstream(c Config, identity *identityFile, traffic stats.Handler) *upstream {
@@ -89,14 +90,14 @@ func (u *upstream) dial(hub int, trust *hubTrust, failures int) (*grpc.ClientCon
 	return conn, nil
 }
 
-// resetTimeouts resets the timeouts after a hub has served the agent.
+// resetTimeouts resets the timeouts after a node has served the agent.
 func (u *upstream) resetTimeouts() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.failures = 0
 }
 
-// connection returns the connection to the current hub. The caller must release it.
+// connection returns the connection to the current node. The caller must release it.
 func (u *upstream) connection() (*grpc.ClientConn, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -111,7 +112,7 @@ func (u *upstream) connection() (*grpc.ClientConn, error) {
 	return u.conn, nil
 }
 
-// call runs a unary call on the connection to the current hub. Its timeout includes the time to
+// call runs a unary call on the connection to the current node. Its timeout includes the time to
 // connect.
 func (u *upstream) call(ctx context.Context, invoke func(context.Context, *grpc.ClientConn) error) error {
 	conn, err := u.connection()
@@ -134,11 +135,11 @@ func (u *upstream) call(ctx context.Context, invoke func(context.Context, *grpc.
 }
 
 // join runs invoke, the call that exchanges a join token. pin is the token's key fingerprint. failures, the
-// number of earlier failures, selects the hub.
+// number of earlier failures, selects the node.
 //
-// A join uses its own connection, to a hub that has the pinned key. The hub that issued the agent's old
+// A join uses its own connection, to a node that has the pinned key. The node that issued the agent's old
 // certificate may have a different store, and would reject the token permanently. If the call succeeds, all
-// other connections are closed, because they use the old certificate, and the next connection goes to this hub.
+// other connections are closed, because they use the old certificate, and the next connection goes to this node.
 func (u *upstream) join(ctx context.Context, pin string, failures int, invoke func(context.Context, *grpc.ClientConn) error) error {
 	hub, trust := failures%len(u.hubs), *u.trust
 	trust.pin = pin
@@ -173,7 +174,7 @@ func (u *upstream) release(conn *grpc.ClientConn) {
 	}
 }
 
-// abandon makes the next connection go to another hub, because conn has failed for the caller. conn stays open
+// abandon makes the next connection go to another node, because conn has failed for the caller. conn stays open
 // as long as calls are using it.
 func (u *upstream) abandon(conn *grpc.ClientConn) {
 	u.mu.Lock()
@@ -185,8 +186,8 @@ func (u *upstream) abandon(conn *grpc.ClientConn) {
 	}
 }
 
-// reconnect makes the next call open a new connection to the same hub, which has just issued a certificate. It
-// does not move to the next hub, because that hub may have refused the agent and would refuse it again.
+// reconnect makes the next call open a new connection to the same node, which has just issued a certificate. It
+// does not move to the next node, because that node may have refused the agent and would refuse it again.
 func (u *upstream) reconnect(conn *grpc.ClientConn) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -211,6 +212,6 @@ func (u *upstream) closeConnection(conn *grpc.ClientConn) {
 	_ = conn.Close() // nobody uses it any more
 }
 
-// newBackoff returns the pauses between attempts after all hubs have failed: from one second
+// newBackoff returns the pauses between attempts after all nodes have failed: from one second
 // to half a minute, with jitter.
 func newBackoff() *backoff.Backoff { return backoff.New(time.Second, 30*time.Second) }

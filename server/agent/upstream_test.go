@@ -14,7 +14,7 @@ import (
 	"github.com/meshwright/meshwright/internal/timeline"
 )
 
-// TestFailover checks that an agent fails over to another hub, and that a hub that comes back has the agent's
+// TestFailover checks that an agent fails over to another node, and that a node that comes back has the agent's
 // configuration.
 func TestFailover(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
@@ -31,7 +31,7 @@ func TestFailover(t *testing.T) {
 	f.waitInSync(r, f.startHub(hubs[1].addr))
 }
 
-// TestJoinKeepsHub checks that an agent presents its new certificate to the same hub that issued it.
+// TestJoinKeepsHub checks that an agent presents its new certificate to the same node that issued it.
 func TestJoinKeepsHub(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, fleettest.Fleet(t, 2))
@@ -54,8 +54,8 @@ func TestJoinKeepsHub(t *testing.T) {
 	}
 }
 
-// TestJoinPassesOtherStore gives an agent a token from a new store while the old store's hub is still serving
-// the agent. The old hub does not know the token, so its response must not be treated as final.
+// TestJoinPassesOtherStore gives an agent a token from a new store while the old store's node is still serving
+// the agent. The old node does not know the token, so its response must not be treated as final.
 func TestJoinPassesOtherStore(t *testing.T) {
 	t.Parallel()
 	old, next := newFleet(t, fleettest.Fleet(t, 2)), newFleet(t, fleettest.Clusters(t, 2))
@@ -68,18 +68,18 @@ func TestJoinPassesOtherStore(t *testing.T) {
 	next.waitUntilPaused(a, timeline.ErrUnrelated, before)
 }
 
-// TestUnreadyHub checks that an agent fails over to another hub if the first hub does not become ready.
+// TestUnreadyHub checks that an agent fails over to another node if the first node does not become ready.
 func TestUnreadyHub(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h := f.startHub("")
 	unready := &fleet{t: t, store: testStore{fleettest.NewMemoryStore()}, ca: f.ca, servers: f.servers}
 	unready.store.Ready = make(chan struct{})
 	other := unready.startHub("")
-	c := f.config(fleettest.ClusterPath(1), other, other, other, h) // the agent most likely tries the unready hub first
+	c := f.config(fleettest.ClusterPath(1), other, other, other, h) // the agent most likely tries the unready node first
 	f.startInSync(c, h)
 }
 
-// TestHubBehind checks that an agent leaves a hub whose revision is older than the agent's.
+// TestHubBehind checks that an agent leaves a node whose revision is older than the agent's.
 func TestHubBehind(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	behind, current := f.withStore(f.store.Copy()).startHub("").addr, f.startHub("")
@@ -87,7 +87,7 @@ func TestHubBehind(t *testing.T) {
 	c := f.config(fleettest.ClusterPath(1), current)
 	r := f.startInSync(c, current)
 	mustStop(t, r)
-	c.Hubs = []string{behind, behind, behind, current.addr} // the agent most likely tries the lagging hub first
+	c.Hubs = []string{behind, behind, behind, current.addr} // the agent most likely tries the lagging node first
 	r = startAgent(t, c)
 	putRoutes(t, f, "third", 1, 1)
 	f.waitInSync(r, current)

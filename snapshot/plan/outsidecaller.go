@@ -9,21 +9,22 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// Callers outside the mesh arrive with an ingress gateway's identity. If any client has CIDRs, an outside
-// caller must match such a client, and that client's access points apply to it.
+// Callers outside the mesh arrive with an ingress gateway's identity. If any of a service's clients has CIDRs,
+// an outside caller's address must be in one client's CIDRs, and that client's access points apply to the
+// caller.
 //
-// HTTP requests are checked at the pods. The gateway appends its peer's address to X-Forwarded-For, and the
-// sidecar or waypoint uses the last entry as remote.ip, so a caller can't forge the address. (A policy at the
-// gateway would have to be a DENY policy, which Istio would apply without its HTTP conditions to all other
-// services' connections on that gateway.) Other protocols don't carry the caller's address, so their
-// connections are checked at the gateways.
+// HTTP requests are checked at the pods. The gateway appends the connection's source address to
+// X-Forwarded-For, and the sidecar or waypoint uses the last entry as remote.ip, so a caller can't forge the
+// address. (A policy at the gateway would have to be a DENY policy, which Istio would apply without its HTTP
+// conditions to all other services' connections on that gateway.) Other protocols don't carry the caller's
+// address, so their connections are checked at the gateways.
 
 const remoteIPKey = "remote.ip"
 
 // An AddressFilter specifies the source addresses from which gateways accept connections to a listener.
 type AddressFilter struct {
 	Allowed, Denied []string      // CIDRs; a denied address is refused even if it is allowed
-	Origins         []intent.Path // the clients
+	Origins         []intent.Path // the clients whose CIDRs the filter was built from
 }
 
 // An outsidePort is a pod port that callers outside the mesh can reach.
@@ -33,7 +34,7 @@ type outsidePort struct {
 	users  []string // the request principals accepted by the service that exposes the port
 }
 
-// outsidePorts returns the ports of svc that are exposed by any intent for the same service.
+// outsidePorts returns the ports of svc that are exposed by any intent for the same Kubernetes Service.
 func outsidePorts(st *state.State, svc *intent.Object) (ports []outsidePort) {
 	own := TargetPorts(svc.ServiceSpec().AllPorts())
 	for _, in := range st.IntentsOfService(svc) {
@@ -54,7 +55,8 @@ func hasPort(ports []outsidePort, number string) bool {
 	return slices.ContainsFunc(ports, func(port outsidePort) bool { return port.number == number })
 }
 
-// limitingServices returns the subset of services that allow only their clients' CIDRs on the exposure's port.
+// limitingServices returns the subset of services that expose the same pod port as e, and accept outside
+// callers only from their clients' CIDRs.
 func limitingServices(st *state.State, services []*intent.Object, e *intent.Exposure) (out []*intent.Object) {
 	for _, in := range services {
 		if st.RestrictsAddresses(in) && hasPort(outsidePorts(st, in), podPort(e)) {
@@ -69,8 +71,10 @@ func checksRemoteIP(st *state.State, svc *intent.Object) bool {
 	return slices.ContainsFunc(outsidePorts(st, svc), func(port outsidePort) bool { return port.isHTTP }) && st.RestrictsAddresses(svc)
 }
 
-// guardListener closes l or adds an address filter to it if the pods can't check its callers themselves. It
-// returns false if the listener must not be generated at all.
+// guardListener makes the gateways restrict listener l when the pods can't check outside callers' addresses or
+// tokens. An HTTP listener then responds to every request with status 403, and a non-HTTP listener gets an
+// address filter. guardListener returns false if the gateways can't enforce the restriction, in which case the
+// listener must not be generated.
 func guardListener(p *service, x *Ingress, l *Listener, out *report) bool {
 	if l.Port.Protocol.IsHTTP() {
 		isLimited := p.spec.NeedsOutsideToken() || len(limitingServices(p.state, p.podServices(), &l.Exposure)) > 0
@@ -137,9 +141,10 @@ func (s Scope) operationsAt(port string) []Operation {
 	})
 }
 
-// outsideRules returns the rule for the requests that client c makes through ingress gateways within scopes, or
-// nil if it can make none. A client without ALLOW access points must present a token if the service accepts
-// tokens. Otherwise its access points determine which requests need a token.
+// outsideRules returns the authorization rule that matches client c's HTTP requests through ingress gateways,
+// limited to scopes. It returns nil if no such request is possible. A client without ALLOW access points must
+// present a token if the service accepts tokens. For any other client, the access points determine which
+// requests need a token.
 func outsideRules(p *service, c *Client, action intent.Action, scopes []Scope) []AccessRule {
 	if len(c.Spec.CIDRs) == 0 || c.Spec.Plaintext {
 		return nil
@@ -191,14 +196,15 @@ func IsOutsideRule(r AccessRule) bool {
 	return slices.ContainsFunc(r.Scopes[0].Conditions, func(c intent.Condition) bool { return c.Key == remoteIPKey })
 }
 
-// ingressCallers returns the Callers for the ingress gateways. They are identified by namespace, because a
-// cluster record does not include their service accounts.
+// ingressCallers returns a Callers value that matches the ingress gateways. The gateways are identified by
+// namespace, because a cluster record does not include their service accounts.
 func ingressCallers(p *service) Callers {
 	return Callers{Identities: addRemoteIngresses(p, identities([]string{p.ownTrustDomain()}, GatewayNamespaces(p.clusterSpec.GatewaysOf(intent.Ingress)), AnyAccount))}
 }
 
 // ingressPolicies returns the policy that lets the ingress gateways call the exposed ports of a service that
-// restricts its callers. It excludes the HTTP ports that only declared clients may call.
+// restricts its callers. The policy omits the HTTP ports that accept only the clients' CIDRs, which
+// outsideRules covers.
 func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 	if x == nil {
 		return nil
@@ -249,8 +255,8 @@ func ingressUsers(spec *intent.ServiceSpec) []string {
 }
 
 // callsOnlyThroughIngress reports whether c can't connect to the pods directly, because it runs outside the
-// mesh and the pods require mutual TLS. Workloads in the mesh never count as this client, regardless of their
-// address.
+// mesh and the pods require mutual TLS. Workloads in the mesh never match such a client, even if their address
+// is in its CIDRs.
 func (p *service) callsOnlyThroughIngress(c *Client) bool {
 	return p.spec.TLSMode() == intent.TLSMutual && !c.Spec.Plaintext && p.state.IsOutsideClient(p.state.Get(c.Path))
 }

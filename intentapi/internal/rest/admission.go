@@ -12,13 +12,15 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// Limits on one tenant's watches on one node.
+// The maximum number of watches that one tenant may have open on one node. clusterWatches applies if the tenant
+// is a cluster, and defaultWatches applies to other tenants unless a project's quota sets another limit.
 const (
 	defaultWatches = 256
 	clusterWatches = 16
 )
 
-// admission tracks what a request counts against its caller's limits.
+// admission records which limits apply to an API request, and whether the request occupies one of its tenant's
+// slots for concurrent requests.
 type admission struct {
 	limiter    *limiter // nil before the request is admitted
 	isTenant   bool
@@ -28,7 +30,8 @@ type admission struct {
 	untimed context.Context // the context without the deadline of [Request.runWithDeadline]
 }
 
-// admit applies the rate limit, and for a tenant the concurrency limit.
+// admit applies the rate limit to the request. If a tenant sent the request, admit also waits up to
+// QueueTimeout for the tenant to be below its limit of concurrent requests.
 func (r *Request) admit() error {
 	if r.Route.Public {
 		return nil
@@ -49,7 +52,7 @@ func (r *Request) admit() error {
 	select {
 	case r.limiter.inFlight <- struct{}{}:
 		r.isInFlight = true
-		r.State = r.server.Store.State() // the caller may have lost a role while it waited
+		r.State = r.server.Store.State() // the user may have lost a role while the request waited
 		return nil
 	case <-r.Context.Done():
 		return r.Context.Err()
@@ -59,7 +62,7 @@ func (r *Request) admit() error {
 	}
 }
 
-// runWithDeadline calls a handler, and cancels it after TenantTimeout if the caller is a tenant.
+// runWithDeadline calls a handler, and cancels it after TenantTimeout if a tenant sent the request.
 // The deadline does not cover writing the response.
 func (r *Request) runWithDeadline(handler Handler) (*Response, error) {
 	r.untimed = r.Context
@@ -97,7 +100,7 @@ func (r *Request) leaveFlight() {
 }
 
 // AddWatcher registers the request as a watch, or rejects it if there are too many watches. A watch has no
-// deadline, and does not count against the concurrency limit. The caller must call release when the request
+// deadline, and does not count against the concurrency limit. The handler must call release when the request
 // ends.
 func (r *Request) AddWatcher() (release func(), err error) {
 	all := &r.server.limiters
@@ -124,7 +127,8 @@ func (r *Request) AddWatcher() (release func(), err error) {
 	}, nil
 }
 
-// watchLimit returns the number of watches that the tenant may have, and the name of that limit.
+// watchLimit returns the number of watches that the tenant may have, and a description of that limit for error
+// messages.
 func (r *Request) watchLimit() (limit int, name string) {
 	if r.tenant.Kind() == intent.KindCluster {
 		return clusterWatches, "the limit for a cluster"
@@ -135,7 +139,9 @@ func (r *Request) watchLimit() (limit int, name string) {
 	return defaultWatches, "its limit"
 }
 
-// limiterName describes the callers that share the request's limits.
+// limiterName returns the name that error messages use for whoever the request's limits apply to: a single
+// user, a project or a cluster. All users without a role share one set of limits, and so do all users who can
+// view all projects.
 func (r *Request) limiterName() string {
 	switch {
 	case !r.isTenant:
