@@ -106,7 +106,7 @@ func checkConflict(t *testing.T, older, newer rival) {
 		return strings.Contains(s.must(200, "GET", shortPath("status", mainGroup(project)), "").body, "is omitted on this cluster")
 	}
 
-	diff(t, "without confirmation", problem.UnacknowledgedType, s.transact(409, "", labelCluster(mall, "new", "old")).member(t, "type"))
+	diff(t, "without confirmation", problem.UnconfirmedType, s.transact(409, "", labelCluster(mall, "new", "old")).member(t, "type"))
 	s.transact(200, "?confirm=true", labelCluster(mall, "new", "old"))
 	diff(t, "the lost objects", newer.loses, lostKinds("new", before, onMall()))
 	diff(t, "the objects of another cluster", beforeElsewhere, elsewhere().of("new"))

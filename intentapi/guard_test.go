@@ -46,7 +46,7 @@ func (s *server) labeledFleet() {
 func (r reply) losses(t testing.TB) (out []string) {
 	t.Helper()
 	var p problem.Problem
-	if parseInto(t, r.body, &p); r.status != 409 || p.Type != problem.UnacknowledgedType {
+	if parseInto(t, r.body, &p); r.status != 409 || p.Type != problem.UnconfirmedType {
 		t.Fatalf("the write did not need confirmation: %d %s", r.status, r.body)
 	}
 	for _, v := range p.Errors {

@@ -71,14 +71,14 @@ func Unavailable(retryAfter int, detail string, violations ...field.Violation) *
 	return p
 }
 
-// UnacknowledgedType is the type of the problem that [Unacknowledged] returns.
-const UnacknowledgedType = "urn:meshwright:problem:unconfirmed"
+// UnconfirmedType is the type of the problem that [Unconfirmed] returns.
+const UnconfirmedType = "urn:meshwright:problem:unconfirmed"
 
-// Unacknowledged returns the 409 problem for a write that requires confirmation. Each entry in losses is a
+// Unconfirmed returns the 409 problem for a write that requires confirmation. Each entry in losses is a
 // sentence that describes one effect of the write.
-func Unacknowledged(losses []string) *Problem {
+func Unconfirmed(losses []string) *Problem {
 	p := New(http.StatusConflict, "this change would remove protection or routes from a cluster: correct the change, or confirm it with --confirm or ?confirm=true")
-	p.Type = UnacknowledgedType
+	p.Type = UnconfirmedType
 	for _, loss := range losses {
 		p.Errors = append(p.Errors, field.Violation{Message: loss})
 	}

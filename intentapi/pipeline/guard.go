@@ -50,11 +50,11 @@ func guardLosses(ctx context.Context, w *write) error {
 	case w.DryRun:
 		w.losses = losses
 	case w.command.Kind == rules.Restore:
-		p := problem.Unacknowledged(losses)
+		p := problem.Unconfirmed(losses)
 		p.Detail = "the restore would undo later changes: confirm it with --confirm or ?confirm=true"
 		return p
 	default:
-		return problem.Unacknowledged(losses)
+		return problem.Unconfirmed(losses)
 	}
 	return nil
 }

@@ -117,7 +117,7 @@ func (w *world) submit(title string, next intents, strategy string) bool {
 	}
 	a := h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))
 	var rejection problem.Problem
-	if a.status == http.StatusConflict && json.Unmarshal(a.body, &rejection) == nil && rejection.Type == problem.UnacknowledgedType {
+	if a.status == http.StatusConflict && json.Unmarshal(a.body, &rejection) == nil && rejection.Type == problem.UnconfirmedType {
 		w.count("outcome: the guard asks for a confirmation")
 		query.Set("confirm", "true")
 		a = h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))
