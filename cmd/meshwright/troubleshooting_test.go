@@ -76,7 +76,7 @@ var symptoms = []symptom{
 	{section: "An agent does not become ready", row: "the hub rejected the join token", provoke: provokeRevokedToken},
 	{section: "An agent does not become ready", row: "the agent is waiting for `meshwright cluster approve`", provokedBy: "cmd/meshwright TestRefusedAgent"},
 	{section: "An agent does not become ready", row: "the agent can't join yet", provoke: provokeFailingJoin},
-	{section: "An agent does not become ready", row: "not connected to a hub", provoke: provokeDamagedConfiguration},
+	{section: "An agent does not become ready", row: "not connected to the hub", provoke: provokeDamagedConfiguration},
 	{section: "An agent can't reach the hub", provoke: provokeLostHub},
 	{section: "An agent has paused updates", provoke: provokePausedUpdate},
 	{section: "An agent can't use its stored configuration", provoke: provokeDamagedConfiguration},
@@ -340,8 +340,8 @@ func provokeDamagedConfiguration(t *testing.T) {
 	h.stop()
 	replaceFile(t, filepath.Join(dir, "agent-data/edge/shop-1/last-known-good"), "damaged")
 	r := h.startAgent(dir, nil)
-	r.waitForLog("not connected to a hub", "connection refused")
-	waitForPage(t, r.url+"/readyz", "not ready", "the stored configuration can't be used: the file is damaged", "not connected to a hub")
+	r.waitForLog("not connected to the hub", "connection refused")
+	waitForPage(t, r.url+"/readyz", "not ready", "the stored configuration can't be used: the file is damaged", "not connected to the hub")
 	h.start()
 	r.waitUntilReady()
 }

@@ -50,9 +50,9 @@ type version struct {
 	storeError error // why the version would not survive a restart
 }
 
-// errOutOfStep indicates that applying an update to the agent's configuration does not produce the hub's
+// errOutOfSync indicates that applying an update to the agent's configuration does not produce the hub's
 // configuration. The agent then requests the full configuration.
-var errOutOfStep = errors.New("the agent is out of sync with the hub, and requests the full configuration again")
+var errOutOfSync = errors.New("the agent is out of sync with the hub, and requests the full configuration again")
 
 // errNotStored indicates that an update can't be stored. The agent still serves the update, because a
 // revocation must not depend on a disk or an API server. Because a restart would undo the update, the agent
@@ -76,7 +76,7 @@ func (c *configuration) load() {
 		if next, err = c.build(nil, stored.checkpoint, stored.signed, stored.updates); err == nil {
 			next.position = c.position.MoveTo(checkpoint.PositionOf(next.checkpoint))
 			c.publish(next)
-			c.log.Info("serving the last known good configuration until a hub sends a newer one", "revision", next.checkpoint.Revision, "resources", next.snap.Len())
+			c.log.Info("serving the last known good configuration until the hub sends a newer one", "revision", next.checkpoint.Revision, "resources", next.snap.Len())
 			return
 		}
 	}
@@ -84,7 +84,7 @@ func (c *configuration) load() {
 	c.mu.Lock()
 	c.pauseReason = "the stored configuration can't be used: " + err.Error()
 	c.mu.Unlock()
-	c.log.Error("the stored configuration can't be used, so none is served until a hub responds", "file", c.file.content.String(), "error", err.Error())
+	c.log.Error("the stored configuration can't be used, so none is served until the hub responds", "file", c.file.content.String(), "error", err.Error())
 }
 
 // apply applies an update: the responses for the types that have changed, and the
@@ -106,13 +106,13 @@ func (c *configuration) apply(last *discovery.DeltaDiscoveryResponse, responses 
 		c.publish(next)
 		c.log.Error("serving an update that could not be stored, so restarting the agent would undo it", "error", err.Error())
 	case isOutdated(err): // not worth reporting to an operator
-		result = "out of step"
-	case errors.Is(err, errOutOfStep):
-		result = "out of step"
+		result = "out of sync"
+	case errors.Is(err, errOutOfSync):
+		result = "out of sync"
 		c.mu.Lock()
 		c.resync = true
 		c.mu.Unlock()
-		c.log.Warn(errOutOfStep.Error(), "error", err.Error())
+		c.log.Warn(errOutOfSync.Error(), "error", err.Error())
 	default:
 		result = "paused"
 		c.metrics.paused.WithLabelValues(c.cluster.ClusterName()).Set(1)
@@ -167,7 +167,7 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 		return nil, err // the hub already sent the full configuration, so a resync would not help
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errOutOfStep, err)
+		return nil, fmt.Errorf("%w: %w", errOutOfSync, err)
 	}
 	return next, c.decide(next)
 }

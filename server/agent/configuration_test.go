@@ -29,7 +29,7 @@ func TestWrongCheckpoint(t *testing.T) {
 	described := proto.CloneOf(c.latest().checkpoint)
 	described.Revision++
 	described.Hash[0]++
-	if err := c.apply(f.sign(described), nil); !errors.Is(err, errOutOfStep) {
+	if err := c.apply(f.sign(described), nil); !errors.Is(err, errOutOfSync) {
 		t.Errorf("the agent says %v", err)
 	}
 	if err := c.apply(f.sign(described), nil); err == nil || needsUpdateAgain(err) || c.rejection() == "" {

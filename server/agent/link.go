@@ -62,7 +62,7 @@ func (l *link) run(ctx context.Context) error {
 // needsUpdateAgain reports whether the agent must reconnect after it has rejected an update with err. A node
 // does not resend an update on the same stream.
 func needsUpdateAgain(err error) bool {
-	return errors.Is(err, errOutOfStep) || errors.Is(err, errNotStored) || errors.Is(err, errUnknownCA) || isOutdated(err)
+	return errors.Is(err, errOutOfSync) || errors.Is(err, errNotStored) || errors.Is(err, errUnknownCA) || isOutdated(err)
 }
 
 // follow opens a stream, and applies its updates until the stream ends. wasServed is true if the node sent at

@@ -24,7 +24,7 @@ func newMetrics(reg prometheus.Registerer, identity *identityFile) *metrics {
 	m := &metrics{
 		installer: installer.NewMetrics(reg, "agent"),
 		updates: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "meshwright_agent_updates_total", Help: "Updates from hubs, by result: applied, not stored, paused, or out of step.",
+			Name: "meshwright_agent_updates_total", Help: "Updates from the hub, by result: applied, not stored, paused, or out of sync.",
 		}, []string{"result"}),
 		paused: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "meshwright_agent_updates_paused", Help: "1 while the agent has paused updates and the cluster keeps its current configuration, else 0.",
@@ -39,13 +39,13 @@ func newMetrics(reg prometheus.Registerer, identity *identityFile) *metrics {
 			Name: "meshwright_agent_resources", Help: "Resources in the cluster's current configuration.",
 		}, []string{"cluster"}),
 		connected: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "meshwright_agent_connected", Help: "1 while the agent is connected to a hub, else 0.",
+			Name: "meshwright_agent_connected", Help: "1 while the agent is connected to the hub, else 0.",
 		}, []string{"cluster"}),
 		traffic: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "meshwright_agent_hub_bytes_total", Help: "Compressed bytes of messages to and from hubs, by direction: sent or received.",
+			Name: "meshwright_agent_hub_bytes_total", Help: "Compressed bytes of messages to and from the hub, by direction: sent or received.",
 		}, []string{"direction"}),
 	}
-	for _, result := range []string{"applied", "not stored", "paused", "out of step"} {
+	for _, result := range []string{"applied", "not stored", "paused", "out of sync"} {
 		m.updates.WithLabelValues(result) // a series that starts with 0 lets an alert see the first event
 	}
 	reg.MustRegister(m.updates, m.paused, m.refusedFiles, m.revision, m.resources, m.connected, m.traffic)

@@ -11,7 +11,7 @@ import (
 
 // errSecretsWithheld explains why an agent that subscribes to Secrets does not have them.
 var errSecretsWithheld = errors.New("the agent stored its configuration without Secrets, before it had Kubernetes permissions: " +
-	"check that the agent can reach a hub")
+	"check that the agent can reach the hub")
 
 // missingSecrets returns an error if the cluster has Secrets that the agent has not received. The Secrets in
 // the API server must then be kept.

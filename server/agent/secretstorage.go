@@ -124,7 +124,7 @@ func (s *secretStorage) load(ctx context.Context) error {
 		if len(file.Parts) > 0 {
 			file.Data, err = s.readParts(ctx, file.Parts)
 			if apierrors.IsNotFound(err) {
-				s.log.Error("a stored file is incomplete, so the agent needs a hub to replace it", "file", name, "error", err.Error())
+				s.log.Error("a stored file is incomplete, so the agent needs the hub to replace it", "file", name, "error", err.Error())
 				continue
 			}
 			if err != nil {

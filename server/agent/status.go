@@ -36,7 +36,7 @@ func (s *linkStatus) connected() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.isConnected, s.since, s.reason, s.rejection = true, s.now(), "", ""
-	s.log.Info("connected to a hub")
+	s.log.Info("connected to the hub")
 }
 
 func (s *linkStatus) disconnected(err error) {
@@ -44,7 +44,7 @@ func (s *linkStatus) disconnected(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if reason := reasonOf(err); s.isConnected || reason != s.reason { // each reason is logged once
-		s.log.Warn("not connected to a hub, so the cluster keeps its current configuration", "reason", reason)
+		s.log.Warn("not connected to the hub, so the cluster keeps its current configuration", "reason", reason)
 		s.reason = reason
 	}
 	if s.isConnected || s.since.IsZero() {
@@ -112,10 +112,10 @@ func (a *Agent) unreadyReason() string {
 			reasons = append(reasons, own.PauseReason)
 		}
 		if own.Reason != "" {
-			reasons = append(reasons, "not connected to a hub: "+own.Reason)
+			reasons = append(reasons, "not connected to the hub: "+own.Reason)
 		}
 	}
-	return cmp.Or(strings.Join(reasons, "; "), "waiting for a response from a hub")
+	return cmp.Or(strings.Join(reasons, "; "), "waiting for a response from the hub")
 }
 
 // newHandler returns the HTTP interface: /healthz, /readyz, /status and /metrics.

@@ -51,7 +51,7 @@ func (c *configuration) fingerprints(typeURL string, maxBytes int) (have map[str
 	}
 	if size > maxBytes {
 		c.resync = true
-		return nil, 0, fmt.Errorf("%w: the agent has too many resources of kind %s to list", errOutOfStep, t.Kind)
+		return nil, 0, fmt.Errorf("%w: the agent has too many resources of kind %s to list", errOutOfSync, t.Kind)
 	}
 	return have, size, nil
 }

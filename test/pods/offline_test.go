@@ -23,7 +23,7 @@ func (s *cluster) replaceOfflinePods(t *testing.T, selector string) {
 	s.Run(t, "kubectl -n istio-system delete pods "+selector)
 	s.Await(t, "kubectl -n istio-system wait pods "+selector+" --for=condition=Ready")
 	s.awaitRollouts(t, "istio-system")
-	s.await(t, "kubectl -n istio-system logs deployment/agent", "(?s)serving the last known good configuration.*not connected to a hub")
+	s.await(t, "kubectl -n istio-system logs deployment/agent", "(?s)serving the last known good configuration.*not connected to the hub")
 }
 
 // restartOffline replaces the agent and istiod while the hub is unreachable. The steady calls then show

@@ -26,7 +26,7 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "The agent in cluster {{ $labels.cluster }} has been unable to reach a hub for an hour."
+          summary: "The agent in cluster {{ $labels.cluster }} has been unable to reach the hub for an hour."
           description: "The cluster keeps its last configuration. If your clusters are often offline, increase the `for` duration of this rule."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-agent-cant-reach-the-hub
       - alert: MeshwrightAgentCertificateExpires
@@ -58,5 +58,5 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Agent {{ $labels.instance }} cannot use its stored configuration."
-          description: "The agent must fetch its configuration from a hub again. Until a hub responds, istiod receives no configuration."
+          description: "The agent must fetch its configuration from the hub again. Until the hub responds, istiod receives no configuration."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-agent-cant-use-its-stored-configuration

@@ -147,9 +147,9 @@ func (r *Request) limiterName() string {
 	case !r.isTenant:
 		return r.Caller.Name
 	case r.tenant == "":
-		return "the group of callers without a role"
+		return "this user, together with all other users without a role,"
 	case r.tenant == intent.ProjectPath(intent.AllProjects):
-		return "the group of viewers of all projects"
+		return "this user, together with all other users who can view all projects,"
 	case r.tenant.Kind() == intent.KindCluster:
 		return "cluster " + r.tenant.ShortClusterName()
 	}
