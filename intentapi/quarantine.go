@@ -13,8 +13,11 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// quarantineCluster quarantines a cluster. The write is not delayed by validation, confirmation or other
-// writes.
+// quarantineCluster quarantines a cluster. The write is not delayed by validation, confirmation or other writes.
+//
+// The response lists the TLS private keys that the cluster may have received, which the admin must replace. These
+// are the keys stored in services and external services whose apps have run on the cluster. The list is built from
+// the store's history, so it may be incomplete if that history starts after the cluster was created.
 func quarantineCluster(r *request) (*rest.Response, error) {
 	cluster, err := r.Path()
 	if err != nil {
@@ -37,7 +40,7 @@ func quarantineCluster(r *request) (*rest.Response, error) {
 	since, isRegistration := st.ExactSince(cluster)
 	answer.HasAllKeys = isRegistration && !isImported(st, record, since)
 	if !answer.HasAllKeys {
-		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the list of keys may be incomplete, because the history contains the cluster's configuration only from revision %s onward; also replace the keys of services that ran there earlier", since))
+		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the list of TLS private keys may be incomplete, because the history contains the cluster's configuration only from revision %s onward; also replace the keys of services that ran there earlier", since))
 	}
 	answer.Unacknowledged = st.NameClusters(&answer.ClusterGroups, r.Delivery.UnacknowledgedQuarantine(r.Context, st, record))
 	answer.Warnings = append(answer.Warnings, done.Warnings...)
@@ -105,8 +108,8 @@ func releaseCluster(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
 }
 
-// oldKeyWarning returns the warning for a cluster that is released or moved to a new machine while keeping its
-// trust domain.
+// oldKeyWarning returns a warning that the private key of a cluster's previous mesh CA remains valid. It applies
+// to a cluster that keeps its trust domain when it is released or moved to a new machine.
 func oldKeyWarning(trustDomain string) string {
 	return "the cluster keeps trust domain " + trustDomain + ", so the key of its previous mesh CA remains valid; if that key may be compromised, quarantine the cluster and release it with --new-trust-domain"
 }
@@ -129,7 +132,8 @@ func sharedDomainWarnings(st *state.State, record *intent.Object) []string {
 	return []string{}
 }
 
-// quarantineGaps returns a sentence for each way in which a quarantined cluster may still have an effect.
+// quarantineGaps returns a warning for each way in which a cluster may still affect the fleet despite its
+// quarantine.
 func quarantineGaps(st *state.State, record *intent.Object) []string {
 	gaps, spec := sharedDomainWarnings(st, record), record.ClusterSpec()
 	var holding []intent.Path

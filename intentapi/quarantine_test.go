@@ -178,7 +178,7 @@ func TestQuarantineListsKeys(t *testing.T) {
 	s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
 	diff(t, "the warnings after a restore in place", []string{sharedDomainWarning, meshCAWarning}, s.quarantine().Warnings)
 	s = startWithHistoryGap(t, backup)
-	diff(t, "the warnings in another store", []string{sharedDomainWarning, meshCAWarning, "the list of keys may be incomplete, because the history contains the " +
+	diff(t, "the warnings in another store", []string{sharedDomainWarning, meshCAWarning, "the list of TLS private keys may be incomplete, because the history contains the " +
 		"cluster's configuration only from revision " + s.currentRevision() + " onward; also replace the keys of services that ran there earlier"}, s.quarantine().Warnings)
 }
 

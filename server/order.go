@@ -8,18 +8,18 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// pushOrder is a type's position in the order of a push. Types in later positions refer to types in earlier
-// positions. See "Make before break" in DESIGN.md.
+// pushOrder is the position of a resource type in the order in which the server sends types to an xDS client.
+// Later types depend on earlier types. See "Make before break" in DESIGN.md.
 type pushOrder int
 
 const (
-	unordered             pushOrder = iota // neither refers to other types nor is referred to
-	orderFilters                           // policies on paths depend on them
-	orderPolicies                          // who may call the workloads
-	orderSidecars                          // which hosts the proxies know
-	orderDestinationRules                  // how hosts are called
-	orderHosts                             // hosts and gateways
-	orderRoutes                            // refer to hosts, subsets and gateways
+	unordered             pushOrder = iota // types that can be sent at any time
+	orderFilters                           // EnvoyFilters, which policies that match request paths depend on
+	orderPolicies                          // policies, which determine who may call the workloads
+	orderSidecars                          // Sidecars, which determine the hosts that proxies can call
+	orderDestinationRules                  // DestinationRules, which determine how proxies connect to hosts
+	orderHosts                             // ServiceEntries and Gateways
+	orderRoutes                            // VirtualServices, which refer to hosts, subsets and gateways
 	orderEnd                               // after all ordered types
 )
 
@@ -42,7 +42,8 @@ func (s *subscription) order() pushOrder {
 	return pushOrders[s.resourceType.ID]
 }
 
-// sortKey sorts the subscriptions of a stream. Unordered types come last.
+// sortKey returns the value by which a stream sorts its subscriptions. It is the position of the subscription's
+// type in the push order, except that unordered types come last.
 func (s *subscription) sortKey() pushOrder {
 	if s.order() == unordered {
 		return orderEnd
@@ -50,7 +51,7 @@ func (s *subscription) sortKey() pushOrder {
 	return s.order()
 }
 
-// ordered yields the subscriptions whose position is between first and last, inclusive.
+// ordered yields the subscriptions whose position in the push order is between first and last, inclusive.
 func (s *stream) ordered(first, last pushOrder) iter.Seq[*subscription] {
 	return func(yield func(*subscription) bool) {
 		for _, sub := range s.subscriptions {
@@ -83,24 +84,27 @@ func (s *stream) canSend(sub *subscription, snap *snapshot.Snapshot) bool {
 	return true
 }
 
-// mustAwaitACK reports whether a subscription's next response must wait until the client has answered the
-// previous response. While removed resources are being retained, routes and hosts wait in both protocols,
-// because frequent changes would otherwise retain more and more resources.
+// mustAwaitACK reports whether a subscription's next response must wait until the client has answered the previous
+// response. In delta xDS, it must always wait. In state-of-the-world xDS, only VirtualServices and ServiceEntries
+// wait, and only while the stream retains removed resources that may still be in use. Otherwise, frequent changes
+// would make the stream retain more and more resources.
 func (s *stream) mustAwaitACK(sub *subscription, snap *snapshot.Snapshot) bool {
 	return s.protocol.waitsForACK ||
 		sub.order() == orderRoutes && s.hasResourcesForOldRoutes() ||
 		sub.resourceType.ID == resource.ServiceEntry && s.hasResourcesForOldHosts(snap)
 }
 
-// isInPlace reports whether the client has the resources of sub, which later types refer to. A delta client may
-// reject a response, so it must have acknowledged the response. A state-of-the-world client applies all
-// responses in the order in which they are sent.
+// isInPlace reports whether the client has the current resources of sub, so that the types that depend on them may
+// be sent. A delta client may reject a response, so it must have acknowledged the response. For a
+// state-of-the-world client, it is enough that the response was sent, because the client applies all responses in
+// order.
 func (s *stream) isInPlace(sub *subscription, snap *snapshot.Snapshot) bool {
 	return sub.sent == s.desired(sub, snap) && !sub.rejected && (!sub.awaitingACK || !s.protocol.waitsForACK)
 }
 
-// awaitsSubscriptions reports whether the client may still subscribe to a type whose position is earlier than
-// before. A client subscribes to all types at about the same time, in any order.
+// awaitsSubscriptions reports whether the stream is still waiting for the client to subscribe to a type that is
+// earlier in the push order than the position before. A client subscribes to all types at about the same time, but
+// in any order, so the stream waits until subscribeDeadline.
 func (s *stream) awaitsSubscriptions(before pushOrder) bool {
 	if s.subscribeDeadline.IsZero() || !time.Now().Before(s.subscribeDeadline) {
 		return false

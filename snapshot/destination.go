@@ -8,13 +8,21 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// destination is a host, or one of its subsets. A proxy has an Envoy cluster for each.
+// destination is the target of a route: a host, or one subset of a host. A proxy has an Envoy cluster for each
+// destination.
 type destination struct{ host, subset string }
 
-// RoutesToNewDestination reports whether s routes calls to a host or subset that is unknown to an xDS client
-// with the given VirtualServices (routes), ServiceEntries (hosts) and DestinationRules (rules). Routes for a
-// new host are ignored, because no calls to that host can fail yet. The cost is proportional to the differences
-// between the sets, and the result is cached for all clients with the same sets.
+// RoutesToNewDestination reports whether a VirtualService in s sends calls to a destination that an xDS client has
+// not received yet. Such calls would fail if a proxy applied the route before the destination was ready. The
+// parameters are the client's current VirtualServices (routes), ServiceEntries (hosts) and DestinationRules
+// (rules).
+//
+// A VirtualService matches the host names that callers use (spec.hosts), and forwards their calls to destinations.
+// If all the names in spec.hosts are also new to the client, the VirtualService is ignored, because there are no
+// existing calls to those names that it could break.
+//
+// The cost is proportional to the number of resources that differ between s and the client's sets. The result is
+// cached, and shared by all clients that have the same sets.
 func (s *Snapshot) RoutesToNewDestination(routes, hosts, rules *ResourceSet) bool {
 	nextRoutes, nextHosts, nextRules := s.XDSResources(resource.VirtualService), s.XDSResources(resource.ServiceEntry), s.XDSResources(resource.DestinationRule)
 	if nextRoutes == routes || nextHosts == hosts && nextRules == rules {
@@ -46,7 +54,8 @@ func (s *Snapshot) RoutesToNewDestination(routes, hosts, rules *ResourceSet) boo
 	return result
 }
 
-// findAdded records in added the destinations that the changed objects define in next but not in old.
+// findAdded compares the objects that differ between old and next, and records in added each destination that
+// these objects define in next but not in old. defined returns the destinations that one object defines.
 func findAdded(old, next *ResourceSet, defined func(*resource.Resource) []destination, added map[destination]bool) {
 	names := next.differingNames(old)
 	known := map[destination]bool{}
@@ -83,8 +92,8 @@ func subsetDestinations(o *resource.Resource) (out []destination) {
 	return out
 }
 
-// routeDestinations returns the destinations of spec's routes. It omits mirrors, because callers never see a
-// mirror's failures.
+// routeDestinations returns the destinations of spec's routes. It omits the destinations of mirrored traffic,
+// because a mirrored request that fails does not affect the caller.
 func routeDestinations(spec *networking.VirtualService) (out []destination) {
 	add := func(d *networking.Destination) { out = append(out, destination{d.GetHost(), d.GetSubset()}) }
 	for _, r := range spec.Http {

@@ -883,7 +883,7 @@ components:
         name: { $ref: '#/components/schemas/Name', description: 'The name of the object: at most 63 letters, digits, ''-'', ''_'' and ''.'', starting and ending with a letter or digit.' }
         description: { type: string, maxLength: 4096, description: 'A free-form description for people. It has no effect on any cluster.' }
         userData1: { type: string, maxLength: 4096, description: 'Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.' }
-        userData2: { type: string, maxLength: 4096, description: 'A second free-form text for your own tools. Meshwright stores it but does not interpret it.' }
+        userData2: { type: string, maxLength: 4096, description: 'Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.' }
         labels: { $ref: '#/components/schemas/Labels', description: 'Kubernetes-style labels, at most 64. Cluster selectors match on them, and you can filter lists by them.' }
         resourceVersion:
           type: string
@@ -1060,8 +1060,9 @@ components:
           type: object
           additionalProperties: false
           description: |
-            The ports that callers connect to at the gateway's addresses. A port in the NodePort range (30000 to 32767)
-            is assumed to forward to the corresponding default port of the gateway's Service.
+            The ports that callers connect to at the gateway's addresses. If a port is in the NodePort range (30000 to
+            32767), Meshwright assumes that it forwards to the following port of the gateway's Service: 15443 for `tls`,
+            80 for `http`, or 443 for `https`.
           properties:
             tls: { type: integer, minimum: 1, maximum: 65535, default: 15443, description: 'The port on which an east-west gateway accepts calls from other clusters.' }
             http: { type: integer, minimum: 1, maximum: 65535, default: 80, description: 'The port on which an ingress gateway accepts plain HTTP.' }
@@ -2202,7 +2203,7 @@ components:
           properties:
             role: { type: string, enum: [viewer, editor, installer, cluster, admin], description: 'The role to grant. `viewer` and `editor` require `project`. `installer` and `cluster` require `cluster`.' }
             project: { type: string, description: 'The project that the role applies to, or `*` for all projects. Required for the roles viewer and editor.' }
-            cluster: { type: string, description: 'The cluster that the role applies to, as provider/cluster. Required for the roles installer and edge.' }
+            cluster: { type: string, description: 'The cluster that the role applies to, as provider/cluster. Required for the roles installer and cluster.' }
             allow: { $ref: '#/components/schemas/Allowance' }
             subjects:
               type: array
@@ -3084,7 +3085,7 @@ components:
         message: { type: string, description: 'A human-readable explanation.' }
         decidedBy: { type: string, description: 'The path of the intent, IstioResource or cluster that determines the verdict, if the caller may read it.' }
         fix: { type: string, description: 'A suggested command or edit.' }
-        document: { type: string, description: 'A YAML document that would allow the call if you applied it. It contains only new objects.' }
+        document: { type: string, description: 'A YAML document that would allow the call if you applied it. It contains new objects, or an existing client with its current allow rules extended to cover the call. It never removes access.' }
         destinations:
           type: array
           description: 'The destinations that the call may reach.'

@@ -13,32 +13,37 @@ import (
 // A Dependency records that cross-cluster calls fail unless the clusters receive a change in a particular
 // order.
 type Dependency struct {
-	// Each cluster in Clients depends on each cluster in Servers other than itself. Each list is a single
-	// cluster, or a set of equivalent clusters sorted by path. Any two such lists are either equal or disjoint.
-	// Callers must not modify them.
+	// Clients are the clusters that make the calls, and Servers are the clusters that receive them. The dependency
+	// applies to every pair of a client cluster and a different server cluster.
+	//
+	// Each list contains a single cluster, or a set of equivalent clusters sorted by path. Any two such lists are
+	// either equal or disjoint. The lists are shared, and must not be modified.
 	Clients, Servers []intent.Path
 
 	Host string // the host of one of the services that cause the dependency
 
-	// IsAdded is true if the client starts to use something that the change adds to the server, so the server
-	// must be updated first. Otherwise the change removes something from the server that the client used, so
-	// the client must be updated first.
+	// IsAdded is true if the client clusters start to use a gateway route or a permission that the change adds to
+	// the server clusters, so the server clusters must be updated first. It is false if the change removes a route
+	// or permission that the client clusters used, so the client clusters must be updated first.
 	IsAdded bool
-	// IsFailover is true if the client uses the server only when nearer instances fail.
+	// IsFailover is true if the client clusters call the server clusters only when nearer instances of the service
+	// fail.
 	IsFailover bool
 }
 
-// An entrance is something that a cluster needs in order to accept calls from other clusters: a gateway filter
-// chain, or a policy that admits a caller.
+// An entrance is a piece of configuration that a server cluster needs in order to accept calls from other
+// clusters. It is either a route (an Envoy filter chain) on the cluster's east-west gateway, or an authorization
+// policy that allows a caller.
 type entrance struct {
-	server            string // a representative cluster
+	server            string // the name of the cluster that represents a set of equivalent server clusters
 	host, subset      string
 	port, gatewayPort int
-	caller            identity // zero for a filter chain
+	caller            identity // the caller that the policy allows; zero for a gateway route
 }
 
-// entrances maps each entrance to the representative clusters that use it. The value is true if the cluster
-// uses the entrance in normal operation, and false if it does so only on failover.
+// entrances maps each entrance to the names of the client clusters that use it. A set of equivalent clusters is
+// listed only by its representative (see [fleet]). The boolean is true if the client cluster uses the entrance in
+// normal operation, and false if it does so only on failover.
 type entrances map[entrance]map[string]bool
 
 func (all entrances) add(e entrance, client string, isFirstChoice bool) {
@@ -48,8 +53,9 @@ func (all entrances) add(e entrance, client string, isFirstChoice bool) {
 	all[e][client] = all[e][client] || isFirstChoice
 }
 
-// Dependencies returns the order in which clusters must receive the changes between old and next, sorted by
-// client and server. units lists the affected units. It returns [ErrTooLarge] or ctx's error on failure.
+// Dependencies returns the constraints on the order in which clusters receive the changes between old and next,
+// sorted by client and server. units contains the paths of the objects that the changes affect. Only the services
+// among them can cause dependencies. On failure, Dependencies returns [ErrTooLarge] or ctx's error.
 func Dependencies(ctx context.Context, old, next *state.State, units []intent.Path) ([]Dependency, error) {
 	return findDependencies(ctx, newFleet(nil, old, next), units)
 }
@@ -75,8 +81,8 @@ func findDependencies(ctx context.Context, f *fleet, units []intent.Path) ([]Dep
 	return out, nil
 }
 
-// missingIn returns a dependency for each pair of client and server kinds that uses an entrance that is in all
-// but not in others.
+// missingIn finds the entrances that are in all but not in others. It returns one dependency for each pair of a
+// representative client cluster and server cluster that uses any of these entrances.
 func (all entrances) missingIn(others entrances, f *fleet, isAdded bool) []Dependency {
 	byPair := map[[2]string]Dependency{}
 	for e, clients := range all {
@@ -97,7 +103,8 @@ func (all entrances) missingIn(others entrances, f *fleet, isAdded bool) []Depen
 	return slices.Collect(maps.Values(byPair))
 }
 
-// findEntrances returns the entrances on other clusters that the clients of units use.
+// findEntrances returns the gateway routes and authorization policies (see [entrance]) that clients need in other
+// clusters in order to call the services whose paths are in units.
 func findEntrances(ctx context.Context, s *graphBuilder, units []intent.Path) (entrances, error) {
 	out := entrances{}
 	for _, service := range servicesOf(s.state, units) {
@@ -122,7 +129,8 @@ func findEntrances(ctx context.Context, s *graphBuilder, units []intent.Path) (e
 	return out, nil
 }
 
-// addEntrances adds the entrances of a client's calls from one cluster to one port.
+// addEntrances adds to out the gateway routes and authorization policies that other clusters need in order to
+// accept the calls that the caller from, running in cluster, makes to port.
 func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.Path, port intent.ServicePort) {
 	r := c.from(cluster)
 	gatewayPorts := r.GatewayPorts()
@@ -143,7 +151,7 @@ func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.P
 						out.add(e, cluster.ClusterName(), priority == 0)
 					}
 					add(entrance{gatewayPort: gatewayPorts[server]})
-					add(entrance{}) // a gateway that has any subset also has the route without a subset
+					add(entrance{}) // a gateway with a route for any subset also has a route for the whole host
 					add(entrance{subset: share.Subset})
 					if len(c.verdictAt(r, c.representativeOf(cluster, server), port, id, from.Caller).Allow) > 0 {
 						add(entrance{caller: id})

@@ -25,7 +25,11 @@ func (n *Node) openStore(context.Context) error {
 	rc.Advertise, rc.Join, rc.BootstrapExpect, rc.ReadReplica = c.AdvertiseAddr, splitList(c.Join), c.BootstrapExpect, c.ReadReplica
 	rc.Replace, rc.EncryptionKeyFile, rc.Network = c.Replace, c.EncryptionKeyFile, c.Network.OrTCP()
 	if c.mustStayAlone() {
-		// --join can contain only this node's own address.
+		// The REST API requires credentials, but the node has no Raft certificates to authenticate other nodes.
+		// Anyone who can reach the Raft port could join the store, and then read and change its data without REST
+		// credentials. The node therefore runs as a single-node store, and refuses all other nodes.
+		//
+		// It is safe to ignore --join, which in this case can contain only this node's own address.
 		rc.Join, rc.BootstrapExpect = nil, 0
 		rc.StayAlone = "this node authenticates REST callers, so other nodes can't join it without Raft certificates: " + raftRemedy
 	}
@@ -46,8 +50,8 @@ func (n *Node) openStore(context.Context) error {
 	return nil
 }
 
-// watchStore blocks until the store fails or ctx is done. If this member was removed, the node stops without an
-// error, so that its supervisor need not restart it.
+// watchStore blocks until the store fails or ctx is done. If this node was removed from the store's members, it
+// stops without an error, so that a supervisor such as systemd does not need to restart it.
 func (n *Node) watchStore(ctx context.Context) error {
 	select {
 	case err := <-n.store.Failed():

@@ -26,8 +26,8 @@ var histories = flag.Int("histories", 5, "how many histories TestSimulation chec
 
 const stepsPerHistory = 12
 
-// outcomes lists the outcomes that, like all events, must occur in a long run. Otherwise, the oracle would have
-// had nothing to check.
+// outcomes lists the situations that must each occur at least once in a run of 1,000 or more histories, as must
+// every event. If a situation never occurred, the checks in oracle_test.go would pass without testing it.
 var outcomes = []string{
 	"a backup is restored in place",
 	"a lost hub returns to a cluster that has left it",
@@ -47,9 +47,13 @@ var outcomes = []string{
 	"the guard asks for a confirmation",
 }
 
-// TestSimulation checks a restore drill and random histories. They share one synctest bubble, and a process
-// can't create a second bubble: the compressors are global, and their channels belong to the bubble that
-// created them.
+// TestSimulation runs simulated hubs and clusters through one fixed scenario, which restores a backup on a second
+// hub (see [world.drill]), and then through several histories. A history is a randomly generated sequence of
+// events, such as an admin's writes and network outages.
+//
+// All scenarios run inside a single call to [synctest.Test], which provides the fake clock. Hubs and agents keep
+// zstd encoders and decoders in global variables, and these contain channels. A channel that is created during one
+// call to synctest.Test can't be used outside that call, so a second call in the same process would crash.
 func TestSimulation(t *testing.T) {
 	s := &setup{logOutput: io.Discard, counts: map[string]int{}}
 	s.certFile, s.keyFile = writeCertificate(t)
@@ -78,7 +82,8 @@ func TestSimulation(t *testing.T) {
 	}
 }
 
-// run runs a history. Each step has its own seed, so that other steps can be omitted.
+// run runs the history that steps describes. Each element of steps is the random seed for one step, so that
+// [setup.shrink] can remove a step without changing the random numbers of the other steps.
 func (s *setup) run(seed uint64, steps []uint64) (failed failure, story string) {
 	return s.inNewWorld(seed, func(w *world) {
 		for _, step := range steps {
@@ -88,11 +93,13 @@ func (s *setup) run(seed uint64, steps []uint64) (failed failure, story string) 
 	})
 }
 
-// inNewWorld creates a world, runs history in it, and checks that the world recovers afterward.
+// inNewWorld starts a new simulated hub and its clusters (a world), and calls history. It then repairs all faults,
+// and checks that every cluster is in sync again. It returns the failure, if any, and story, which is a readable
+// log of what happened.
 func (s *setup) inNewWorld(seed uint64, history func(*world)) (failed failure, story string) {
 	w := &world{setup: s, random: mathrand.New(mathrand.NewPCG(seed, 1)), start: time.Now(), links: memorynetwork.New(seed, 2*time.Millisecond)}
 	failed = catch(func() {
-		if info, err := os.Stat("/dev/shm"); err == nil && info.IsDir() { // fsync takes no time there
+		if info, err := os.Stat("/dev/shm"); err == nil && info.IsDir() { // an in-memory file system, where fsync is fast
 			w.dir = "/dev/shm"
 		}
 		w.dir = w.newDir()
@@ -110,10 +117,11 @@ func (s *setup) inNewWorld(seed uint64, history func(*world)) (failed failure, s
 	return failed, strings.Join(w.story, "\n")
 }
 
-// step runs one of the possible events, and then lets some time pass.
+// step runs one randomly chosen event, and then lets simulated time pass.
 func (w *world) step() {
-	// Each event draws a random time that depends on its weight, and the earliest possible event wins. This
-	// way, a step tends to keep its event when earlier steps are omitted.
+	// Assign each event a random time, which tends to be earlier for events with a higher weight. Then run the
+	// earliest event that is possible in the current state. With this method, a step usually chooses the same
+	// event even after shrink has removed earlier steps.
 	times := map[string]float64{}
 	for _, e := range events {
 		times[e.name] = w.random.ExpFloat64() / float64(e.weight)
@@ -131,7 +139,7 @@ func (w *world) step() {
 	case pause < 5:
 		w.settle()
 		return
-	case pause < 8: // the next event may come in the middle of an update
+	case pause < 8: // wait so briefly that the next event may interrupt an update to a cluster
 		time.Sleep(time.Duration(w.random.Int64N(int64(8 * time.Millisecond))))
 	default:
 		time.Sleep(time.Duration(w.random.Int64N(int64(4 * time.Second))))
@@ -139,8 +147,8 @@ func (w *world) step() {
 	w.observe()
 }
 
-// shrink removes each step that is not needed to reproduce the same kind of failure, and returns the story of
-// the shortened history.
+// shrink shortens a history that has failed, by removing each step that is not needed to reproduce the same kind
+// of failure. It returns the log of the shortened history.
 func (s *setup) shrink(seed uint64, steps []uint64, failed failure, story string) string {
 	s.logOutput = io.Discard
 	kind, _, _ := strings.Cut(string(failed), ":")
@@ -153,8 +161,8 @@ func (s *setup) shrink(seed uint64, steps []uint64, failed failure, story string
 	return story
 }
 
-// checkCounts prints how often each event and outcome occurred, and checks that all of them occurred in a long
-// run.
+// checkCounts prints how often each event and outcome occurred. In a run of 1,000 or more histories, it fails the
+// test if any event or outcome never occurred.
 func checkCounts(t *testing.T, counts map[string]int) {
 	t.Helper()
 	for _, e := range events {
