@@ -10,29 +10,35 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// An agent's stream checks the agent's workloads every workloadsRecheckFactor times [Config.RecheckInterval]. A
-// write can change the workloads without changing any of the cluster's objects.
+// workloadsRecheckFactor is multiplied by [Config.RecheckInterval] to give the interval at which an agent's stream
+// checks whether the agent's list of workloads has changed (by default, 3 * 10s = 30s). The check is periodic
+// because a write can change the list without changing any of the objects that are generated for the cluster.
 const workloadsRecheckFactor = 3
 
-// agentWorkloads tracks which workloads each agent was sent in the response to its last report.
+// agentWorkloads tracks the list of workloads that the hub last sent to each agent. A workload identifies the pods
+// of a service, a client or a gateway in the agent's cluster. The hub sends the list in its response to each
+// status report, to tell the agent which pods to observe and report on.
 type agentWorkloads struct {
 	cache health.Cache
-	given sync.Map // from a cluster's path to its givenWorkloads
+	given sync.Map // maps a cluster's path to its givenWorkloads
 }
 
+// givenWorkloads identifies the list of workloads that was last sent to an agent.
 type givenWorkloads struct {
 	digest   string
-	revision intent.Revision // the last revision at which the workloads were known to be current
+	revision intent.Revision // the latest revision at which the list was known to be up to date
 }
 
-// encode returns the cluster's encoded workloads, for the response to a report.
+// encode returns the cluster's list of workloads as JSON, for the response to the agent's report. It also records
+// the list as sent.
 func (w *agentWorkloads) encode(st *state.State, cluster intent.Path) ([]byte, error) {
 	text, err := json.Marshal(w.cache.Workloads(st, cluster))
 	w.given.Store(cluster, givenWorkloads{agentpb.Digest(text), st.Revision()})
 	return text, err
 }
 
-// areOutdated reports whether the workloads of a cluster have changed since its agent's last report.
+// areOutdated reports whether the cluster's list of workloads in st differs from the list that was last sent to
+// its agent. It returns false if no list has been sent yet.
 func (w *agentWorkloads) areOutdated(st *state.State, cluster intent.Path) bool {
 	value, _ := w.given.Load(cluster)
 	given, ok := value.(givenWorkloads)

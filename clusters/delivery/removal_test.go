@@ -47,8 +47,12 @@ func TestDeletionBehindAgent(t *testing.T) {
 	expect(t, "the cluster", "Unverified istiod has 1 extraneous object", r.stateInFleet())
 }
 
-// TestUndoneGrant grants and revokes access before the cluster has responded. The cluster's last acknowledgment
-// then matches the current version, but does not prove that the revocation was applied.
+// TestUndoneGrant adds a rule that allows a call, and deletes the rule again before the cluster has responded.
+// ("Grant" means allowing the call here, not a project's grant.)
+//
+// A version is a hash of the configuration's content, so the deletion restores the version that the cluster
+// acknowledged before the rule was added. That old acknowledgment does not prove that the deletion was applied,
+// because the cluster may have applied the rule in the meantime. The hub must wait for a new acknowledgment.
 func TestUndoneGrant(t *testing.T) {
 	path := clientPath + "/access-points/write"
 	for _, protocol := range []string{"sotw", clusters.AgentProtocol} {
@@ -68,7 +72,7 @@ func TestUndoneGrant(t *testing.T) {
 			r.put(path, fleettest.AccessPointSpec("PUT"))
 			send()
 			r.MustApply(t, fleettest.RemoveOp(path))
-			if protocol != clusters.AgentProtocol { // an agent is sent nothing more until it has responded
+			if protocol != clusters.AgentProtocol { // the hub sends an agent no further update until it responds
 				send()
 			}
 			expect(t, "without an answer", "Sent", r.states(path)["edge/c0"])
@@ -78,7 +82,8 @@ func TestUndoneGrant(t *testing.T) {
 	}
 }
 
-// TestDeletionInBundle checks that the installer must acknowledge the deletion of objects that it applied.
+// TestDeletionInBundle checks that the deletion of an object that the installer applied completes only when the
+// installer has acknowledged the deletion.
 func TestDeletionInBundle(t *testing.T) {
 	r := newRig(t)
 	raw := r.putNetworkPolicy()
@@ -91,8 +96,9 @@ func TestDeletionInBundle(t *testing.T) {
 	expect(t, "after the installer", map[string]string{}, r.inEffect(raw))
 }
 
-// TestDeletionOfCopy checks that a revocation is complete only when the agent has deleted its copy of the
-// policy, and that a cluster without such copies does not wait for this step.
+// TestDeletionOfCopy covers a cluster that receives a policy both over xDS and as a copy that the agent writes to
+// the Kubernetes API server. Revoking access completes only when the agent has also deleted that copy. A cluster
+// that uses only xDS has no copy, so the hub does not wait for one to be deleted.
 func TestDeletionOfCopy(t *testing.T) {
 	for delivery, want := range map[intent.Delivery]map[string]string{
 		intent.DeliverBoth: {"edge/c0": "Pending AuthorizationPolicy"},
@@ -125,7 +131,8 @@ func TestDeletionOfCopy(t *testing.T) {
 	}
 }
 
-// TestDeletionOfSecondClient checks that a revocation does not wait for an offline cluster whose objects stay the same.
+// TestDeletionOfSecondClient deletes one of a service's two clients. It checks that the deletion does not wait for
+// an offline cluster whose generated objects are unaffected.
 func TestDeletionOfSecondClient(t *testing.T) {
 	second := servicePath + "/clients/kiosk"
 	r := newRig(t)
@@ -137,7 +144,8 @@ func TestDeletionOfSecondClient(t *testing.T) {
 	expect(t, "still in effect", map[string]string{"edge/c0": "Disconnected AuthorizationPolicy"}, r.inEffect(second))
 }
 
-// TestRevocationWithOfflineCaller checks that only the service's cluster has to acknowledge a revocation.
+// TestRevocationWithOfflineCaller deletes a client while the client's cluster is offline. It checks that only the
+// cluster that runs the service has to acknowledge the deletion, unless the service allows all callers.
 func TestRevocationWithOfflineCaller(t *testing.T) {
 	for _, isOpen := range []bool{false, true} {
 		r := newRig(t)
@@ -159,8 +167,8 @@ func TestRevocationWithOfflineCaller(t *testing.T) {
 	}
 }
 
-// TestRevocationAwaitsProxies checks that a revocation completes only when facts reported after it show that
-// the service's proxies are up to date.
+// TestRevocationAwaitsProxies checks that the deletion of a client completes only when the agent reports that the
+// service's proxies are up to date. Facts that the agent reported before the deletion don't count.
 func TestRevocationAwaitsProxies(t *testing.T) {
 	r := newRig(t)
 	agent := r.connect(c0, clusters.AgentProtocol)
@@ -195,8 +203,9 @@ func TestRevocationAwaitsProxies(t *testing.T) {
 	expect(t, "with current proxies and other findings", []string(nil), conditions())
 }
 
-// TestQuarantineOfFormerCaller covers a cluster that still allows calls from the stolen cluster because it has
-// not applied an earlier revocation of a client.
+// TestQuarantineOfFormerCaller quarantines a stolen cluster after the client that ran there was deleted. The
+// service's cluster is offline and has not applied the deletion, so it still allows calls from the stolen cluster.
+// It must be listed as not having acknowledged the quarantine until it reconnects.
 func TestQuarantineOfFormerCaller(t *testing.T) {
 	r, stolen := newRig(t), fleettest.ClusterPath(1)
 	r.visit(c0)

@@ -10,25 +10,27 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// minKind is the minimum number of equivalent clusters that are replaced by one representative. In a group of
-// this size, each cluster has more peers than a response lists by name, so the calls among them are described
-// identically for every cluster.
+// minKind is the minimum size that a group of equivalent clusters must have for one cluster to be evaluated on
+// behalf of the whole group. In a group of this size, the other members are always too many for a response to list
+// by name, so the calls within the group have the same description for every member.
 const minKind = response.MaxNamedClusters + 2
 
-// A fleet holds the clusters whose calls are evaluated. In each group of equivalent clusters (a kind), only the
-// first cluster, the representative, is evaluated.
+// A fleet holds the clusters whose calls are evaluated. To save work, it divides them into groups of equivalent
+// clusters, called kinds (see [callClassifier]). Only the first cluster of each group is evaluated, and the result
+// applies to the whole group. That cluster is called the group's representative. A cluster that is not grouped
+// with others is its own representative.
 type fleet struct {
 	*callClassifier
 	minKind int // tests raise it to evaluate each cluster separately
 
-	apart           map[intent.Path]bool // clusters that a route or the question refers to by name
-	representatives []intent.Path        // in path order
+	apart           map[intent.Path]bool // clusters that are never grouped, because a route or query names them
+	representatives []intent.Path        // the first cluster of each group, sorted by path
 	members         map[string][]intent.Path
-	representative  map[string]string // each cluster's representative; like members, keyed by cluster name
+	representative  map[string]string // maps a cluster's name to its representative's name, the key in members
 	standIns        map[int][]intent.Path
 }
 
-// newFleet returns a fleet without clusters. canSee is as in a [Query].
+// newFleet returns a fleet without clusters. canSee has the same meaning as [Query.CanSee].
 func newFleet(canSee func(intent.Path, ...intent.Path) bool, states ...*state.State) *fleet {
 	if canSee == nil {
 		canSee = func(intent.Path, ...intent.Path) bool { return true }
@@ -39,7 +41,8 @@ func newFleet(canSee func(intent.Path, ...intent.Path) bool, states ...*state.St
 	}
 }
 
-// choose sets the clusters from which the calls of units are evaluated. clusters must be sorted by path.
+// choose divides the given clusters into groups, and selects the representative of each group. The calls of the
+// given units are later evaluated from these representatives. The clusters argument must be sorted by path.
 func (f *fleet) choose(units, clusters []intent.Path) {
 	for _, st := range f.states {
 		for _, service := range servicesOf(st, units) {
@@ -58,7 +61,8 @@ func (f *fleet) choose(units, clusters []intent.Path) {
 	slices.Sort(f.representatives)
 }
 
-// routedClusters lists the clusters that the routes of a service treat individually.
+// routedClusters returns the clusters that the routes of a service treat individually: the clusters that a traffic
+// split names and, if the service has locality weights, all clusters that run the service.
 func routedClusters(st *state.State, service *intent.Object) (out []intent.Path) {
 	services := st.IntentsOfService(service)
 	if spec := intent.MergeServiceSpecs(services); spec.HasLocality() && len(spec.TrafficPolicy.Locality.Weights) > 0 {
@@ -74,7 +78,8 @@ func routedClusters(st *state.State, service *intent.Object) (out []intent.Path)
 	return out
 }
 
-// divide groups equivalent clusters, preserving their order within each group.
+// divide groups equivalent clusters, preserving their order within each group. A cluster forms a group of its own
+// if it is in f.apart, or if its group would have fewer than f.minKind members.
 func (f *fleet) divide(clusters []intent.Path) (kinds [][]intent.Path) {
 	byKind := map[int][]intent.Path{}
 	for _, cluster := range clusters {
@@ -95,12 +100,15 @@ func (f *fleet) divide(clusters []intent.Path) (kinds [][]intent.Path) {
 	return kinds
 }
 
-// among returns the representatives in clusters, which must be sorted by path.
+// among filters the given list of clusters, and returns only the representatives: the clusters that are evaluated
+// on behalf of their groups. The list must be sorted by path.
 func (f *fleet) among(clusters []intent.Path) []intent.Path {
 	return slices.Clone(state.CommonClusters(f.representatives, clusters))
 }
 
-// standIn returns the cluster whose policies are evaluated for calls from one cluster to another.
+// standIn returns the cluster whose policies are evaluated for calls from the caller cluster to the server
+// cluster. The result is either server itself, or an equivalent cluster other than caller that an earlier call to
+// standIn returned, so that equivalent servers don't each have to be evaluated.
 func (f *fleet) standIn(caller, server intent.Path) intent.Path {
 	if server == caller || f.apart[server] {
 		return server
@@ -118,7 +126,7 @@ func (f *fleet) standIn(caller, server intent.Path) intent.Path {
 // clusterLists collects the clusters that are involved in a set of calls.
 type clusterLists struct{ sorted.Lists[intent.Path] }
 
-// addUnits adds the clusters that make or serve the calls of units.
+// addUnits adds the clusters that make or serve calls to the services and external services among the given units.
 func (c *clusterLists) addUnits(st *state.State, units []intent.Path) {
 	for _, path := range units {
 		switch unit := st.Get(path); {
@@ -134,7 +142,8 @@ func (c *clusterLists) addUnits(st *state.State, units []intent.Path) {
 	}
 }
 
-// addCallers adds server and the clusters whose calls may reach the instances of services on server.
+// addCallers adds the server cluster, and every cluster whose calls to the given services may be routed to the
+// server cluster.
 func (c *clusterLists) addCallers(st *state.State, services []*intent.Object, server intent.Path) {
 	c.Add([]intent.Path{server})
 	for _, service := range services {
@@ -145,7 +154,7 @@ func (c *clusterLists) addCallers(st *state.State, services []*intent.Object, se
 		for client := range st.List(intent.KindClient, service.Path) {
 			c.Add(visibility.CallersOf(client, server))
 		}
-		if service.ServiceSpec().ExternalSupport { // their ingress gateways may fail over to it
+		if service.ServiceSpec().ExternalSupport { // other clusters' ingress gateways may fail over to server
 			c.Add(visibility.ServersFor(server))
 		}
 	}

@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// Each service belongs to one of the apps. Each client runs on the cluster with the same index.
+// Each service belongs to one of the apps. The client clients[i] runs on cluster i.
 var (
 	apps    = [...]string{"front", "back"}
 	clients = [...]string{"alice", "bob"}
 )
 
-// A rule states that a client may call a service. A rule without a client states that the service has policies,
-// and therefore refuses all other callers.
+// A rule states that a client may call a service. A rule with an empty client states that the service has
+// authorization policies, and therefore refuses every caller that no other rule allows.
 type rule struct {
 	service int
 	client  string
@@ -69,8 +69,9 @@ func (in intents) rulesOn(cluster int) rules {
 	return out
 }
 
-// allows reports whether enforced is a valid set of rules for a cluster. A cluster that used to run an app may
-// keep the app's services for offline callers, but only with each service's current rules.
+// allows reports whether it is valid for the cluster to enforce exactly the rules in enforced. A cluster that used
+// to run an app, according to served, may keep the app's services for callers that are offline. For each service
+// that it keeps, it must enforce the current rules.
 func (in intents) allows(cluster int, enforced rules, served placement) bool {
 	wanted := in.rulesOn(cluster)
 	for r := range in.rules {
@@ -81,8 +82,8 @@ func (in intents) allows(cluster int, enforced rules, served placement) bool {
 	return maps.Equal(enforced, wanted)
 }
 
-// drainingRouteChanges returns the changes that may happen without a write: a cluster that no longer runs an
-// app may gain or lose the app's current rules at any time.
+// drainingRouteChanges returns the changes that draining routes may cause without a write: a cluster that no
+// longer runs an app may gain or lose the app's current rules at any time.
 func (in intents) drainingRouteChanges(served placement) []change {
 	retained := intents{in.rules, in.placement.union(served)}
 	return slices.Concat(changesBetween(in, retained), changesBetween(retained, in))
@@ -163,8 +164,9 @@ func changesBetween(from, to intents) (out []change) {
 	return out
 }
 
-// A moment is a point in a store's history, with the changes that the admin requested at that point. Moments
-// form a tree, because a new store continues from the moment of its backup.
+// A moment is a point in a store's history, with the changes that the admin requested at that point. Moments form
+// a tree, because a store that is restored from a backup starts a new branch at the moment when the backup was
+// taken.
 type moment struct {
 	previous *moment
 	changes  []change
@@ -178,16 +180,16 @@ func (m *moment) follows(other *moment) bool {
 	return m != nil
 }
 
-// store models a hub's store. A copy of it models a backup.
+// store models a hub's store. A copy of the struct models a backup.
 type store struct {
 	intents  intents
 	hasGroup bool
 	rollout  rollout
 	now      *moment
-	origin   *moment // the start of the timeline; origins form a tree of their own
+	origin   *moment // identifies the timeline; origins form a separate tree that records the timelines' ancestry
 
 	served   placement // for each app, every cluster that has ever run it
-	retained []change  // the drainingRouteChanges of the last moment, which may coincide with the next write
+	retained []change  // the last moment's drainingRouteChanges, which may still happen during the next write
 
 	// These fields determine which certificates the hub must accept.
 	authorities  uint64    // one bit per agent CA
@@ -202,7 +204,8 @@ type rollout struct {
 	mayFail  bool // an event has occurred that allows the hub to roll it back
 }
 
-// versions returns the versions of the intents that a cluster may currently receive.
+// versions returns the versions of the intents that a cluster may currently receive: the stored intents and,
+// during a rollout, the intents with the rollout's write applied.
 func (s *store) versions() []intents {
 	if s.rollout.name == "" {
 		return []intents{s.intents}
@@ -210,7 +213,9 @@ func (s *store) versions() []intents {
 	return []intents{s.intents, s.intents.with(s.rollout.write)}
 }
 
-// advance adds a moment. An active rollout may apply its write to a cluster, or revert it, at any time.
+// advance appends a moment with the given changes to the store's history. The moment also includes the changes
+// that may happen at any time: an active rollout may apply or revert its write on a cluster, and draining routes
+// may add or remove rules.
 func (s *store) advance(changes ...change) {
 	if v := s.versions(); len(v) == 2 {
 		changes = slices.Concat(changes, changesBetween(v[0], v[1]), changesBetween(v[1], v[0]))
@@ -225,7 +230,8 @@ func (s *store) advance(changes ...change) {
 	s.now = &moment{s.now, append(changes, s.retained...)}
 }
 
-// branch records that the store continues from a backup or from a follower's disk.
+// branch records that the store starts a new timeline, for example because it was restored from a backup or
+// recovered from a Raft follower's disk.
 func (s *store) branch() { s.origin = &moment{previous: s.origin} }
 
 func (s *store) apply(w write) {
@@ -237,8 +243,8 @@ func (s *store) apply(w write) {
 	s.advance(changes...)
 }
 
-// revert records an in-place restore. This is an ordinary write, except that it also ends a rollout that is
-// newer than the backup.
+// revert records that a backup from the store's own history was restored into the running store. Such a restore is
+// an ordinary write, except that it also ends a rollout that started after the backup was taken.
 func (s *store) revert(backup *store) {
 	if s.rollout.name != backup.rollout.name {
 		s.advance() // the rollout's write is reverted on the clusters
@@ -248,22 +254,29 @@ func (s *store) revert(backup *store) {
 	s.hasGroup = backup.hasGroup
 }
 
-// knowledge models a cluster: it tracks the admin's requests that may have reached the cluster.
+// knowledge is the model of one cluster. It tracks which of the admin's requests may have reached the cluster.
 type knowledge struct {
-	confirmed *moment         // the moment at which the cluster was last seen in sync
-	origin    *moment         // the origin of the store that it was in sync with
-	asked     map[change]bool // the changes requested since then
-	positions []*moment       // the cluster's configuration is not newer than these moments
+	confirmed *moment // the moment at which the cluster was last seen in sync with a store
+	origin    *moment // identifies the timeline that the store had at that moment
 
-	// The positions that the admin has abandoned. This applies until the store starts another timeline.
+	// asked holds the rule changes that the admin has requested since the cluster was last seen in sync, and that
+	// may have reached the cluster. Any other change to the cluster's rules fails the test.
+	asked map[change]bool
+
+	// positions holds the newest moment that the cluster may have received on each branch of the history.
+	positions []*moment
+
+	// givenUp holds the positions that the admin agreed to discard by accepting the hub's configuration. The
+	// agreement is valid only until the store starts another timeline.
 	givenUp    []*moment
-	givenUpFor *moment // the store's origin when they were abandoned
+	givenUpFor *moment // the store's origin when the admin agreed
 
-	authorities uint64 // one of these agent CAs issued the agent's certificate
+	authorities uint64 // one bit for each agent CA that may have issued the agent's certificate
 	joinedAt    time.Time
 }
 
-// hear records that the cluster can reach s.
+// hear records that the cluster can reach the store s, and may therefore have received any change in the history
+// of s.
 func (k *knowledge) hear(s *store) {
 	for m := s.now; m != nil && !k.confirmed.follows(m); m = m.previous {
 		for _, c := range m.changes {
@@ -276,14 +289,14 @@ func (k *knowledge) hear(s *store) {
 	}
 }
 
-// confirm records that the cluster has the configuration of s. From then on, earlier writes can't justify a
-// change.
+// confirm records that the cluster is in sync with the store s. From then on, a change to the cluster's rules is
+// valid only if a later moment permits it.
 func (k *knowledge) confirm(s *store) {
 	k.confirmed, k.origin, k.asked, k.positions = s.now, s.origin, map[change]bool{}, []*moment{s.now}
 }
 
-// accept records that the admin wants the cluster to take the configuration of s, regardless of what the
-// cluster loses.
+// accept records that the admin has told the cluster to accept the configuration of the store s, even if the
+// cluster loses rules as a result.
 func (k *knowledge) accept(s *store, cluster int) {
 	for _, v := range s.versions() {
 		wanted := v.rulesOn(cluster)
@@ -304,7 +317,8 @@ func (k *knowledge) mayBeAhead(s *store) bool {
 	})
 }
 
-// hasLeft reports whether the cluster has followed a successor of s.
+// hasLeft reports whether the cluster has synced with a store that replaced s, that is, a store whose timeline
+// descends from the timeline of s.
 func (k *knowledge) hasLeft(s *store) bool { return k.origin != s.origin && k.origin.follows(s.origin) }
 
 // isKnownTo reports whether s must accept the cluster's certificate.
