@@ -288,7 +288,7 @@ func TestAmendedRolloutNeedsGrants(t *testing.T) {
 	rollout := tenant.must(202, "POST", "/v2/transactions?confirm=true&rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), tx(
 		op("PUT", shared, `,"body":`+group("shared", "bank")),
 		op("PUT", policy, `,"body":`+istioResource("AuthorizationPolicy", "", `{"action":"DENY","rules":[{}]}`)))).member(t, "name")
-	diff(t, "refusal", fmt.Sprintf("this change would remove objects from rollout %s, and the rest of that rollout would then exceed its project's grants; abort the rollout first", rollout),
+	diff(t, "refusal", fmt.Sprintf("this change overrides some of the objects that rollout %s is delivering, and the project's grants allow the rollout's other objects only together with those; abort the rollout first", rollout),
 		tenant.must(403, "PUT", shared+"?confirm=true", group("shared", "shop")).member(t, "detail"))
 }
 

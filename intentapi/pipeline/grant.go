@@ -32,9 +32,10 @@ func checkIntentGrants(_ context.Context, w *write) error {
 	return cmp.Or(grant.CheckIntents(w.diff.New, w.changingOps()), checkAmendedRollouts(w.diff.New, w.command.Ops, w.diff.Changes))
 }
 
-// checkAmendedRollouts checks the remainder of each tenant rollout from which a write removes objects. The
-// remainder may have been within the grants only together with those objects, such as an intent together with
-// the move of its group. A deletion also removes all of its object's descendants, so it needs no check.
+// checkAmendedRollouts handles a write that overrides some of the objects in a tenant's running rollout. The
+// rollout then delivers only its other objects, so they are checked against the project's grants again. For
+// example, a new intent may be allowed only because the same rollout moves its group to a granted cluster.
+// A deletion also removes all of its object's descendants, so it needs no check.
 func checkAmendedRollouts(next *state.State, ops []intent.Op, changes []state.Change) error {
 	if !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Object != nil }) {
 		return nil
@@ -48,7 +49,7 @@ func checkAmendedRollouts(next *state.State, ops []intent.Op, changes []state.Ch
 			continue
 		}
 		if grant.CheckIntents(next.WithRollout(c.New), is.Ops) != nil { // don't return that error, which could name another project's objects
-			return intent.Errorf(intent.Forbidden, "this change would remove objects from rollout %s, and the rest of that rollout would then exceed its project's grants; abort the rollout first", c.Path.Name())
+			return intent.Errorf(intent.Forbidden, "this change overrides some of the objects that rollout %s is delivering, and the project's grants allow the rollout's other objects only together with those; abort the rollout first", c.Path.Name())
 		}
 	}
 	return nil

@@ -17,7 +17,8 @@ type unitScope struct {
 	unit    *intent.Object
 	plan    *plan.Unit // the unit's plan on the cluster being checked
 
-	// The namespaces and clusters of clients that belong to other, consenting projects.
+	// The namespaces and clusters of clients in other projects. Each of these projects has agreed to be a client, by
+	// listing this project in its clientProjects.
 	callerNamespaces map[string]bool
 	callerClusters   [][]intent.Path
 
@@ -47,15 +48,16 @@ func (s *unitScope) hasConsentingCaller(cluster intent.Path) bool {
 	})
 }
 
-// sharesNamespace reports whether namespace is Istio's root namespace, a gateway's namespace or a consenting
-// caller's namespace.
+// sharesNamespace reports whether namespace is Istio's root namespace, a gateway's namespace, or the
+// namespace of a client in another project.
 func (s *unitScope) sharesNamespace(namespace string) bool {
 	cluster := s.plan.Cluster.ClusterSpec
 	return s.callerNamespaces[namespace] || namespace == plan.RootNamespace(cluster) ||
 		slices.ContainsFunc(cluster.Gateways, func(g intent.Gateway) bool { return g.Namespace == namespace })
 }
 
-// gateway returns the gateway whose pods selector matches in namespace, or nil.
+// gateway returns the cluster's gateway that runs in the given namespace and has exactly the given label
+// selector, or nil if there is none.
 func (s *unitScope) gateway(namespace string, selector map[string]string) *intent.Gateway {
 	gateways := s.plan.Cluster.Gateways
 	if i := slices.IndexFunc(gateways, func(g intent.Gateway) bool { return g.Namespace == namespace && maps.Equal(g.Selector, selector) }); i >= 0 {

@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// A Question is a user's description of a call.
+// A Question is the call that a user asks about, for example with the arguments of `meshwright why`.
 type Question struct {
 	Client       string      // an app or a client of the service, optionally prefixed with "group/"; or [response.AnyClient]
 	Service      intent.Path // a service or external service, which may have been deleted; "" if Host is set
@@ -51,7 +51,7 @@ func (s *subject) servicePath() intent.Path {
 type workload struct {
 	group              intent.Path
 	name               string
-	client             intent.Path // the client that the question refers to, or ""
+	client             intent.Path // the client intent that the user named, or ""
 	namespace, account string      // the account is "" if no intent states it
 	appLabel           string      // see [intent.FormatLabels]; "" if no intent states the labels
 }
@@ -96,7 +96,7 @@ func (w *workload) clientIn(st *state.State, service *intent.Object) (found *int
 	return found
 }
 
-// findService returns a subject with the service, host and port of a question.
+// findService returns a subject with the service, host and port that the user asked about.
 func (in *callQuery) findService(q *Question) (*subject, error) {
 	s := &subject{known: in.graphBuilderOf(in.latest).state, host: q.Host, request: newRequest(q.Method, q.Path)}
 	if q.Service == "" {

@@ -211,8 +211,9 @@ func (s *subject) newClient() *intent.ClientSpec {
 }
 
 // newExternalService returns an external service that declares the called host for the app. It copies the
-// settings that other apps in the namespace use for the host, or else those of the external service in the
-// question, so that the call can't bypass their gateway or TLS. It never copies credentials.
+// settings from another app's external service for the same host in the same namespace. If there is none, it
+// copies them from the external service that the user asked about. The new call therefore uses the same egress
+// gateway and TLS settings as existing calls. Credentials are never copied.
 func (t *trace) newExternalService() []*intent.Object {
 	spec := intent.ExternalServiceSpec{ExternalServiceName: t.host, Port: t.port.Port, Protocol: t.port.Protocol}
 	others := t.externalServicesIn(t.known)
