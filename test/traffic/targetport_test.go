@@ -37,7 +37,7 @@ func TestUnknownTargetPort(t *testing.T) {
 
 	// The access point for PUT shows when the proxy has received the write.
 	expectWarning(m.Apply(t, orders("ports: [{port: 8080, protocol: HTTP}]")+
-		accessPointDoc("orders", "web", "no-put", "action: DENY, url: ['*'], access: [PUT], ports: [80]")), "it also applies to ports 8080")
+		accessPointDoc("orders", "web", "no-put", "action: DENY, url: ['*'], access: [PUT], ports: [80]")), "this deny rule also applies to ports 8080")
 	web.Expect(t, http.StatusForbidden, "PUT", first)
 	web.Expect(t, http.StatusForbidden, "PUT", second)
 
