@@ -83,3 +83,17 @@ func readFiles(t *testing.T, isSelected func(file string) bool) []textFile {
 	}
 	return files
 }
+
+// TestExampleStopsOnSIGTERM sends SIGTERM to every process of `make run` at once, as timeout and editors do.
+func TestExampleStopsOnSIGTERM(t *testing.T) {
+	t.Parallel()
+	shell := doctest.NewPageSession(t)
+	shell.Exec(t, "set -m") // gives the example its own process group
+	shell.Exec(t, "make run")
+	shell.Exec(t, "set +m")
+
+	// A suspended agent is still running when the example starts to stop it.
+	shell.Exec(t, "agent=$(cat data/example/shop-1.pid) && kill -STOP $agent && kill -TERM -- -$!")
+	shell.Exec(t, "until ! meshwright status >/dev/null 2>&1; do :; done; kill -CONT $agent")
+	shell.Exec(t, "wait $!")
+}

@@ -31,10 +31,11 @@ start() {
   fi
 
   # The subshell removes the PID file when the agent exits, so that the file never names another process.
+  # It ignores signals, because stop waits until the file is gone.
   : >"$log"
   touch "$pid_file"
   (
-    trap '' HUP INT
+    trap '' HUP INT TERM
     meshwright agent --hub "${MESHWRIGHT_XDS_TLS_ADDR:-127.0.0.1:15012}" --join-token-file "$data/$cluster.token" \
       --data-dir "$data/$cluster" --xds-addr "$xds_addr" --http-addr 127.0.0.1:0 --istiod "http://$istiod_addr" &
     echo $! >"$pid_file"
