@@ -31,7 +31,7 @@ func Mark(change int) string { return fmt.Sprintf("change-%06d", change) }
 
 // Name returns the name of a client's cluster, whose provider is "edge". The client also uses this name as the
 // host name that it dials.
-func Name(number int) string { return fmt.Sprint("shop-", client) }
+func Name(number int) string { return fmt.Sprint("shop-", number) }
 
 // Fleet is a set of simulated clients.
 type Fleet struct {
