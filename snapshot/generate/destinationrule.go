@@ -43,19 +43,27 @@ const (
 // has an entry for that name.
 func addDestinationRules(s *plan.Service, out output) {
 	if s.IsLocal {
-		addRule(s, s.Namespace, roleService, serviceRule(s), nil, out)
+		addRule(s, s.Namespace, roleService, serviceRule(s, s.KubernetesHost, s.Subsets), nil, out)
 	}
 	if s.NeedsGatewayRule() {
 		balanced := *s
 		balanced.LoadBalancing = nil
-		rule := serviceRule(&balanced)
+		rule := serviceRule(&balanced, s.KubernetesHost, s.Subsets)
 		rule.ExportTo = []string{"."}
 		addRule(s, s.EastWestGateway.Namespace, roleGateway, rule, nil, out)
 	}
+	entries := slices.Concat(s.Entries, s.IngressEntries, s.MemberEntries, s.GatewayEntries)
 	if s.Ambient.IsServed() && !s.HasKubernetesHost() { // see addPodEntry
-		addRule(s, s.Namespace, roleMain, podRule(s, s.Host), nil, out)
+		rule := podRule(s, s.Host)
+		// A namespace can have only one rule per host, so an east-west gateway in the service's namespace must
+		// share this rule with the callers.
+		if i := slices.IndexFunc(entries, func(e plan.Entry) bool { return e.Host == s.Host && e.VisibleTo == s.Namespace }); i >= 0 {
+			rule = serviceRule(s, s.Host, entries[i].Subsets)
+			entries = slices.Delete(entries, i, i+1)
+		}
+		addRule(s, s.Namespace, roleMain, rule, nil, out)
 	}
-	addEntryRules(s, slices.Concat(s.Entries, s.IngressEntries, s.MemberEntries, s.GatewayEntries), out)
+	addEntryRules(s, entries, out)
 }
 
 // addEntryRules adds a DestinationRule for each entry's host.
@@ -95,9 +103,9 @@ func subsetLabels(subset plan.Subset) map[string]string {
 	return subset.Labels
 }
 
-// serviceRule returns the rule for the service's Kubernetes name. The east-west gateway creates a filter chain
-// for each of its subsets.
-func serviceRule(s *plan.Service) *networking.DestinationRule {
+// serviceRule returns the rule for a host that both callers and the east-west gateway use to reach the pods on
+// this cluster, normally the service's Kubernetes name. The gateway creates a filter chain for each subset.
+func serviceRule(s *plan.Service, host string, subsets []plan.Subset) *networking.DestinationRule {
 	policy := podPolicy(s, s.HasServiceInAggregate())
 	// Policies that allow callers by address refuse Istio's default server name, because the east-west gateway
 	// also accepts that name.
@@ -116,11 +124,11 @@ func serviceRule(s *plan.Service) *networking.DestinationRule {
 		policy.Tls = nil
 	}
 
-	rule := &networking.DestinationRule{Host: s.KubernetesHost}
+	rule := &networking.DestinationRule{Host: host}
 	if proto.Size(policy) > 0 { // Istio rejects an empty policy
 		rule.TrafficPolicy = policy
 	}
-	for _, subset := range s.Subsets {
+	for _, subset := range subsets {
 		added := &networking.Subset{Name: subset.Name, Labels: subset.Labels}
 		switch {
 		case subset.IsForGateway:

@@ -18,6 +18,7 @@ import (
 // checkFleet checks the invariants that hold for every fleet:
 //   - Istio accepts each object.
 //   - No two objects in a cluster have the same name.
+//   - No namespace has two DestinationRules for the same host.
 //   - The same State always generates the same bytes.
 //   - Each object lists the intents that it came from.
 //   - Every reference resolves.
@@ -28,6 +29,7 @@ func checkFleet(t testing.TB, st *state.State) {
 	f := newGeneratedFleet(st)
 	for cluster := range st.List(intent.KindCluster, "") {
 		f.checkObjects(t, cluster)
+		f.checkOneRulePerHost(t, cluster)
 		f.checkSNIs(t, cluster)
 		f.checkScopes(t, cluster)
 		f.checkReferences(t, cluster)
@@ -117,6 +119,20 @@ func (f *generatedFleet) checkObjects(t testing.TB, cluster *intent.Object) {
 		if !bytes.Equal(encoded(t, r), encoded(t, &again[i])) {
 			t.Errorf("%s on %s has other bytes from the same intents", key, cluster.Path)
 		}
+	}
+}
+
+// checkOneRulePerHost checks that no two DestinationRules in a namespace apply to the same host and the same
+// proxies. istiod would use the traffic policy of only one of them.
+func (f *generatedFleet) checkOneRulePerHost(t testing.TB, cluster *intent.Object) {
+	t.Helper()
+	first := map[string]string{}
+	for r, rule := range specsOf[*networking.DestinationRule](f, cluster.Path) {
+		key := fmt.Sprint(r.Namespace, " ", rule.Host, " ", rule.GetWorkloadSelector().GetMatchLabels())
+		if other := first[key]; other != "" {
+			t.Errorf("%s and %s on %s both have the host %s", other, nameOf(r), cluster.Path, rule.Host)
+		}
+		first[key] = nameOf(r)
 	}
 }
 

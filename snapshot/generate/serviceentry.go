@@ -25,11 +25,13 @@ const dummyAddress = "192.0.0.8"
 // addServiceEntries adds the ServiceEntries for the global name and, on clusters that do not run the service,
 // for the Kubernetes name.
 func addServiceEntries(s *plan.Service, out output) {
-	addEntries(s, s.GatewayEntries, out)
 	if s.Ambient.IsServed() {
+		// The pod entry is visible in every namespace, so the east-west gateway needs no other entry for its host.
 		addPodEntry(s, out)
+		addEntries(s, slices.DeleteFunc(slices.Clone(s.GatewayEntries), func(e plan.Entry) bool { return e.Host == s.Host }), out)
 		return
 	}
+	addEntries(s, s.GatewayEntries, out)
 	addEntries(s, s.Entries, out)
 	addEntries(s, s.IngressEntries, out)
 	addEntries(s, s.MemberEntries, out)
