@@ -365,13 +365,21 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 	isOpenTo := func(client intent.Path) bool {
 		return slices.ContainsFunc(r.NetworkPorts(client), func(p intent.ServicePort) bool { return p.Port == a.port.Port })
 	}
+	// If the client has no labels, the app's labels come from other intents, which may describe other pods.
+	unlessLabelsAreInferred := func(o response.Outcome) response.Outcome {
+		if a.client == nil || st.PodLabels(a.client) != "" {
+			return o
+		}
+		fix := a.editFix("Set apps."+a.app.name+".labels", a.app.group)
+		return unknown(response.CauseCondition, a.client.Path, fix, "the NetworkPolicy admits pods with %s, but the pod labels of %s are unknown", a.app.appLabel, a.name(a.client.Path))
+	}
 	switch {
 	case isOpenTo(""):
 		return allowed(response.CauseOpen, by, "%s does not restrict these callers", a.name(by))
 	case a.client != nil && isOpenTo(a.client.Path):
 		return allowed(response.CauseClient, a.client.Path, "the NetworkPolicy admits %s", a.name(a.client.Path))
 	case r.IsNetworkPeer(plan.Caller{Namespace: a.app.namespace, Labels: a.app.labels()}):
-		return a.explainPeer(by)
+		return unlessLabelsAreInferred(a.explainPeer(by))
 	}
 	selecting := r.NetworkClientsSelecting(plan.Caller{Namespace: a.app.namespace, Labels: a.app.labels()})
 	var clients []*intent.Object
@@ -384,7 +392,7 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 		switch spec := client.ClientSpec(); {
 		case !isOpenTo(client.Path):
 		case slices.Contains(selecting, client.Path):
-			return allowed(response.CauseSharedIdentity, client.Path, "the NetworkPolicy admits %s, and %s has the same pod labels", a.name(client.Path), &a.app)
+			return unlessLabelsAreInferred(allowed(response.CauseSharedIdentity, client.Path, "the NetworkPolicy admits %s, and %s has the same pod labels", a.name(client.Path), &a.app))
 		case len(spec.CIDRs) > 0:
 			return unknown(response.CauseCondition, client.Path, "", "the NetworkPolicy admits the addresses of %s", a.name(client.Path))
 		case a.app.isAppOf(client) && slices.Contains(st.ClientNamespaces(client), a.app.namespace):

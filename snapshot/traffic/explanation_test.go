@@ -52,7 +52,8 @@ func exampleFleets(t *testing.T) map[string]*state.State {
 		}
 	}
 	const sharedLabelSeed = 12133987222198780730 // two clients of a service without a sidecar have the same label
-	for _, seed := range append(fleettest.FleetSeeds(), sharedLabelSeed) {
+	const missingLabelSeed = 9117574477524895971 // an app is a client of such a service twice, once without labels
+	for _, seed := range append(fleettest.FleetSeeds(), sharedLabelSeed, missingLabelSeed) {
 		size := fleettest.FleetSize{Clusters: 4, Groups: 3, PerGroup: 3, Namespaces: 2}
 		states[fmt.Sprint("-fleet-seed ", seed)] = fleettest.RandomFleet(t, fleettest.SeededDice(seed), size, fleettest.NewTally()).Store.State()
 	}
