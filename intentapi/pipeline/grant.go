@@ -14,8 +14,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/grant"
 )
 
-// preferMissingGrant returns the error to report for a command that the rules rejected with err. err could
-// reveal other projects' hosts and groups, so if a tenant is missing a grant, that error takes precedence.
+// preferMissingGrant returns the error to report when package rules has rejected a command with err. If the
+// command's author is a tenant who lacks a required grant, it reports the missing grant instead, because err could
+// reveal other projects' hosts and groups.
 func (w *write) preferMissingGrant(err error) error {
 	rejection, ok := errors.AsType[*intent.Error](err)
 	if !ok || !w.command.Confined || rejection.Kind == intent.Precondition || rejection.Kind == intent.Forbidden {
@@ -35,7 +36,7 @@ func checkIntentGrants(_ context.Context, w *write) error {
 // checkAmendedRollouts handles a write that overrides some of the objects in a tenant's running rollout. The
 // rollout then delivers only its other objects, so they are checked against the project's grants again. For
 // example, a new intent may be allowed only because the same rollout moves its group to a granted cluster.
-// A deletion also removes all of its object's descendants, so it needs no check.
+// A write that only deletes objects needs no check, because deleting an object also removes all of its descendants.
 func checkAmendedRollouts(next *state.State, ops []intent.Op, changes []state.Change) error {
 	if !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Object != nil }) {
 		return nil
@@ -48,14 +49,14 @@ func checkAmendedRollouts(next *state.State, ops []intent.Op, changes []state.Ch
 		if !is.Confined || is.Progress.Phase.IsFinal() || reflect.DeepEqual(was.Ops, is.Ops) {
 			continue
 		}
-		if grant.CheckIntents(next.WithRollout(c.New), is.Ops) != nil { // don't return that error, which could name another project's objects
+		if grant.CheckIntents(next.WithRollout(c.New), is.Ops) != nil { // don't return the error from CheckIntents, which could name another project's objects
 			return intent.Errorf(intent.Forbidden, "this change overrides some of the objects that rollout %s is delivering, and the project's grants allow the rollout's other objects only together with those; abort the rollout first", c.Path.Name())
 		}
 	}
 	return nil
 }
 
-// checkObjectGrants rejects a tenant's intents whose generated objects exceed the grants.
+// checkObjectGrants rejects a tenant's intents if the objects generated from them exceed the project's grants.
 func checkObjectGrants(ctx context.Context, w *write) error {
 	if !w.command.Confined {
 		return nil
@@ -63,9 +64,9 @@ func checkObjectGrants(ctx context.Context, w *write) error {
 	return grant.CheckObjects(ctx, w.diff, w.changingOps())
 }
 
-// checkRolloutGrants rejects a tenant's metric query that is not granted. It also rejects an action that would
-// continue a rollout whose author is no longer allowed to make the change, regardless of who requests the
-// action.
+// checkRolloutGrants rejects a tenant's rollout if the project has no grant for the rollout's metric query. It also
+// rejects any user's request to promote or resume a rollout if the rollout's author is no longer allowed to make
+// the change.
 func checkRolloutGrants(ctx context.Context, w *write) error {
 	c := &w.command
 	switch {
@@ -84,8 +85,9 @@ func checkRolloutGrants(ctx context.Context, w *write) error {
 	return nil
 }
 
-// changingOps returns the command's operations, with Object cleared in those that change nothing. This lets a
-// tenant reapply a directory even after one of its intents has lost a grant.
+// changingOps returns the command's operations, with Object set to nil in each operation that changes nothing. The
+// grant checks skip those operations, so a tenant can reapply a directory of documents even if one of the intents
+// needs a grant that has since been revoked.
 func (w *write) changingOps() []intent.Op {
 	if w.decision.Repeated {
 		return nil

@@ -10,8 +10,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// A unitScope holds the namespaces, hosts and addresses that generation assigns to a unit. They need no grant,
-// because they come from the store and from cluster records, not from the tenant.
+// A unitScope holds the namespaces, hosts and addresses that Meshwright itself chooses when it generates objects
+// for a unit, such as a service. These values need no grant, because they come from the store and from cluster
+// records, not from the tenant.
 type unitScope struct {
 	project *project
 	unit    *intent.Object
@@ -67,7 +68,7 @@ func (s *unitScope) gateway(namespace string, selector map[string]string) *inten
 }
 
 // hasHost reports whether host is a Kubernetes name of one of the project's services on this cluster, or
-// another host under which the east-west gateway exposes the service.
+// another host under which the east-west gateway exposes the unit's service.
 func (s *unitScope) hasHost(host string) bool {
 	if s.project.isInNamespace(host, "svc."+s.plan.Cluster.ClusterDomain) {
 		return true
@@ -80,10 +81,12 @@ func (s *unitScope) hasHost(host string) bool {
 	return isShortName || slices.ContainsFunc(service.GatewayEntries, func(e plan.Entry) bool { return e.Host == host })
 }
 
-// placeholders lists the address ranges that generation uses for addresses that are never dialed.
+// placeholders lists the ranges of the placeholder addresses in generated objects. No proxy connects to these
+// addresses.
 var placeholders = []netip.Prefix{netip.MustParsePrefix("192.0.0.8/32"), netip.MustParsePrefix("240.0.0.0/8"), netip.MustParsePrefix("100::/64")}
 
-// hasAddress reports whether address, an IP address or host name, is virtual or belongs to a gateway.
+// hasAddress reports whether address is a virtual IP, a placeholder, the host name of a gateway in this cluster, or
+// the address of a gateway in a cluster that runs the unit's service.
 func (s *unitScope) hasAddress(address string) bool {
 	st, cluster := s.project.state, &s.plan.Cluster
 	if addr, err := netip.ParseAddr(address); err == nil {

@@ -25,10 +25,11 @@ type Question struct {
 	Method, Path string      // set both or neither
 }
 
-// A subject is the call that a Question resolves to.
+// A subject describes the call in a [Question], after its names have been resolved to a service, an app and a
+// cluster.
 type subject struct {
 	known   *state.State   // the latest State that has the service
-	service *intent.Object // the service with the port, or an external service; nil for an undeclared host
+	service *intent.Object // the service intent that declares the port, or an external service; nil for an undeclared host
 	host    string
 	port    intent.ServicePort
 	app     workload
@@ -47,7 +48,8 @@ func (s *subject) servicePath() intent.Path {
 	return s.service.Path
 }
 
-// A workload is a calling app, as far as the intents describe its pods. The zero value is any app.
+// A workload holds what the intents say about the pods of a calling app. The zero value stands for an arbitrary app
+// in another namespace.
 type workload struct {
 	group              intent.Path
 	name               string
@@ -56,7 +58,7 @@ type workload struct {
 	appLabel           string      // see [intent.FormatLabels]; "" if no intent states the labels
 }
 
-// String names the app in a sentence.
+// String returns the app's name for use in messages.
 func (w *workload) String() string { return cmp.Or(w.name, "an app in another namespace") }
 
 func (w *workload) fullName() string {
@@ -77,7 +79,8 @@ func (w *workload) isAppOf(client *intent.Object) bool {
 	return client.ClientSpec().App == w.name && intent.ClientGroup(client) == w.group
 }
 
-// clientsOfService returns the clients of all service intents that describe a service.
+// clientsOfService returns the clients of service, and of any other intents that describe the same Kubernetes
+// Service.
 func clientsOfService(st *state.State, service *intent.Object) (out []*intent.Object) {
 	for _, part := range st.IntentsOfService(service) {
 		out = slices.AppendSeq(out, st.List(intent.KindClient, part.Path))
@@ -104,7 +107,7 @@ func (in *callQuery) findService(q *Question) (*subject, error) {
 			if s.known.Host(o) != q.Host || !in.canAskAbout(s.known, o.Path, q) {
 				continue
 			}
-			if s.service == nil || in.isForeign(s) && in.canRead(o.Path) { // the reader's own service comes first
+			if s.service == nil || in.isForeign(s) && in.canRead(o.Path) { // prefer a service that the user is allowed to read
 				s.service = o
 			}
 		}
@@ -142,8 +145,8 @@ func (in *callQuery) findService(q *Question) (*subject, error) {
 	return nil, intent.Errorf(intent.NotFound, "%s has no port %d: specify %s", document.Name(s.service.Path), number, joinOr(others))
 }
 
-// lastStateWith returns the latest State that contains the object at p. Clusters that are behind may still have
-// a deleted object.
+// lastStateWith returns the latest State that contains the object at p. It also finds a deleted object, because
+// clusters that haven't received the deletion still use the object.
 func (in *callQuery) lastStateWith(p intent.Path) *state.State {
 	if in.latest.Get(p) != nil {
 		return in.graphBuilderOf(in.latest).state
@@ -190,9 +193,9 @@ func (in *callQuery) newSubject(q *Question) (*subject, error) {
 	return s, nil
 }
 
-// findApp resolves word to an app. It tries the service's clients first, then the apps in the service's group,
-// then the apps in any group. An app that is not placed anywhere is assumed to belong to the group that word
-// names, or else to the service's group.
+// findApp returns the app that word names. word has the form "name" or "group/name". findApp searches the service's
+// clients first, then the apps in the service's group, then the apps in any group. An app that is not placed
+// anywhere is assumed to belong to the group in word or, if word has no group, to the service's group.
 func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 	spelling, name := "", word
 	if i := strings.LastIndexByte(word, '/'); i >= 0 {
@@ -250,7 +253,7 @@ func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 	return workload{}, intent.Errorf(intent.NotFound, "app %s not found in any group's placements: run `meshwright get groups` to list the groups", field.Clip(word))
 }
 
-// listSome joins the first few names as alternatives.
+// listSome joins the first five names with commas and "or", and adds a count of any remaining names.
 func listSome(names []string) string {
 	const most = 5
 	if len(names) > most {
@@ -265,7 +268,7 @@ func (s *subject) isAppPlaced() bool {
 		contains(shutOutClusters(s.known, s.known.Placement(s.app.group, s.app.name)), s.cluster)
 }
 
-// onlyCluster returns the cluster of the app, if it has exactly one.
+// onlyCluster returns the cluster that the app is placed on. It returns an error unless there is exactly one.
 func (s *subject) onlyCluster() (intent.Path, error) {
 	clusters := s.known.ClustersOfApp(s.app.group, s.app.name)
 	if len(clusters) == 0 {
@@ -301,9 +304,10 @@ func shutOutClusters(st *state.State, selector intent.ClusterSelector) (out []in
 	return out
 }
 
-// describeApp fills in the namespace, service account and labels of the app's pods. Any intent may specify
-// them. A client of the service takes precedence, even a revoked client that is still in effect on the app's
-// cluster.
+// describeApp fills in the namespace, service account and labels of the app's pods. These values can come from the
+// app's group, or from client and service intents. The intent that declares the app as a client of the called
+// service takes precedence, even if that intent was deleted and the app's cluster hasn't acknowledged the deletion
+// yet.
 func (in *callQuery) describeApp(s *subject) {
 	w := &s.app
 	if w.name == "" {

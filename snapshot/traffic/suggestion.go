@@ -15,8 +15,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/grant"
 )
 
-// suggest adds a document to e if the latest intents lack an object that would allow the call. The document
-// only adds to the intents, so it never revokes anything. It is tested on a copy of the store first.
+// suggest adds a suggested document to e if creating a client, a rule or an external service would allow the call.
+// intended is the result of evaluating the call against the latest intents. The document only adds to the intents,
+// so it never revokes anything. suggest first tests the change on a copy of the store.
 func (in *callQuery) suggest(ctx context.Context, e *response.Explanation, intended *trace) error {
 	objects := intended.missingObjects()
 	next, changes := in.createInCopy(objects)
@@ -57,9 +58,9 @@ func (in *callQuery) suggest(ctx context.Context, e *response.Explanation, inten
 	return err
 }
 
-// inAuthorsForm returns the objects to show for a suggestion. If the suggestion is a new access point for a client that
-// was written with an allow list, it returns the client and all of its rules, with the new call added. Otherwise it
-// returns objects unchanged.
+// inAuthorsForm returns the objects to show for a suggestion. If the suggestion is a new rule (access point) for a
+// client that was written with an allow list, it returns the client and all of its rules, with the new call added.
+// Otherwise it returns objects unchanged.
 func inAuthorsForm(st *state.State, objects []*intent.Object) []*intent.Object {
 	added := objects[0]
 	if added.Kind() != intent.KindAccessPoint || len(added.AccessPointSpec().Ports) > 0 {
@@ -123,7 +124,8 @@ func (in *callQuery) createInCopy(objects []*intent.Object) (*state.State, []sta
 	if len(ops) == 0 || len(rules.Overlaps(in.State, ops)) > 0 {
 		return nil, nil
 	}
-	// If the store rejected the host, a tenant would learn that another project owns it.
+	// Check a tenant's grants first. Otherwise, the store's rejection of an external service would reveal that
+	// another project owns the host.
 	if ops[len(ops)-1].Path.Kind() == intent.KindExternalService && !in.CanSee("", unreadable) && grant.CheckOperations(in.State, ops) != nil {
 		return nil, nil
 	}
@@ -134,8 +136,8 @@ func (in *callQuery) createInCopy(objects []*intent.Object) (*state.State, []sta
 	return next, result.Changes
 }
 
-// findLostCall describes a call that changes would break, or returns "". Even a new client can break a call, if
-// it brings a second service with the same name to a cluster.
+// findLostCall returns a description of a call that the given changes would break, or "" if there is none. Even
+// adding a client can break a call, if the client's cluster then receives two services with the same name.
 func (in *callQuery) findLostCall(ctx context.Context, next *state.State, changes []state.Change) string {
 	effects, err := Compare(ctx, in.State, next, changes, in.CanSee)
 	if err != nil {
@@ -147,7 +149,8 @@ func (in *callQuery) findLostCall(ctx context.Context, next *state.State, change
 	return ""
 }
 
-// missingObjects returns the new objects that may allow the call of a trace, parents first.
+// missingObjects returns the objects that could be created to allow the traced call. A parent object comes before
+// its children.
 func (t *trace) missingObjects() []*intent.Object {
 	st, cause := t.known, t.result.Cause
 	if t.app.name == "" || t.result.Verdict == response.VerdictAllowed || !t.canRead(t.app.group) && t.isExternal() {
@@ -164,7 +167,7 @@ func (t *trace) missingObjects() []*intent.Object {
 	if t.unlisted != nil {
 		q = *t.unlisted
 	}
-	q = q.normalized("MERGE_SLASHES") // as the path filter does
+	q = q.normalized("MERGE_SLASHES") // as the service's generated EnvoyFilter does
 	point := &intent.AccessPointSpec{Action: intent.Allow, Access: []string{"*"}, URL: []string{"*"}}
 	if q.path != "" && spec.HasSidecar() {
 		point.Access, point.URL = []string{q.method}, []string{q.path}
@@ -176,7 +179,7 @@ func (t *trace) missingObjects() []*intent.Object {
 	switch {
 	case strings.ContainsAny(q.path, "*{}"): // an access point would interpret the path as a pattern
 		return nil
-	case client != nil && st.IsInherited(client.Path): // an inherited client can't have access points of its own
+	case client != nil && st.IsInherited(client.Path): // a client that the service inherits from its group can't have its own access points
 		return nil
 	case encodedSlash.MatchString(q.path): // adding the access point would make the service refuse the path
 		return nil
@@ -194,7 +197,7 @@ func (t *trace) missingObjects() []*intent.Object {
 	return objects
 }
 
-// newClient describes the app as a client of the service.
+// newClient returns a spec that declares the app as a client of the service.
 func (s *subject) newClient() *intent.ClientSpec {
 	w := &s.app
 	spec := &intent.ClientSpec{App: w.name, Namespaces: []string{}, CIDRs: []string{}}
@@ -213,7 +216,8 @@ func (s *subject) newClient() *intent.ClientSpec {
 // newExternalService returns an external service that declares the called host for the app. It copies the
 // settings from another app's external service for the same host in the same namespace. If there is none, it
 // copies them from the external service that the user asked about. The new call therefore uses the same egress
-// gateway and TLS settings as existing calls. Credentials are never copied.
+// gateway and TLS settings as existing calls. If the settings include credentials, newExternalService returns nil
+// instead of copying them.
 func (t *trace) newExternalService() []*intent.Object {
 	spec := intent.ExternalServiceSpec{ExternalServiceName: t.host, Port: t.port.Port, Protocol: t.port.Protocol}
 	others := t.externalServicesIn(t.known)
@@ -226,12 +230,12 @@ func (t *trace) newExternalService() []*intent.Object {
 			return nil
 		}
 		if spec.AppLabel != "" {
-			if len(t.app.labels()) != 1 { // without the right label, it would admit other apps
+			if len(t.app.labels()) != 1 { // without the app's own label, the external service would admit other apps
 				return nil
 			}
 			spec.AppLabel = t.app.appLabel
 		}
-		if spec.TLS != nil { // normalizing writes to it
+		if spec.TLS != nil { // copy TLS, because Normalize modifies it
 			spec.TLS = new(*spec.TLS)
 		}
 	}
