@@ -215,7 +215,11 @@ func (c *client) write(ctx context.Context, key string, conditional bool) {
 // propose sends a command once. done is false if the command may be retried.
 func (c *client) propose(ctx context.Context, node *Store, command rules.Command) (out outcome, done bool) {
 	command.At = time.Now()
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	timeout := 2 * time.Second
+	if c.random.IntN(20) == 0 { // give up while the command is in flight, so that the client sends it again
+		timeout = time.Millisecond
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	if c.broken == earlyAnswers {
 		early, cancel := context.WithTimeout(ctx, 30*time.Millisecond)
