@@ -9,11 +9,11 @@ import (
 )
 
 const (
-	clustersSchema = `{"type": "array", "description": "Clusters by name.", "items": {"description": "PROVIDER/NAME, or just NAME for the default provider (edge).", "anyOf": [
+	clustersSchema = `{"type": "array", "description": "Selects clusters by name, or by provider and EMCO label.", "items": {"description": "PROVIDER/NAME, or just NAME for the default provider (edge).", "anyOf": [
 		{"type": "string"},
 		{"type": "object", "required": ["clusterProvider", "clusterLabel"], "additionalProperties": false, "description": "All clusters of a provider that have one of EMCO's labels.", "properties": {
-			"clusterProvider": {"type": "string", "description": "The name of the provider."},
-			"clusterLabel": {"type": "string", "description": "A label without a value."}}}]}}`
+			"clusterProvider": {"type": "string", "description": "The name of the provider whose clusters are selected, such as edge."},
+			"clusterLabel": {"type": "string", "description": "The EMCO label that the selected clusters must have. An EMCO label is a name without a value."}}}]}}`
 	selectorSchema = `{"type": "object", "minProperties": 1, "additionalProperties": {"type": "string"}, "description": "Selects the clusters that have all of these labels."}`
 )
 

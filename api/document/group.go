@@ -21,7 +21,7 @@ const (
 	appsSchema = `{"type": "object", "description": "The pods of each app, keyed by app name.", "additionalProperties": {
 		"type": "object", "additionalProperties": false, "description": "The pods of one app.", "properties": {
 		"labels": {"type": "object", "minProperties": 1, "additionalProperties": {"type": "string"},
-			"description": "Labels that together select all pods of the app and no others. A service requires them, unless it has an appLabel."},
+			"description": "Labels that together select all pods of the app and no others. These labels are required if the app runs a service that does not set appLabel."},
 		"serviceAccount": {"type": "string",
 			"description": "The service account of the pods, which is their identity. Default: the name of the app. Use * to treat every service account in the namespace as the app."}}}}`
 )

@@ -974,7 +974,7 @@ components:
         region: { type: string, description: 'The cluster''s region, as in Istio''s locality, such as eu-west. It is used to fail over to the nearest instance, and by services with `scope: region`.' }
         zone: { type: string, description: 'The cluster''s zone within its region. It is used to fail over to the nearest instance, and by services with `scope: zone`.' }
         trustDomain: { type: string, description: 'The trust domain in the certificates of the cluster''s pods. Policies can distinguish callers from two clusters only if the clusters have different trust domains. If the hub issues the cluster''s CA, or you register the cluster with `meshwright cluster add`, the default is a unique trust domain such as shop-7.mesh.internal. Otherwise the default is cluster.local. An update that omits this field keeps the current value.' }
-        planned: { type: boolean, description: 'Marks a cluster that is not in service yet. A planned cluster receives its configuration and may call other clusters, but other clusters don''t send calls to it, and DNS records don''t point to it. Nothing waits for a planned cluster while it is offline.' }
+        planned: { type: boolean, description: 'Marks a cluster that is not in service yet. A planned cluster receives its configuration and may call other clusters, but other clusters don''t send calls to it, and DNS records don''t point to it. Rollouts do not wait for a planned cluster, and `meshwright wait` skips it while it is offline.' }
         meshCA: { type: string, enum: [hub, cluster], description: 'Who provides the CA that istiod uses to sign pod certificates: the hub, or the cluster itself. If the hub has an issuing CA, new clusters default to `hub`, unless they have ambient pods, set `allowUnauthenticated`, use the trust domain cluster.local, or are registered through EMCO''s API. An update that omits this field keeps the current value.' }
         clusterDomain: { type: string, default: cluster.local, description: 'The DNS suffix of the cluster''s Kubernetes services, as in NAME.NAMESPACE.svc.cluster.local.' }
         istio: { $ref: '#/components/schemas/IstioInstall', description: 'Describes the cluster''s Istio installation.' }
@@ -987,10 +987,10 @@ components:
           type: boolean
           description: >-
             Allows xDS clients without credentials, such as a stock istiod, to fetch this cluster's configuration until
-            an agent joins for the cluster. Anyone who can reach the xDS port can then read the cluster's configuration
-            (except private keys), and acknowledge or reject its rollouts. An installer can change this field only with
-            an admin's consent. The field is not needed if the node has authentication disabled and listens only on
-            loopback.
+            the cluster's agent joins the hub. Anyone who can reach the xDS port can then read the cluster's
+            configuration (except private keys), and acknowledge or reject its rollouts. An installer can change this
+            field only if an admin allows it. The field is not needed if the node has authentication disabled and
+            listens only on loopback.
         dns:
           type: object
           additionalProperties: false
@@ -1239,7 +1239,7 @@ components:
                 additionalProperties: false
                 description: 'One EMCO deployment of the group.'
                 properties:
-                  id: { type: string, description: 'The ID of the app context in EMCO''s etcd.' }
+                  id: { type: string, description: 'The ID of the app context, which is the record of the deployment in EMCO''s etcd.' }
                   active: { type: boolean, description: 'True from the time EMCO starts to install the apps until it starts to terminate the group.' }
             sidecarScope:
               type: boolean
@@ -1250,8 +1250,8 @@ components:
                 Istio's root namespace and of the destinations that the namespace is declared to call: services,
                 external services, and ServiceEntries in IstioResources.
 
-                The Sidecar applies to the whole namespace. It therefore also covers the services that other groups'
-                clients call from this namespace, and the namespace can't have another Sidecar without a
+                The Sidecar applies to the whole namespace. It therefore also includes the services that are called by
+                other groups' apps in this namespace, and the namespace can't have another Sidecar without a
                 workloadSelector. This setting is not access control: it doesn't restrict which services the apps may
                 call.
             gatewayApi:
@@ -1275,9 +1275,9 @@ components:
                 - A path prefix other than `/`, or a regular expression for the path.
                 - A prefix match on a header or query parameter.
                 - Versions, retries, faults or CORS.
-                - A rewrite of a path that is not matched exactly.
+                - A path rewrite in a route that does not match an exact path.
                 - A host with a port.
-                - An order other than most specific first.
+                - Priorities that place a less specific route before a more specific route.
 
                 For GRPC, only exact paths, header matches and header changes are supported. Timeouts require Istio
                 1.24, mirrors require 1.26, and redirects with status 303, 307 or 308 require 1.30.
@@ -1324,8 +1324,8 @@ components:
         labels. Any client can also be identified by its `cidrs`, which must be the source addresses that the service's
         pods see. If the service has no clients, all calls are refused. `authorization: open` admits every pod in the
         cluster, and the clients' `cidrs`. A NetworkPolicy can restrict only ports. An allow rule for specific methods
-        or paths therefore opens the ports that it lists completely (or no port, if it lists none), and a deny rule
-        closes whole ports.
+        or paths therefore allows all traffic to the ports that the rule lists. If such a rule lists no ports, it allows
+        nothing. A deny rule closes whole ports.
 
         Services without sidecars: with `management.sidecarProxy: no`, the service is called without mutual TLS, and
         only from within its own cluster, because nothing would terminate the mutual TLS of cross-cluster calls. Caller
@@ -1333,11 +1333,11 @@ components:
         restriction has no effect, and the bundle contains a NetworkPolicy as described above.
 
         Several services for one Kubernetes Service: services in a group that have the same `app` and `serviceName` are
-        merged. The result has the ports, clients, routes and exposures of all of them. A client may call only the ports
-        of the service that declares it. If any of the services restricts its callers, all of them do, except those with
-        `authorization: open`. A port uses mutual TLS only if one of the services requests it, as `management.tlsType`
-        does by default. If two of the services contradict each other, the write is rejected with 409, and the error
-        names the other service and the field.
+        merged. The merged service combines their ports, clients, routes and settings for callers outside the mesh. A
+        client may call only the ports of the service that declares the client. If any of the services restricts its
+        callers, all of them do, except those with `authorization: open`. A port uses mutual TLS only if one of the
+        services requests it, as `management.tlsType` does by default. If two of the services contradict each other, the
+        write is rejected with 409, and the error names the other service and the field.
       properties:
         app: { $ref: '#/components/schemas/Name', description: 'The app that runs the service. The app''s placement in the group determines which clusters serve it.' }
         appLabel: { type: string, description: 'The label of the serving pods, as key=value, such as `app=catalog`. It overrides the labels that the group specifies for the app, and is required if the group specifies none.' }
@@ -1366,8 +1366,8 @@ components:
           items: { $ref: '#/components/schemas/Port' }
           description: >-
             Additional TCP ports on the pods that are open to every caller, including callers without a sidecar. A
-            typical example is a metrics port. All other pod ports require mutual TLS if the service does, and admit
-            only the service's clients once it has any.
+            typical example is a metrics port. If the service requires mutual TLS, all other pod ports require it too.
+            If the service has clients, those other ports admit only the clients.
         globalName:
           type: string
           description: >-
@@ -1389,13 +1389,14 @@ components:
             - TCP, MONGO, MYSQL and REDIS services use the service's own port number. If `external.externalCerts` is
               set, they use the `https` port and are selected by server name.
 
-            On a gateway's `http` and `https` ports, a host name routes to a single service port: the first one that
-            these gateway ports can serve. The status lists any ports that are unreachable. Two services on one cluster
-            can't use the same host name and `external.pathPrefix` on the same gateway port, or the same TCP port (409).
+            On a gateway's `http` and `https` ports, a host name routes to a single service port: the first port of the
+            service whose protocol these gateway ports support. The status lists any ports that are unreachable. Two
+            services on one cluster can't use the same host name and `external.pathPrefix` on the same gateway port, or
+            the same TCP port (409).
 
-            Unless `authorization` is open or audit, outside callers must present a token if `jwt` is set. If any client
-            has `cidrs`, outside callers must match such a client, and that client's rules determine which requests
-            require a token.
+            The following restrictions apply unless `authorization` is open or audit. If `jwt` is set, outside callers
+            must present a token. If any client has `cidrs`, an outside caller's address must be in a client's `cidrs`,
+            and that client's rules determine which requests require a token.
 
             If the cluster record has `dns` settings, the host name is published in DNS. With the provider rfc2136, the
             hub publishes it. Otherwise the bundle contains a DNSEndpoint for the cluster's external-dns, and clusters
@@ -1431,10 +1432,10 @@ components:
               type: boolean
               default: false
               description: >-
-                Admits callers from outside the mesh only if they match a client's `cidrs`. This is always the behavior
-                while any client has `cidrs`; with this field, the service stays closed even when no client has them. A
-                write that removes an exposed service's last `cidrs` sets this field automatically, unless the same
-                transaction also writes the service.
+                Admits callers from outside the mesh only if they match a client's `cidrs`. This restriction always
+                applies while any client has `cidrs`. If this field is set and no client has `cidrs`, all outside
+                callers are refused. A write that removes an exposed service's last `cidrs` sets this field
+                automatically, unless the same transaction also writes the service.
             externalCerts:
               type: object
               additionalProperties: false
@@ -1460,8 +1461,8 @@ components:
         scope:
           type: string
           description: |
-            Limits which clusters' instances a caller may reach. Policies admit only callers from clusters in scope, and
-            a gateway exposes the service only if a caller needs that gateway.
+            Determines the clusters in which a caller may reach the service. Policies admit only callers from clusters
+            in scope, and a gateway exposes the service only if a caller needs that gateway.
 
             - Omitted: a caller whose cluster runs the service uses only the local instance. Other callers reach every
               cluster that runs the service. If the service has `trafficPolicy.locality` or a route that splits by
@@ -1484,8 +1485,8 @@ components:
             Makes policies list the trust domain of every cluster that may call, instead of using a pattern.
 
             By default, for a client that is placed by labels, a pattern such as `shop-*` replaces eight or more
-            numbered trust domains whose CAs the hub issued. The pattern excludes all other current and former clusters,
-            but it admits any other CA under the same root whose trust domain matches.
+            numbered trust domains whose CAs the hub issued. The pattern matches no other current or former cluster.
+            However, it admits certificates with a matching trust domain from any other CA under the same root.
 
             Exact lists are stricter, but a long list slows down every call, and every change to the list closes open
             connections.
@@ -1528,8 +1529,9 @@ components:
           description: |
             The issuers of the end-user tokens (JWTs) that the service accepts. The service must have an HTTP port.
 
-            A call with a token from any other issuer is refused. A call without a token is not refused, unless it
-            depends on an access point with `users`, or comes from outside the mesh (see `externalSupport`).
+            A call with a token from any other issuer is refused. By default, a token is optional. A call requires a
+            token if every allow rule (access point) that could admit it sets `users`. Calls from outside the mesh
+            usually also require a token (see `externalSupport`).
 
             Specify the issuer's public keys inline in `jwks`, or by URL in `jwksUri`. The hub fetches `jwksUri`
             periodically and delivers the keys with the configuration. If a fetch fails, the status reports a problem
@@ -1603,9 +1605,9 @@ components:
           minimum: 0
           description: >-
             The number of consecutive 5xx responses after which an endpoint is ejected. Defaults to 5 if all endpoints
-            are pods. Otherwise an endpoint may represent a whole cluster, so by default it is ejected only after 5
-            gateway errors (502, 503 or 504). Callers that can reach other clusters also eject an endpoint after 2
-            consecutive connection failures.
+            are pods. Otherwise an endpoint may represent a whole cluster, so by default an endpoint is ejected only
+            after 5 gateway errors (502, 503 or 504). Callers that can reach other clusters also eject an endpoint after
+            2 consecutive connection failures.
         interval: { $ref: '#/components/schemas/Duration', description: 'How often the proxy checks for endpoints to eject or restore, such as 10s.' }
         baseEjectionTime: { $ref: '#/components/schemas/Duration', description: 'How long an endpoint stays ejected the first time, such as 30s. Repeated ejections last longer.' }
         maxEjectionPercent: { type: integer, minimum: 0, maximum: 100, description: 'The maximum percentage of endpoints that can be ejected at the same time.' }
@@ -1775,9 +1777,9 @@ components:
       description: >-
         A version of the service: the subset of its Kubernetes Service's pods that have the given labels. Meshwright
         doesn't know which clusters run such pods, so calls to a version are distributed and fail over like all other
-        calls to the service. If the Kubernetes Service maps its ports to different pod ports, versions require
-        `targetPort` only with ambient pods, with PASSTHROUGH load balancing, or on a cluster with a custom
-        `clusterDomain`.
+        calls to the service. If the Kubernetes Service maps its ports to different pod ports, routing to a version
+        requires the service's `targetPort` only in these cases: the pods use ambient mode, the load balancing type is
+        PASSTHROUGH, or the cluster has a custom `clusterDomain`.
       properties:
         labels: { $ref: '#/components/schemas/Labels', description: 'The labels of the version''s pods, such as `version: v2`. At least one label is required.' }
     HeaderChange:
@@ -1821,8 +1823,9 @@ components:
               description: >-
                 Routes with a higher priority are tried first. Among routes with the same priority, the most specific
                 path is tried first: exact paths, then prefixes from longest to shortest, then regular expressions, then
-                routes without a path. Remaining ties go to the route with more conditions, and then by name. Two routes
-                with the same priority that match the same calls are rejected (409).
+                routes without a path. If routes are still tied, the route with more conditions is tried first, and then
+                routes are ordered by name. Two routes with the same priority that match the same calls are rejected
+                (409).
             match:
               type: array
               description: >-
@@ -1849,9 +1852,9 @@ components:
                 must add up to 100.
 
                 If a listed cluster doesn't run the service, or callers can't reach it, its share is redistributed to
-                the other entries, and the route's status reports this. Other clusters' shares are also redistributed if
-                the calls for a version stay on the caller's cluster, because that cluster runs the service and the
-                locality mode is local-first.
+                the other entries, and the route's status reports this. If the caller's cluster runs the service and the
+                locality mode is local-first, calls to a version stay on the caller's cluster. In that case, the shares
+                of other clusters are also redistributed.
               items:
                 type: object
                 required: [weight]
@@ -1981,7 +1984,8 @@ components:
 
                 This field is required if `tls` has certificates or a `credentialName` and the calls don't go through an
                 egress gateway, because Istio provides a Secret only to sidecars that are selected by label. Other pods
-                in the namespace originate TLS without the credentials. With an egress gateway, their calls are refused.
+                in the namespace originate TLS without the credentials. If the calls go through an egress gateway, the
+                gateway refuses calls from those other pods.
             externalServiceName:
               type: string
               description: >-
@@ -2000,10 +2004,10 @@ components:
                 UDP is not supported.
 
                 Proxies recognize HTTP calls by host, TLS connections by server name, and all other protocols by
-                destination address. With `resolution: STATIC`, these are the endpoints' addresses, which two hosts
-                can't share on the same port (409). With `resolution: DNS`, the host is assigned virtual addresses, and
-                Istio's DNS capture resolves the host name to them. Any other host that has `endpoints` is also assigned
-                virtual addresses.
+                destination address. With `resolution: STATIC`, the destination addresses are those in `endpoints`, and
+                two hosts can't use the same address and port (409). With `resolution: DNS`, the host is assigned
+                virtual addresses, and Istio's DNS capture resolves the host name to them. Any other host that has
+                `endpoints` is also assigned virtual addresses.
             resolution:
               type: string
               enum: [DNS, STATIC, NONE]
@@ -2146,8 +2150,8 @@ components:
       additionalProperties: false
       description: >-
         A project's grants define what its tenants may configure. A tenant (an editor who may not edit all projects) can
-        write only intents whose generated objects stay within the grants, and can write no intents if the project has
-        no Project object. Admins and editors of all projects don't need grants.
+        write only intents whose generated objects stay within the grants, and can't write any intents until the project
+        has a Project object. Admins and editors of all projects don't need grants.
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         warnings: { $ref: '#/components/schemas/Warnings' }
@@ -2163,7 +2167,7 @@ components:
             cidrs: { type: array, items: { type: string }, description: 'The IP ranges that the project''s external services and IstioResources may use.' }
             ingressPorts: { type: array, items: { type: integer }, description: 'The ingress gateway ports on which the project may expose plain TCP services.' }
             resourceKinds: { type: array, items: { type: string }, description: 'The kinds that the project''s IstioResources may have, such as AuthorizationPolicy.' }
-            credentialNames: { type: array, items: { type: string }, description: 'The names of the existing Secrets in the clusters that the project may refer to.' }
+            credentialNames: { type: array, items: { type: string }, description: 'The names of the Secrets that the project may refer to. These are Secrets that already exist in the clusters.' }
             jwksHosts: { type: array, items: { type: string }, description: 'The hosts that the project may use in `jwksUri` to fetch token issuers'' keys.' }
             clientProjects: { type: array, items: { type: string }, description: 'Other projects whose services may declare clients from this project''s groups.' }
             metricQueries: { type: array, items: { type: string }, description: 'The Prometheus queries that the project''s rollouts may use as their `metric`. A query must match exactly.' }
@@ -2518,8 +2522,8 @@ components:
       type: object
       additionalProperties: false
       description: >-
-        The fields of its cluster record that an installer may change. An installer may always change `ipFamilies`,
-        `istio.revision` and `istio.pathNormalization`.
+        The fields that an installer may change in the record of its own cluster. An installer may always change
+        `ipFamilies`, `istio.revision` and `istio.pathNormalization`.
       properties:
         fields:
           type: array

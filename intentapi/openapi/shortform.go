@@ -29,7 +29,7 @@ var summaries = map[intent.Kind]string{
 	intent.KindAccessPoint:     "Calls that a client is allowed or forbidden to make.",
 	intent.KindRoutingRule:     "How calls to a service are routed: traffic splits, retries, timeouts and more.",
 	intent.KindExternalService: "A service outside the mesh that an app calls.",
-	intent.KindIstioResource:   "Any other Istio object, and the clusters that receive it.",
+	intent.KindIstioResource:   "An Istio object that you write yourself, and the clusters that receive it.",
 	intent.KindRoleBinding:     "Grants a role to users and groups.",
 	intent.KindGenerator:       "An external gRPC server that generates additional objects for clusters.",
 	intent.KindGeneratorResult: "The objects that a generator last returned for one cluster. This kind appears only in exports.",

@@ -10,17 +10,17 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// An Overlap lists the indexes of a write's operations that touch the objects of an active rollout.
+// An Overlap lists, by index, the operations in a write that affect the same objects as an active rollout.
 type Overlap struct {
 	Rollout *intent.Object
 
-	// Repeated operations make the same change as the rollout. They are left for the rollout to deliver, so
-	// that a directory of documents can be applied again.
+	// Repeated operations make the same change as the rollout. The write skips them and lets the rollout deliver
+	// the change, so that a user can reapply a directory of documents while the rollout is running.
 	Repeated []int
-	// Withdrawing operations delete objects that exist only in the rollout.
+	// Withdrawing operations delete objects that the rollout creates and that are not stored yet.
 	Withdrawing []int
-	// Overriding operations are stored immediately, and remove their objects from the rollout. Writing an
-	// object's currently stored content counts as overriding, because that is how a change is reverted.
+	// Overriding operations are stored immediately, and remove their objects from the rollout. An operation
+	// that writes the content that is already stored also overrides, because that is how a user reverts a change.
 	Overriding []int
 }
 
@@ -63,8 +63,8 @@ func overlapWith(s *state.State, rollout *intent.Object, ops []intent.Op) Overla
 		case slices.ContainsFunc(ops, func(other intent.Op) bool { return covers(other, op.Path) && deletesAtOnce(other) }):
 			out.Overriding = append(out.Overriding, i)
 		case (op.Path.Kind() == intent.KindCluster || r.Progress.Phase == waves.RollingBack) && hasContent(s, last):
-			// Not an override: installers rewrite their cluster records constantly, and a rollback restores
-			// this content anyway.
+			// Not an override: the stored content is unchanged, and either the object is a cluster record, which
+			// installers rewrite constantly, or the rollback is restoring the same content anyway.
 		case hasContent(staged, last), last.Method == intent.Delete && len(indexes) == 1:
 			out.Repeated = append(out.Repeated, i)
 		default:
@@ -105,9 +105,9 @@ func divertedOps(overlaps []Overlap, superseded []intent.Path) map[int]intent.Ef
 	return out
 }
 
-// amendRollout removes the objects that a command has overridden or withdrawn from a rollout. The rest of the
-// rollout continues, because a directory may be applied in several commands, and the later commands still
-// repeat the remaining changes.
+// amendRollout updates a rollout so that it no longer changes the objects that c overrides or withdraws (see
+// [Overlap]). The rest of the rollout continues, because a user may apply a directory of documents in several
+// commands, and the later commands rely on the rollout to deliver its remaining changes.
 func (tx *txn) amendRollout(c Command, o Overlap) error {
 	p, r := o.Rollout.Path, *o.Rollout.RolloutSpec()
 	if c.Rollout != nil && len(o.Overriding) > 0 {
@@ -144,11 +144,12 @@ func (tx *txn) amendRollout(c Command, o Overlap) error {
 }
 
 // opsAfterDeletions returns a rollout's operations without the objects that deletions remove. s must include
-// the rollout's change. The deletions have their usual side effects, so that they never widen access.
+// the rollout's change. The result includes the usual side effects of the deletions, which prevent a deletion from
+// widening access. For example, deleting a client's last allow rule sets the client's access to "listed".
 func opsAfterDeletions(s *state.State, ops, deletions []intent.Op) []intent.Op {
 	out, trial := slices.Clone(ops), begin(s, s.Time())
 	if trial.transact(deletions, nil, &Result{}) != nil {
-		return nil // the remaining operations depend on these objects, but that must not block revoking access
+		return nil // the remaining operations depend on the deleted objects; drop the operations so that access can still be revoked
 	}
 	for _, c := range trial.Changes() {
 		hasPath := func(op intent.Op) bool { return op.Path == c.Path }
@@ -161,7 +162,7 @@ func opsAfterDeletions(s *state.State, ops, deletions []intent.Op) []intent.Op {
 	return out
 }
 
-// amendRollouts updates the active rollouts after the operations of a command.
+// amendRollouts updates the active rollouts after c's operations have been applied.
 func (tx *txn) amendRollouts(c Command, overlaps []Overlap) error {
 	for _, o := range overlaps {
 		if err := tx.amendRollout(c, o); err != nil {
@@ -178,14 +179,14 @@ func (tx *txn) amendRollouts(c Command, overlaps []Overlap) error {
 		if len(o.Repeated) == 0 {
 			continue
 		}
-		// If the rollout has ended, the repeated content would either be lost or have to reach all clusters at
-		// once.
+		// The write skipped its Repeated operations so that the rollout would deliver them. If the write also ends
+		// the rollout, those changes would either be lost or have to reach all clusters at once, so reject it.
 		progress := tx.next.Get(o.Rollout.Path).RolloutSpec().Progress
 		if progress.Phase.IsFinal() && slices.ContainsFunc(o.Repeated, func(i int) bool { return !hasContent(tx.Snapshot(), c.Ops[i]) }) {
 			if c.Confined { // the reason may name objects in another project
-				return intent.Errorf(intent.Conflict, "this write repeats part of rollout %s but would also end that rollout: abort the rollout first", o.Rollout.Path.Name())
+				return intent.Errorf(intent.Conflict, "this write includes changes that rollout %s is still delivering, but would also end that rollout, so those changes would be lost; abort the rollout first, then retry the write", o.Rollout.Path.Name())
 			}
-			return intent.Errorf(intent.Conflict, "this write repeats part of rollout %s but would also end that rollout (%s): abort the rollout first", o.Rollout.Path.Name(), progress.Reason)
+			return intent.Errorf(intent.Conflict, "this write includes changes that rollout %s is still delivering, but would also end that rollout (%s), so those changes would be lost; abort the rollout first, then retry the write", o.Rollout.Path.Name(), progress.Reason)
 		}
 	}
 	return nil

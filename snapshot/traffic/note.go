@@ -12,8 +12,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// notes returns a sentence for each effect that is not tied to a declared call: pod ports that open or close,
-// and services whose identity callers can't verify.
+// notes describes the effects of a write other than allowing or breaking the calls of declared clients. It returns
+// sentences about pod ports that open or close, and about services whose identity can't be verified by callers.
 func (c *comparison) notes() (out []string) {
 	before, after, old, next := c.before, c.after, c.before.state, c.after.state
 	clusters := map[note][]string{}
@@ -39,7 +39,9 @@ func (c *comparison) notes() (out []string) {
 				next.Host(service), service.ServiceSpec().App))
 		}
 	}
-	var merged []note // each with the clusters in its predicate, and without its label
+	// Merge the notes that apply to the same clusters and differ only in appLabel. To compare the notes, prepend
+	// "on <clusters>" to the predicate field, and move appLabel into the labels map.
+	var merged []note
 	labels := map[note][]string{}
 	for _, n := range order {
 		label := n.appLabel
@@ -55,10 +57,13 @@ func (c *comparison) notes() (out []string) {
 	return slices.Compact(out)
 }
 
-// A note is a sentence without its list of clusters. It may be about the pods with a label in a namespace.
+// A note holds the parts of a sentence, such as the subject "port 9090" and the predicate "is open to every
+// caller". If namespace is set, the sentence is about the pods in that namespace that match appLabel.
+// [comparison.notes] adds the names of the affected clusters.
 type note struct{ subject, appLabel, namespace, predicate string }
 
-// sentences returns the note for the pods with each label, or once for the pods of many apps.
+// sentences formats the note as one sentence for each pod label in labels. If there are many labels, it returns a
+// single sentence that lists the first few. A note without a namespace also produces a single sentence.
 func (n note) sentences(labels []string) (out []string) {
 	const most = 3
 	if n.namespace == "" {
@@ -80,7 +85,7 @@ func isUnverified(st *state.State, service *intent.Object) bool {
 		return false
 	}
 	visibility, servers := st.Visibility(service), st.ServerClusters(service)
-	if !visibility.Scope().IsShared() { // all servers have the same callers then, apart from themselves
+	if !visibility.Scope().IsShared() { // every server cluster has the same callers, apart from itself, so checking two is enough
 		servers = servers[:min(2, len(servers))]
 	}
 	for client := range st.List(intent.KindClient, service.Path) {
@@ -93,8 +98,8 @@ func isUnverified(st *state.State, service *intent.Object) bool {
 	return false
 }
 
-// portNotes reports the ports of service's pods that open or close on cluster, among the ports that no service
-// lists.
+// portNotes reports which ports of service's pods the write opens or closes on cluster. It considers only unlisted
+// ports, which are the pod ports that no service declares in its port or ports field.
 func portNotes(before, after *graphBuilder, service *intent.Object, cluster intent.Path) (out []note) {
 	labels, namespace := after.state.PodLabels(service), after.state.Namespace(service.Path)
 	if namespace == plan.RootNamespace(clusterSpec(after.state, cluster)) { // no policies are generated in the root namespace
@@ -118,8 +123,9 @@ func portNotes(before, after *graphBuilder, service *intent.Object, cluster inte
 	return out
 }
 
-// otherPorts returns a description of the callers that can't reach the selected pods' unlisted ports, or "" if
-// those ports are unrestricted. It also returns the ports that stay open.
+// otherPorts describes access to the unlisted ports (see [portNotes]) of the pods in namespace that match appLabel.
+// closedTo describes the callers that are refused, or is "" if the ports are unrestricted. open contains the
+// unlisted ports that a service's openPorts field opens to every caller.
 func (s *graphBuilder) otherPorts(namespace, appLabel string, cluster intent.Path) (closedTo string, open []int) {
 	record := s.state.Get(cluster)
 	var listed []int

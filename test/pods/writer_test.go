@@ -18,7 +18,8 @@ import (
 
 const groupsURL = "https://meshwright.example:9018/v2/projects/load/composite-apps/load/v1/deployment-intent-groups"
 
-// writer creates objects through the REST Service, and remembers those that were acknowledged.
+// writer creates objects through the Kubernetes Service of the hub's REST API, and records the names of the
+// objects whose writes the hub acknowledged.
 type writer struct {
 	client       *http.Client
 	count        int
@@ -58,7 +59,8 @@ func (w *writer) write() error {
 	return err
 }
 
-// during writes while f runs, and then checks that no acknowledged write is lost.
+// during calls f while creating objects in the background. It then checks that the store contains every object
+// whose write was acknowledged.
 func (w *writer) during(t *testing.T, f func()) {
 	t.Helper()
 	count, acknowledged := w.count, len(w.acknowledged)
@@ -92,7 +94,7 @@ func (w *writer) check(t *testing.T) {
 	}
 	for _, name := range w.acknowledged {
 		if !strings.Contains(list, `"name":"`+name+`"`) {
-			t.Fatalf("%s was acknowledged, and is lost", name)
+			t.Fatalf("group %s is missing from the store, although its write was acknowledged", name)
 		}
 	}
 }
