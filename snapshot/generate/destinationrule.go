@@ -55,11 +55,12 @@ func addDestinationRules(s *plan.Service, out output) {
 	entries := slices.Concat(s.Entries, s.IngressEntries, s.MemberEntries, s.GatewayEntries)
 	if s.Ambient.IsServed() && !s.HasKubernetesHost() { // see addPodEntry
 		rule := podRule(s, s.Host)
-		// A namespace can have only one rule per host, so an east-west gateway in the service's namespace must
-		// share this rule with the callers.
-		if i := slices.IndexFunc(entries, func(e plan.Entry) bool { return e.Host == s.Host && e.VisibleTo == s.Namespace }); i >= 0 {
+		if i := slices.IndexFunc(entries, func(e plan.Entry) bool { return e.IsForGateway && e.Host == s.Host }); i >= 0 {
 			rule = serviceRule(s, s.Host, entries[i].Subsets)
-			entries = slices.Delete(entries, i, i+1)
+			// A namespace can have only one rule per host, so a gateway in the service's namespace uses this one.
+			if entries[i].VisibleTo == s.Namespace {
+				entries = slices.Delete(entries, i, i+1)
+			}
 		}
 		addRule(s, s.Namespace, roleMain, rule, nil, out)
 	}
