@@ -53,7 +53,8 @@ func exampleFleets(t *testing.T) map[string]*state.State {
 	}
 	const sharedLabelSeed = 12133987222198780730 // two clients of a service without a sidecar have the same label
 	const missingLabelSeed = 9117574477524895971 // an app is a client of such a service twice, once without labels
-	for _, seed := range append(fleettest.FleetSeeds(), sharedLabelSeed, missingLabelSeed) {
+	const endedAuditSeed = 2627153221609604304   // a suggested ambient client ends the audit of a service
+	for _, seed := range append(fleettest.FleetSeeds(), sharedLabelSeed, missingLabelSeed, endedAuditSeed) {
 		size := fleettest.FleetSize{Clusters: 4, Groups: 3, PerGroup: 3, Namespaces: 2}
 		states[fmt.Sprint("-fleet-seed ", seed)] = fleettest.RandomFleet(t, fleettest.SeededDice(seed), size, fleettest.NewTally()).Store.State()
 	}
@@ -144,7 +145,10 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 					t.Fatal(err)
 				}
 				for _, c := range changes {
-					if c.Effect == response.BecomesImpossible || c.Effect == response.CallsDiffer && c.From.Name != p.App && slices.Contains(c.Aspects, response.AspectAccess) && len(c.Now) == 0 {
+					// An audit refuses nothing, so the end of an audit is not a lost call.
+					lost := slices.DeleteFunc(slices.Clone(c.Before), func(fact string) bool { return strings.HasPrefix(fact, "the audit would refuse") })
+					losesAccess := slices.Contains(c.Aspects, response.AspectAccess) && len(c.Now) == 0 && len(lost) > 0
+					if c.Effect == response.BecomesImpossible || c.Effect == response.CallsDiffer && c.From.Name != p.App && losesAccess {
 						t.Errorf("%s: with the document for %+v, %s", name, q, c.Text)
 					}
 				}
@@ -156,6 +160,34 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 	}
 	if count == 0 {
 		t.Error("no answer has a document")
+	}
+}
+
+// TestExplanationWithInferredLabels declares an app twice as a client of a service without a sidecar, once
+// without pod labels. The NetworkPolicy certainly admits only the client that has labels.
+func TestExplanationWithInferredLabels(t *testing.T) {
+	store, service := fleettest.Clusters(t, 1), fleettest.ServicePath(0, 0)
+	spec, unlabeled := fleettest.ServiceSpec(0), fleettest.ClientSpec()
+	spec.ServiceMesh, spec.Authorization = "none", intent.AuthorizeClients
+	unlabeled.AppLabel, unlabeled.ServiceAccount = "", "batch"
+	store.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
+	store.MustApply(t, fleettest.PutOp(t, service, spec),
+		fleettest.PutOp(t, service+"/clients/labeled", fleettest.ClientSpec()), fleettest.PutOp(t, service+"/clients/unlabeled", unlabeled))
+
+	var got []string
+	for client := range store.State().List(intent.KindClient, service) {
+		e, err := Explain(t.Context(), callQueryOf(store.State(), nil), Question{Client: client.Path.Name(), Service: service, Cluster: fleettest.ClusterPath(0)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got = append(got, fmt.Sprint(e.Verdict, ": ", e.Message))
+	}
+	want := []string{
+		"allowed: the NetworkPolicy admits client p/ca/v1/g0/tg/in0/labeled",
+		"unknown: the NetworkPolicy admits pods with app=client, but the pod labels of client p/ca/v1/g0/tg/in0/unlabeled are unknown",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the answers (-want +got):\n%s", diff)
 	}
 }
 
