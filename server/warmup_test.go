@@ -14,7 +14,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot"
 )
 
-// TestWarmUp checks which routes wait for their destinations, and for how long.
+// TestWarmUp checks when the server delays VirtualServices, and for how long. If a change routes an existing host's
+// traffic to a new host or subset, the server sends the ServiceEntry or DestinationRule first. It sends the
+// VirtualServices after the client has acknowledged that object and Config.WarmUpDelay has passed.
 func TestWarmUp(t *testing.T) {
 	const host = "one.entry.example"
 	rule := func(subsets ...string) intent.Op {
@@ -49,37 +51,37 @@ func TestWarmUp(t *testing.T) {
 	acknowledgeAll()
 
 	write(rule("v1", "v2"), routeTo("r", host, host, "v2"))
-	s.expect("a new subset comes alone", rules)
+	s.expect("a new subset is sent before the route to it", rules)
 	s.handleAndPush(request{})
 	if !s.warmUp.endsAt.IsZero() {
-		t.Error("the delay runs before the client has acknowledged the subset")
+		t.Error("the warm-up delay started before the client acknowledged the subset")
 	}
 	acknowledgeAll()
 	write(rule("v1", "v2", "v3"), routeTo("r", host, host, "v3"))
 	if !s.warmUp.endsAt.IsZero() {
-		t.Error("a further subset does not extend the warm-up")
+		t.Error("adding another subset did not extend the warm-up")
 	}
 	acknowledgeAll()
-	s.expect("a further subset", rules)
+	s.expect("another new subset is sent without the route to it", rules)
 	s.warmUp.startedAt = time.Now().Add(-maxWarmUps * time.Hour)
 	write(rule("v1", "v2", "v3", "v4"), routeTo("r", host, host, "v4"))
 	endWarmUp()
-	s.expect("further subsets don't hold routes back forever", rules, routes)
+	s.expect("adding more subsets does not delay routes forever", rules, routes)
 	acknowledgeAll()
 
 	write(rule("v1", "v2", "v3", "v4", "v5"), routeTo("r", host, host, "v1"))
-	s.expect("a route to a known subset does not wait", rules, routes)
+	s.expect("a route to an existing subset is not delayed", rules, routes)
 	acknowledgeAll()
 
 	write(entry(t, "two", "a"), routeTo("r", host, "two.entry.example", ""))
 	acknowledgeAll()
-	s.expect("a new host comes alone", serviceEntries+"[shop/one shop/two]")
+	s.expect("a new host is sent before the route to it", serviceEntries+"[shop/one shop/two]")
 	endWarmUp()
 	s.expect("the route to the new host", routes)
 	acknowledgeAll()
 
 	write(entry(t, "three", "a"), routeTo("r3", "three.entry.example", "three.entry.example", ""))
-	s.expect("the route for a new host does not wait", serviceEntries+"[shop/one shop/three shop/two]", virtualServices+"[shop/r shop/r3]")
+	s.expect("a new host's own VirtualService is not delayed", serviceEntries+"[shop/one shop/three shop/two]", virtualServices+"[shop/r shop/r3]")
 }
 
 // TestRoutesComeAfterWarmUp checks that routes are sent after the warm-up delay without any further change or
@@ -98,8 +100,9 @@ func TestRoutesComeAfterWarmUp(t *testing.T) {
 }
 
 // TestReconnectInSteps moves traffic to another subset while the client is disconnected. On reconnecting, the
-// client must receive the change in the same steps as a connected client would, whether this process has served
-// the client before or only has the previous snapshot.
+// client must receive the change in the same steps as a connected client would. This applies both when the server
+// has served the client before, and when the server has restarted and only knows which snapshot the client last
+// acknowledged.
 func TestReconnectInSteps(t *testing.T) {
 	const host = "one.entry.example"
 	for _, isRestarted := range []bool{false, true} {
@@ -134,13 +137,13 @@ func TestReconnectInSteps(t *testing.T) {
 				}
 				diff(t, "subsets", want, got)
 			}
-			s.expect("the destinations come alone", destinationRules+"[shop/d]", serviceEntries+"[shop/one]")
+			s.expect("the hosts and subsets are sent before the routes", destinationRules+"[shop/d]", serviceEntries+"[shop/one]")
 			expectSubsets("v2", "v1")
 			latest := s.warmUp.endsAt
 			s.acknowledge(destinationRules)
 			s.acknowledge(serviceEntries)
 			if latest.IsZero() || !s.warmUp.endsAt.Before(latest) {
-				t.Fatalf("the first routes are due at %v without acknowledgments, and at %v with them", latest, s.warmUp.endsAt)
+				t.Fatalf("the warm-up end time was %v before the client's acknowledgments and %v after them, want a nonzero time that moves earlier", latest, s.warmUp.endsAt)
 			}
 			s.expect("the warm-up")
 			s.warmUp.endsAt = time.Now()

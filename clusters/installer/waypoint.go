@@ -16,16 +16,16 @@ import (
 	"github.com/meshwright/meshwright/internal/backoff"
 )
 
-// useWaypointLabel attaches a Service or a ServiceEntry to a waypoint, which then handles all calls to it.
+// useWaypointLabel attaches a Service or a ServiceEntry to a waypoint, which then handles all calls to that service.
 const useWaypointLabel = "istio.io/use-waypoint"
 
-// ingressUseWaypointLabel makes ingress gateways call the waypoint of an attached Service, too.
+// ingressUseWaypointLabel makes ingress gateways also send their calls through a Service's waypoint.
 const ingressUseWaypointLabel = "istio.io/ingress-use-waypoint"
 
 // maxWaypointPause is the longest time between two checks of a waypoint that is not ready.
 const maxWaypointPause = 10 * time.Second
 
-// backendDrainTime is how long a Service outlives the last route to it.
+// backendDrainTime is how long the installer waits to delete a Service after the last route to it is removed.
 const backendDrainTime = 2 * time.Second
 
 var (
@@ -44,7 +44,7 @@ func waypointOf(kind string, o metav1.Object) string {
 }
 
 // reconcileAttachment is like reconcileObject, but does not attach an object to a waypoint that is not ready.
-// An object that is already attached stays so.
+// An object that is already attached keeps its current waypoint until the new waypoint is ready.
 func (a *application) reconcileAttachment(ctx context.Context, o *unstructured.Unstructured) (Result, error) {
 	waypoint, current := waypointOf(o.GetKind(), o), a.waypointLabels[keyOf(o)]
 	if waypoint == "" || waypoint == current || a.dryRun {
@@ -57,7 +57,9 @@ func (a *application) reconcileAttachment(ctx context.Context, o *unstructured.U
 
 	o, labels := o.DeepCopy(), o.GetLabels()
 	switch {
-	case obstacle == nil: // ingress gateways would switch before the waypoint has loaded the service, so they switch in the next round
+	case obstacle == nil:
+		// Postpone the ingress label until the next reconciliation. Otherwise, ingress gateways would call the
+		// waypoint before it has loaded the service.
 		delete(labels, ingressUseWaypointLabel)
 		obstacle = fmt.Errorf("%w %s to load the service before ingress gateways call it", errWaypointNotReady, waypoint)
 	case current == "":
@@ -112,12 +114,12 @@ func hasReadyEndpoint(slice unstructured.Unstructured) bool {
 	return slices.ContainsFunc(endpoints, func(endpoint any) bool {
 		fields, _ := endpoint.(map[string]any)
 		isReady, isSet, _ := unstructured.NestedBool(fields, "conditions", "ready")
-		return isReady || !isSet // as Kubernetes defines it
+		return isReady || !isSet // Kubernetes treats an unset condition as ready
 	})
 }
 
-// detachObjects detaches the objects that no longer use a waypoint. It runs first in a round, while the
-// waypoint still has its policies and the pods still accept calls from it.
+// detachObjects removes the waypoint label from the objects that should no longer use a waypoint. It runs before
+// the bundle's other changes, while the waypoint still has its policies and the pods still accept its calls.
 func (a *application) detachObjects(ctx context.Context) error {
 	if a.dryRun {
 		return nil
@@ -126,14 +128,17 @@ func (a *application) detachObjects(ctx context.Context) error {
 	for _, o := range a.detaching {
 		if err := a.api.removeLabel(ctx, o, useWaypointLabel); isFatal(err) {
 			return err
-		} else if err != nil { // the round applies or releases the object later, and reports a failure then
+		} else if err != nil {
+			// Don't report the error here: this reconciliation writes the object again later, and reports any
+			// failure of that write. Record the namespace, so that checkDetached keeps the waypoint's policies.
 			a.stillAttached[o.GetNamespace()] = true
 		}
 	}
 	return nil
 }
 
-// checkDetached returns an error for a waypoint's policy that may still protect an attached service.
+// checkDetached returns an error if o must not be deleted yet, because o is a waypoint's policy and a service
+// in its namespace may still be attached to the waypoint.
 func (a *application) checkDetached(ctx context.Context, o *unstructured.Unstructured) error {
 	if !a.stillAttached[o.GetNamespace()] {
 		return nil

@@ -8,8 +8,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// An Endpoint is a possible destination for calls to a service: either its pods on this cluster, or the gateway
-// of another cluster that runs it.
+// An Endpoint is a possible destination for calls to a service: either the service's pods on this cluster, or
+// the gateway of another cluster that runs the service. "This cluster" is the cluster whose configuration is being
+// generated.
 type Endpoint struct {
 	Cluster   intent.Path
 	Addresses []string // the gateway's addresses, or the Kubernetes name that resolves to the pods
@@ -62,7 +63,7 @@ func findEndpoints(p *service, out *report) {
 		} else if !p.spec.HasSidecar() {
 			out.clusterProblem(p.intent.Path, "the instances on cluster %s are unreachable from this cluster: calls between clusters use mutual TLS, but management.sidecarProxy is no, so there is no sidecar to terminate it", path.ShortClusterName())
 		} else if !p.state.DataPlane(group, p.spec.App, server).HasSidecars() {
-			out.clusterProblem(p.intent.Path, "clients with sidecars can't reach the service's ambient instances on cluster %s, because nothing there would terminate their mutual TLS: set dataPlane to sidecar for app %s", path.ShortClusterName(), p.spec.App)
+			out.clusterProblem(p.intent.Path, "clients with sidecars can't reach the service's ambient instances on cluster %s, because those instances have no sidecar to terminate the clients' mutual TLS: set dataPlane to sidecar for app %s", path.ShortClusterName(), p.spec.App)
 		} else if s, ok := remoteEndpoint(p, server, out); ok {
 			p.Endpoints = append(p.Endpoints, s)
 		}
@@ -75,8 +76,8 @@ func findEndpoints(p *service, out *report) {
 	}
 }
 
-// activeServers returns the records of the in-scope clusters that run the service. It skips planned clusters,
-// except for this cluster itself.
+// activeServers returns the records of the clusters that run the service and are within its scope. It skips
+// other clusters whose records set the field planned, but never skips this cluster.
 func activeServers(p *service, out *report) []*intent.Object {
 	isPlanned := func(server *intent.Object) bool { return server.ClusterSpec().Planned && server.Path != p.cluster.Path }
 	servers := slices.DeleteFunc(slices.Clone(p.state.RecordsOf(p.servers)), isPlanned)
@@ -180,8 +181,9 @@ func findIngressGateways(p *service, out *report) {
 	}
 }
 
-// keepOneAddressKind drops the endpoints that can't be combined in one Kubernetes Service, which can have
-// either IP addresses or a single host name.
+// keepOneAddressKind drops endpoints so that the rest fit in one Kubernetes Service, which can point either to IP
+// addresses or to a single host name. It keeps all endpoints that have IP addresses. If there are none, it keeps
+// only the first endpoint.
 func keepOneAddressKind(p *service, out *report) {
 	keep := max(0, slices.IndexFunc(p.Endpoints, func(s Endpoint) bool { return !s.HasHostName() }))
 	var kept []Endpoint
@@ -190,7 +192,7 @@ func keepOneAddressKind(p *service, out *report) {
 			kept = append(kept, s)
 			continue
 		}
-		out.clusterProblem(p.intent.Path, "cluster %s is omitted, because its ingress gateway has a host name, which one Kubernetes Service can't combine with other gateways' addresses: specify IP addresses for that gateway", s.Cluster.ShortClusterName())
+		out.clusterProblem(p.intent.Path, "cluster %s is omitted, because its ingress gateway's address is a host name, and the Kubernetes Service generated for callers can't point to both a host name and other gateways' addresses: specify IP addresses for that cluster's ingress gateway", s.Cluster.ShortClusterName())
 	}
 	p.Endpoints = kept
 }

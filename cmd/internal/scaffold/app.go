@@ -32,7 +32,7 @@ func (a *app) spec() object {
 	return object{"labels": selector, "serviceAccount": a.account}
 }
 
-// addApp adds an app for workloads that have the same service account. It makes the name valid and unique.
+// addApp adds an app for workloads that have the same service account. It adjusts name to be valid and unique.
 func (g *group) addApp(name string, selector labels.Set, workloads ...*workload) {
 	name = strings.TrimRight(fmt.Sprintf("%.60s", name), "-.")
 	a := &app{name: name, account: workloads[0].account(), labels: selector}
@@ -75,14 +75,14 @@ func (g *group) addServices(m *manifests) {
 
 		a, s := workloads[0].app, newService(source, workloads)
 		if len(workloads) < len(selected[widest[a]]) {
-			s.todos.add("Clients of this service can also reach its ports on all pods of Service %s, because they are one app.", widest[a].Name)
+			s.todos.add("This service and Service %s belong to the same app, so clients of this service can reach this service's ports on the pods of both services.", widest[a].Name)
 		}
 		a.services = append(a.services, s)
 	}
 }
 
-// reasonToSkip returns why Service s, which selects workloads, can't be described by a document, or "" if it
-// can.
+// reasonToSkip returns the reason why no document can be generated for Service s, or "" if s is supported.
+// The workloads are those that s selects.
 func reasonToSkip(s *corev1.Service, workloads []*workload) string {
 	switch {
 	case s.Spec.Type == corev1.ServiceTypeExternalName:
@@ -92,7 +92,7 @@ func reasonToSkip(s *corev1.Service, workloads []*workload) string {
 	case !slices.ContainsFunc(s.Spec.Ports, isTCP):
 		return "it has no TCP port"
 	case len(workloads) == 0:
-		return "it selects no workload in the manifests. If an operator creates or labels its pods, include the pods"
+		return "it selects no workload in the manifests. If an operator creates or labels the Service's pods, add those pods to the manifests"
 	case slices.ContainsFunc(workloads, (*workload).skipsInjection):
 		return "it selects pods without a sidecar"
 	case slices.ContainsFunc(workloads, func(w *workload) bool { return w.account() != workloads[0].account() }):
@@ -114,7 +114,7 @@ func (g *group) addCallers(workloads []*workload) {
 		default:
 			g.addApp(w.name, w.ownLabels(), w)
 			if len(w.containerPorts()) > 0 {
-				g.todos.add("No service protects the ports of app %s. If it is a version of another app, merge the two and keep their common labels.", w.app.name)
+				g.todos.add("No service protects the ports of app %s. If this app is a version of another app, merge the two apps and keep only the labels that they share.", w.app.name)
 			}
 		}
 	}
@@ -129,14 +129,15 @@ func (g *group) appsWithAccount(account string) (apps []*app) {
 	return apps
 }
 
-// hasOwnAccount reports whether a has a dedicated service account, in which case its pods may call each other
-// by default.
+// hasOwnAccount reports whether app a has a dedicated service account, in which case the app's pods may call
+// each other by default.
 func (g *group) hasOwnAccount(a *app) bool {
 	return a.account != "default" && len(g.appsWithAccount(a.account)) == 1
 }
 
 // addPeers sets "peers: allow" to keep replication working for StatefulSets without a dedicated service
-// account. The audit log can't reveal these calls, because some replicas call each other only after a failover.
+// account. The audit log may not show calls between replicas, because some replicas call each other only after
+// a failover.
 func (g *group) addPeers() {
 	for _, a := range g.apps {
 		if g.hasOwnAccount(a) || a.statefulPods == 0 || len(a.services) == 0 {

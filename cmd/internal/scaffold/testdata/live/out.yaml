@@ -28,7 +28,8 @@ spec:
   headless: true
   targetPort: 5432
 ---
-# TODO: Clients of this service can also reach its ports on all pods of Service db-headless, because they are one app.
+# TODO: This service and Service db-headless belong to the same app, so clients of this service can reach this service's
+#       ports on the pods of both services.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: db-primary, project: shop, group: shop}

@@ -5,7 +5,7 @@
 # TODO: Service manual was skipped, because it has no selector that identifies an app.
 # TODO: Service metrics was skipped, because its pods use several service accounts.
 # TODO: Service orphan was skipped, because it selects no workload in the manifests. If an operator creates or labels
-#       its pods, include the pods.
+#       the Service's pods, add those pods to the manifests.
 # TODO: Service syslog was skipped, because it has no TCP port.
 apiVersion: meshwright.io/v1
 kind: Group

@@ -1,5 +1,5 @@
-# TODO: No service protects the ports of app cart-b. If it is a version of another app, merge the two and keep their
-#       common labels.
+# TODO: No service protects the ports of app cart-b. If this app is a version of another app, merge the two apps and
+#       keep only the labels that they share.
 # TODO: The documents have no effect until the apps are placed on clusters. Add placements, or use --cluster.
 # TODO: The manifests specify no namespace. If the apps don't run in the default namespace, use --namespace.
 apiVersion: meshwright.io/v1
