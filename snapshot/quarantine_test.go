@@ -74,6 +74,38 @@ func TestQuarantineReachesSplits(t *testing.T) {
 	}
 }
 
+// TestQuarantineOfOnlyClientCluster checks that a service has no problem while its client's only cluster is
+// quarantined, and that it has one if the client's app has no placement at all.
+func TestQuarantineOfOnlyClientCluster(t *testing.T) {
+	for _, clientGroup := range []int{0, 1} {
+		m, client := fleettest.Fleet(t, 2), fleettest.ClientSpec()
+		if clientGroup == 1 {
+			client.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g1"}
+			m.MustApply(t, fleettest.GroupOps(t, 1, fleettest.GroupSpec("other", 0, 1))...)
+			m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c", client))
+		}
+		cache := newBuiltCache(m)
+		expect := func(when string, want int) {
+			t.Helper()
+			cache.buildAll(m.State())
+			if got := cache.Snapshot(fleettest.ClusterPath(0)).Problems(""); len(got) != want {
+				t.Errorf("client in group %d, %s: the problems are %v, want %d", clientGroup, when, got, want)
+			}
+		}
+		toggleQuarantine(t, m, fleettest.ClusterPath(1))
+		expect("during the quarantine", 0)
+
+		path := fleettest.GroupPath(clientGroup)
+		placed := *m.State().Get(path).GroupSpec()
+		unplaced := placed
+		unplaced.Placements = placed.Placements[:1]
+		m.MustApply(t, fleettest.PutOp(t, path, &unplaced))
+		expect("without a placement", 1)
+		m.MustApply(t, fleettest.PutOp(t, path, &placed))
+		expect("with the placement again", 0)
+	}
+}
+
 // TestQuarantineReachesSharedName checks that a cluster's DNS record indicates whether another cluster
 // publishes the same name, even for a different service.
 func TestQuarantineReachesSharedName(t *testing.T) {

@@ -33,6 +33,13 @@ func (s *State) Placement(group intent.Path, app string) intent.ClusterSelector 
 	return intent.ClusterSelector{}
 }
 
+// HasPlacement reports whether a group has a placement for an app. The placement may select no cluster, for
+// example because all of its clusters are quarantined.
+func (s *State) HasPlacement(group intent.Path, app string) bool {
+	g := s.Get(group)
+	return g != nil && slices.ContainsFunc(g.GroupSpec().Placements, func(p intent.Placement) bool { return p.App == app })
+}
+
 // clustersByLabel returns the clusters that match a selector. It looks up the
 // clusters with one of the labels, then filters them by the others.
 func (s *State) clustersByLabel(sel *intent.Selector) []intent.Path {

@@ -13,8 +13,11 @@ import (
 func clientPlacementWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	var out []plan.Problem
 	for o := range st.List(intent.KindClient, service.Path) {
-		if len(st.ClientClusters(o)) == 0 && !st.IsOutsideClient(o) {
-			app := o.ClientSpec().App
+		switch app := o.ClientSpec().App; {
+		case len(st.ClientClusters(o)) > 0 || st.IsOutsideClient(o):
+		case st.HasPlacement(intent.ClientGroup(o), app):
+			out = append(out, plan.NewProblem(o.Path, "the placement of app %s selects no cluster, so no configuration is generated for this client: check whether the app's clusters are quarantined, retired or not registered", app))
+		default:
 			out = append(out, plan.NewProblem(o.Path, "app %s is not placed on any registered cluster, so no configuration is generated for this client: add the app to its group's placements", app))
 		}
 	}

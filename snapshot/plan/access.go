@@ -195,6 +195,7 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 		}
 		return Callers{}
 	case p.state.IsOutsideClient(p.state.Get(c.Path)):
+	case p.state.HasPlacement(intent.ClientGroup(p.state.Get(c.Path)), c.Spec.App): // its clusters may be quarantined, which is not a fault of the service
 	case c.ServiceAccount != "": // Clients without a service account only get a warning, because EMCO's orchestrator may omit their apps.
 		out.problem(c.Path, "the client's calls are refused because its app is not placed on any cluster, so its identity has no trust domain: place app %s on a cluster", c.Spec.App)
 	}
