@@ -19,6 +19,9 @@ type JoinRequestSpec struct {
 	Denied      bool      `json:"denied,omitempty"`
 }
 
+// ReasonRevoked is the reason in the join request of an agent whose certificate was revoked.
+const ReasonRevoked = "the agent's certificate was revoked"
+
 func (*JoinRequestSpec) normalize() {}
 
 func (*JoinRequestSpec) validate(*field.Violations) {}

@@ -34,6 +34,14 @@ func (e *evidence) explainRefusal() string {
 		return ""
 	}
 	requests := JoinRequests(e.state, intent.JoinRequestsOf(e.summary.Cluster), e.now)
+	// Revoking agents also forgets who used each token, so a used token belongs to an agent that joined later.
+	isReplaced := slices.ContainsFunc(e.state.Agent(e.summary.Cluster).JoinTokens, func(t intent.JoinToken) bool { return t.UsedBy != "" })
+	if isReplaced && len(requests) > 0 {
+		requests = slices.DeleteFunc(requests, func(r response.JoinRequest) bool { return r.Reason == intent.ReasonRevoked })
+		if len(requests) == 0 {
+			return "a replaced agent is still trying to connect: stop that agent, and don't approve its join request"
+		}
+	}
 	switch {
 	case len(requests) == 0 && e.agent != nil && e.agent.Refusal != "":
 		return "the hub refuses the cluster's agent: " + e.agent.Refusal

@@ -250,8 +250,13 @@ func TestReplacedAgent(t *testing.T) {
 	}
 
 	token := tokenOf(h.mustRun("", "cluster", "add", "edge/shop-1", "--replace"), "")
-	h.startWithToken(t.TempDir(), token).waitUntilConnected("edge/shop-1")
+	replacement := h.startWithToken(t.TempDir(), token)
+	replacement.waitUntilConnected("edge/shop-1")
 	key := old.waitForKey()
 	h.checkRequests(response.JoinRequest{Cluster: "edge/shop-1", Key: key, Reason: "the agent's certificate was revoked"})
 	h.mustFail("an agent of cluster shop-1 is connected", "cluster", "approve", "edge/shop-1", key)
+
+	// While the new machine is offline, the status must not present the old machine as the cluster's agent.
+	replacement.stop()
+	waitForPage(t, h.url()+"/v2/status", "a replaced agent is still trying to connect")
 }

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/state"
@@ -34,7 +35,7 @@ func (s *Server) Renew(ctx context.Context, r *agentpb.RenewRequest) (*agentpb.C
 		case agent.IsRevoked(st, ca) && st.IsFromStolenMachine(a.cluster, a.validSince): // an admin could mistake the stolen agent for its replacement
 			return admission{}, refusef(codes.PermissionDenied, "the cluster's trust domain has changed since this agent was quarantined: the agent needs a new join token")
 		case agent.IsRevoked(st, ca):
-			return requestApproval(st, a, "the agent's certificate was revoked", "")
+			return requestApproval(st, a, intent.ReasonRevoked, "")
 		case !a.now.Before(agent.ExpiresAt):
 			return requestApproval(st, a, "the agent's certificate expired at "+agent.ExpiresAt.UTC().Format(time.RFC3339), "")
 		}
