@@ -57,6 +57,40 @@ func TestJoin(t *testing.T) {
 	p.see("No agents are waiting for approval.")
 }
 
+// TestReplaceConnectedAgent replaces a connected agent with a new token, and then approves the first agent again.
+// The hub refuses both actions until the user selects the checkbox.
+func TestReplaceConnectedAgent(t *testing.T) {
+	cert, key := accesstest.NewCA(t).ServerFiles()
+	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
+	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
+	launch := func(token string) {
+		agent := meshwright.NewAgent(t, "--hub", node.TLSAddr(), "--join-token", token)
+		agent.Launch(t)
+		agent.WaitReady(t)
+	}
+	launch(node.JoinToken(t, "edge/shop-1"))
+
+	p := newPage(t, browser(t), 1400, 900)
+	check := func(label string) {
+		p.do("a checkbox "+label, "[...document.querySelectorAll('input[type=checkbox]')].find((e) => e.labels[0].textContent.includes("+js(label)+"))", "e.click()")
+	}
+	p.open(node.URL() + "/ui/join")
+	p.fill("Name", "shop-1")
+	p.click("Add the cluster")
+	p.see("the agent that uses a new token will replace it")
+	check("Replace the connected agent")
+	p.click("Add the cluster")
+	p.see("shop-1 was already registered")
+	launch(regexp.MustCompile(`edge/shop-1/\w+:\w+`).FindString(p.text()))
+
+	p.click("Approve")
+	p.see("the approved agent would replace it")
+	p.checkAccessibility("a join request for a connected cluster")
+	check("Approve even if")
+	p.click("Approve")
+	p.expectValue("String(document.body.textContent.includes('the approved agent would replace it'))", "false")
+}
+
 // TestJoinsDoNotBuryChanges checks that the Activity page still shows a change after more joins
 // than fit on a page of the audit log.
 func TestJoinsDoNotBuryChanges(t *testing.T) {

@@ -40,24 +40,25 @@ function form(id, fields, action, submit) {
   h('div', h('button.primary', { type: 'submit' }, action)), result);
 }
 
-async function addCluster({ name, labels = '', gateway, ...spec }) {
+async function addCluster({ name, labels = '', gateway, replace, ...spec }) {
   if (gateway) spec.gateways = [{ name: 'eastwestgateway', role: 'eastwest', addresses: gateway.split(/[\s,]+/) }];
   const hasRecord = labels || Object.keys(spec).length > 0;
-  const { body } = await post(`${clusterPath(name)}/add`, hasRecord ? { cluster: { metadata: { name: name.split('/').at(-1), labels: parseLabels(labels) }, spec } } : {});
+  const { body } = await post(`${clusterPath(name)}/add`, hasRecord ? { cluster: { metadata: { name: name.split('/').at(-1), labels: parseLabels(labels) }, spec } } : { spec: { replace: Boolean(replace) } });
   return script(body, body.registered ? `${shortName(name)} is registered.` : `${shortName(name)} was already registered, so its cluster record is unchanged.`);
 }
 
-function requestTable({ requests, total }, act) {
+function requestTable({ requests, total }, act, replace) {
   if (!total) return h('p.faint', 'No agents are waiting for approval.');
   const rows = requests.map(({ cluster, key, reason, address, since, nameTaken, denied }) => {
     const path = `/v2/join-requests/${qualifiedName(cluster)}/${key}`;
     return h('tr', h('th', { scope: 'row' }, shortName(cluster)), h('td', h('code', key)),
       h('td.decision',
-        h('button', { type: 'button', onclick: () => act(() => post(`${path}/approve?replace=${Boolean(nameTaken)}`)) }, nameTaken ? 'Replace the agent of this cluster' : 'Approve'), ' ',
+        h('button', { type: 'button', onclick: () => act(() => post(`${path}/approve?replace=${Boolean(nameTaken) || replace.checked}`)) }, nameTaken ? 'Replace the agent of this cluster' : 'Approve'), ' ',
         denied ? 'Denied' : h('button', { type: 'button', onclick: () => act(() => post(`${path}/deny`)) }, 'Deny')),
       h('td', sentence(reason), nameTaken && h('strong', ', and the cluster is already registered')), h('td', address), h('td', ago(since)));
   });
   return [h('p.hint', 'Approve an agent only if its log shows the same key. Approval revokes all earlier agents of that cluster.'),
+    h('p', h('label', replace, ' Approve even if another agent of the cluster is connected')),
     table('Join requests', ['Cluster', 'Key', 'Decision', 'Reason', 'Address', 'Since'], rows),
     total > requests.length && h('p.faint', `and ${count(total - requests.length)} more`)];
 }
@@ -72,16 +73,17 @@ function tokenTable(tokens, act) {
 
 export async function render({ main, signal }) {
   const [outcome, requests, tokens] = [h('div'), h('div'), h('div')];
+  const replace = h('input', { type: 'checkbox' });
   let shown;
   const load = async () => {
     const lists = await Promise.all([get('/v2/join-requests', signal), get('/v2/shared-tokens', signal)]);
     if (shown === JSON.stringify(lists)) return; // rendering again would take the focus from the buttons
     shown = JSON.stringify(lists);
-    fill(requests, requestTable(lists[0], act));
+    fill(requests, requestTable(lists[0], act, replace));
     fill(tokens, tokenTable(lists[1], act));
   };
   const showProblem = (error) => signal.aborted || fill(outcome, problem(error));
-  const act = (send) => send().then(() => fill(outcome)).then(load).catch(showProblem);
+  const act = (send) => send().then(() => { fill(outcome); replace.checked = false; }).then(load).catch(showProblem);
   const createToken = async ({ labels = '', ...spec }) => {
     const { body } = await post('/v2/shared-tokens', { spec: { provider: defaultProvider, ...spec, labels: parseLabels(labels) } });
     load().catch(showProblem);
@@ -93,6 +95,7 @@ export async function render({ main, signal }) {
     panel('Add a cluster', form('add', [
       ['name', 'Name', 'shop-1', { required: true, pattern: '[^\\/]+(\\/[^\\/]+)?' }], ['labels', 'Labels', 'tier=shop'], ['network', 'Network', 'same as the name'],
       ['region', 'Region'], ['zone', 'Zone'], ['trustDomain', 'Trust domain', 'cluster.local'], ['gateway', 'East-west gateway addresses', 'none'],
+      ['replace', 'Replace the connected agent', undefined, { type: 'checkbox' }],
     ], 'Add the cluster', addCluster)),
     panel('Shared tokens', h('p.hint', 'Many clusters can join with one shared token. You approve each of their agents on this page.'), tokens, form('shared', [
       ...hasOtherProviders() ? [['provider', 'Provider', defaultProvider]] : [], ['labels', 'Cluster labels', 'tier=shop'],
