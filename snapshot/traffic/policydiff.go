@@ -439,9 +439,7 @@ func isRetired(d *diff.Diff, unit *intent.Object) bool {
 		return false
 	}
 	spec, namespace := unit.ServiceSpec(), d.Old.Namespace(unit.Path)
-	placesApp := func(group *intent.Object) bool {
-		return slices.ContainsFunc(group.GroupSpec().Placements, func(p intent.Placement) bool { return p.App == spec.App })
-	}
+	placesApp := func(group *intent.Object) bool { return d.New.HasPlacement(group.Path, spec.App) }
 	group := d.New.Get(unit.Path.Group())
 	if group == nil || len(group.GroupSpec().Placements) == 0 || placesApp(group) {
 		return false

@@ -227,7 +227,7 @@ func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 		}
 	}
 	for g := range s.known.List(intent.KindGroup, "") {
-		isPlaced := slices.ContainsFunc(g.GroupSpec().Placements, func(p intent.Placement) bool { return p.App == name })
+		isPlaced := s.known.HasPlacement(g.Path, name)
 		switch w, isOfService := (workload{group: g.Path, name: name}), g.Path == s.servicePath().Group(); {
 		case !isPlaced && !isOfService && spelling == "" || !in.canRead(g.Path):
 		case !isPlaced:
