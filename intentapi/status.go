@@ -160,7 +160,7 @@ func (r *request) intentStatus(p intent.Path, marksOffline bool) (*response.Inte
 	if client, ok := object.Spec.(*intent.ClientSpec); ok && len(r.State.ClientClusters(object)) == 0 {
 		out.Message = "the client's app " + client.App + " is not placed on any registered cluster, so no configuration is generated for its calls"
 		if r.State.HasPlacement(intent.ClientGroup(object), client.App) {
-			out.Message = "the placement of the client's app " + client.App + " selects no cluster, so no configuration is generated for its calls: its clusters may be quarantined, retired or not registered"
+			out.Message = "the placement of the client's app " + client.App + " selects no cluster, so no configuration is generated for its calls: check the placement's selector, and whether its clusters are quarantined or retired"
 		}
 	} else if len(out.Clusters) == 0 && p.Kind() == intent.KindGenerator {
 		out.Message = "the generator has not returned objects for any cluster yet"

@@ -16,7 +16,7 @@ func clientPlacementWarnings(st *state.State, service *intent.Object) []plan.Pro
 		switch app := o.ClientSpec().App; {
 		case len(st.ClientClusters(o)) > 0 || st.IsOutsideClient(o):
 		case st.HasPlacement(intent.ClientGroup(o), app):
-			out = append(out, plan.NewProblem(o.Path, "the placement of app %s selects no cluster, so no configuration is generated for this client: check whether the app's clusters are quarantined, retired or not registered", app))
+			out = append(out, plan.NewProblem(o.Path, "the placement of app %s selects no cluster, so no configuration is generated for this client: check the placement's selector, and whether its clusters are quarantined or retired", app))
 		default:
 			out = append(out, plan.NewProblem(o.Path, "app %s is not placed on any registered cluster, so no configuration is generated for this client: add the app to its group's placements", app))
 		}
