@@ -67,6 +67,7 @@ func TestRecover(t *testing.T) {
 	old := mustOpen(t, back)
 	d := mustBeReady(t, peerConfig(t, c))
 	mustPropose(t, d, cluster("d"))
+	mustCatchUp(t, c) // Propose waits only for the node that it is called on.
 	checkClusters(t, c, "a", "c", "d")
 	if old.Ready() == nil || old.State().StoreID() == done.NewStoreID {
 		t.Error("a member of the old store mixes with the new one")
