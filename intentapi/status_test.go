@@ -148,6 +148,13 @@ func TestIntentStatus(t *testing.T) {
 	s.must(201, "POST", servicePath+"/clients", `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"a=b","namespaces":[],"cidrs":[]}}`)
 	report = s.must(200, "GET", shortPath("status", servicePath+"/clients/lone"), "").decoded(t).(map[string]any)
 	diff(t, "client placed nowhere", "the client's app lone is not placed on any registered cluster, so no configuration is generated for its calls", report["message"])
+	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
+		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]},
+		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]},
+		{"app":"lone","selector":{"matchLabels":{"tier":"none"}}}],"serviceAccounts":{"web":"web"}}}`)
+	report = s.must(200, "GET", shortPath("status", servicePath+"/clients/lone"), "").decoded(t).(map[string]any)
+	diff(t, "client whose placement selects no cluster", "the placement of the client's app lone selects no cluster, so no configuration is generated for its calls: "+
+		"check the placement's selector, and whether its clusters are quarantined or retired", report["message"])
 	s.must(404, "GET", shortPath("status", servicesPath+"/none"), "")
 }
 

@@ -11,6 +11,9 @@ func externalServicePlacementWarnings(st *state.State, external *intent.Object) 
 		return nil
 	}
 	app := external.ExternalServiceSpec().App
+	if st.HasPlacement(external.Path.Group(), app) {
+		return []plan.Problem{plan.NewProblem(external.Path, "the placement of app %s selects no cluster, so no configuration is generated: check the placement's selector, and whether its clusters are quarantined or retired", app)}
+	}
 	return []plan.Problem{plan.NewProblem(external.Path, "app %s is not placed on any registered cluster, so no configuration is generated: add the app to its group's placements", app)}
 }
 

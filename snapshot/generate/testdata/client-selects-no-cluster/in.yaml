@@ -44,3 +44,6 @@ spec:
   action: ALLOW
   url: []
   access: ["GET"]
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+spec: {app: web, externalServiceName: api.example.com, port: 443, protocol: TLS}
