@@ -16,6 +16,7 @@ import (
 	"text/template"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/testing/repository"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -61,7 +62,7 @@ func StartNode(t *testing.T, name, images string) *Node {
 	n.connect(t)
 	t.Cleanup(func() {
 		if t.Failed() {
-			n.logState(t)
+			n.saveState(t)
 		}
 	})
 
@@ -266,12 +267,17 @@ func (n *Node) Await(t *testing.T, command string) {
 	})
 }
 
-// logState logs the node's pods, its events and the tail of each log.
-func (n *Node) logState(t *testing.T) {
+// saveState writes the node's pods, its events and the tail of each log to a file in bin/pods. In the test's
+// output, they would put hundreds of lines after the error.
+func (n *Node) saveState(t *testing.T) {
 	out, _ := n.Try(`set +e
 		kubectl get pods,persistentvolumeclaims,endpointslices --all-namespaces -o wide
 		kubectl events --all-namespaces --types=Warning | tail -n 20
 		tail -n 5 log/*.log | cut -c-300
 		tail -n 15 log/pods/*/*/*.log | cut -c-500`)
-	t.Logf("the state of %s:\n%s", n.Name, out)
+	file := filepath.Join(repository.Path(t, "bin/pods"), n.Name+".log")
+	if err := os.WriteFile(file, []byte(out), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	t.Logf("the state of %s is in %s", n.Name, file)
 }
