@@ -1,11 +1,9 @@
 package pods
 
 import (
-	"errors"
 	"fmt"
 	"regexp"
 	"strings"
-	"syscall"
 	"testing"
 )
 
@@ -45,16 +43,15 @@ func (h *hub) assignAddresses(t *testing.T) {
 	h.AssignAddress(t, "meshwright", "meshwright-xds", xdsAddress)
 }
 
-// awaitMembers waits until the store has count voters and their pods are ready. It returns the leader's pod.
+// awaitMembers waits until the store has count voters and a leader, and their pods are ready. It returns the
+// leader's pod.
 func (h *hub) awaitMembers(t *testing.T, count int) (leader string) {
 	t.Helper()
-	table := h.await(t, "meshwright members", fmt.Sprintf(`^ADDRESS.*\n(\S+ +voter +(leader|ready) .*\n){%d}$`, count))
+	h.await(t, "meshwright members", fmt.Sprintf(`^ADDRESS.*\n(\S+ +voter +(leader|ready) .*\n){%d}$`, count))
 	h.await(t, "kubectl -n meshwright get pods --no-headers", fmt.Sprintf(`^(meshwright-\d +1/1 +Running .*\n){%d}$`, count))
-	found := regexp.MustCompile(`(?m)^(meshwright-\d)\S+ +voter +leader`).FindStringSubmatch(table)
-	if found == nil {
-		t.Fatalf("no member leads:\n%s", table)
-	}
-	return found[1]
+	// During an election, all members are ready and none is the leader.
+	leaderRow := regexp.MustCompile(`(?m)^(meshwright-\d)\S+ +voter +leader`)
+	return leaderRow.FindStringSubmatch(h.await(t, "meshwright members", leaderRow.String()))[1]
 }
 
 func (h *hub) deleteLeader(t *testing.T) {
@@ -106,13 +103,7 @@ func (h *hub) cutOffMember(t *testing.T) {
 	h.Await(t, "rules=$(iptables-save -t nat); [[ $rules != *'meshwright/meshwright:rest -> "+address+":'* ]]")
 	h.Run(t, "rules=$(iptables-save -t nat); [[ $rules = *'meshwright/meshwright-xds:xds-tls -> "+address+":'* ]]")
 	for range 30 {
-		err := h.writer.write()
-		// The kernel may still route a connection to a pod that the upgrade has replaced. The partitioned
-		// member is still routable, so this retry does not hide writes that are sent to it.
-		for retries := 0; errors.Is(err, syscall.EHOSTUNREACH) && retries < 3; retries++ {
-			err = h.writer.write()
-		}
-		if err != nil {
+		if err := h.writer.write(); err != nil {
 			t.Fatal(err)
 		}
 	}

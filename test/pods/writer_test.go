@@ -5,9 +5,11 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
+	"net"
 	"net/http"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -37,7 +39,20 @@ func newWriter(t *testing.T, dir string) *writer {
 	ca := []byte(testfile.Read(t, filepath.Join(dir, "ca.crt")))
 	config := &tls.Config{RootCAs: x509.NewCertPool(), Certificates: []tls.Certificate{certificate}}
 	config.RootCAs.AppendCertsFromPEM(ca)
-	return &writer{client: &http.Client{Timeout: 30 * time.Second, Transport: &http.Transport{TLSClientConfig: config, DisableKeepAlives: true}}}
+	transport := &http.Transport{DialContext: dialFromNewPort, TLSClientConfig: config, DisableKeepAlives: true}
+	return &writer{client: &http.Client{Timeout: 30 * time.Second, Transport: transport}}
+}
+
+// dialCount is the number of calls to dialFromNewPort.
+var dialCount atomic.Int32
+
+// dialFromNewPort connects from a source port that no earlier connection has used. The node's connection tracking
+// sometimes keeps the entry of a closed connection. A new connection from the same port would then bypass the
+// Service's rules and go to the same pod, even if that pod is no longer ready or no longer exists.
+func dialFromNewPort(ctx context.Context, network, address string) (net.Conn, error) {
+	const firstPort = 10000 // a test run stays below 32768, where the kernel's ephemeral ports start
+	dialer := net.Dialer{LocalAddr: &net.TCPAddr{Port: firstPort + int(dialCount.Add(1))}}
+	return dialer.DialContext(ctx, network, address)
 }
 
 func (w *writer) send(method, url, body string) (answer string, err error) {
