@@ -148,8 +148,16 @@ func TestDrain(t *testing.T) {
 		intents += serviceDoc(app, app, "port: 5432, targetPort: 8080, protocol: TCP") + clientDoc(app, "web")
 	}
 	web, report := a.Pod(t, mesh.PodConfig{App: "web"}), a.Pod(t, mesh.PodConfig{App: "web", ServiceAccount: "report"})
-	m.Apply(t, intents)
 	const stock, ledger = "stock.${NS}.mesh.internal:5432", "ledger.${NS}.mesh.internal:5432"
+	reportClient := func(service string) string {
+		return intentDoc(servicePath(service)+"/clients/report", "app: web, appLabel: app=web, serviceAccount: report, namespaces: [], cidrs: []")
+	}
+
+	// The first configuration can reach a proxy in several steps, each of which drains its connections. Once
+	// ledger's proxy enforces a later change, it has received all of them.
+	m.Apply(t, intents+reportClient("ledger"))
+	expectCases(t, []callCase{{report, "GET http://" + ledger, 200}})
+	m.Hub.Delete(t, mesh.Expand(t, servicePath("ledger")+"/clients/report"))
 	expectCases(t, []callCase{
 		{web, "GET http://" + stock, 200},
 		{web, "GET http://" + ledger, 200},
@@ -158,7 +166,7 @@ func TestDrain(t *testing.T) {
 	})
 	toLedger, toStock := connect(t, web, ledger), connect(t, web, stock)
 
-	client := intentDoc(servicePath("stock")+"/clients/report", "app: web, appLabel: app=web, serviceAccount: report, namespaces: [], cidrs: []")
+	client := reportClient("stock")
 	plan := m.Apply(t, client, "--dry-run")
 	if !regexp.MustCompile(`report.* can now call stock\.`).MatchString(plan) || !strings.Contains(plan, "open connections to stock.") || strings.Contains(plan, "ledger") {
 		t.Errorf("the plan must name the identity report and the connections to stock, and nothing of ledger:\n%s", plan)
