@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -284,6 +285,15 @@ func measureSilence(t *testing.T, from *mesh.Pod, url, server string, duration t
 		took := time.Since(begin)
 		if r.Status == mesh.NoAnswer {
 			t.Errorf("%v after the cut, a call has hung for %v: %v", begin.Sub(cut), took, r)
+			// The proxy's log entry for the call says where the call was sent.
+			var entry string
+			mesh.Await(t, "the proxy to log the abandoned call", func() error {
+				if entry = regexp.MustCompile(`.*" 0 DC .*`).FindString(from.Logs()); entry == "" {
+					return fmt.Errorf("the call may not have reached the proxy of %s", from.Name)
+				}
+				return nil
+			})
+			t.Log(entry)
 		}
 		if got.longest = max(got.longest, took); time.Since(cut) < failoverTime {
 			continue
