@@ -1,6 +1,8 @@
 package logstore
 
 import (
+	"bytes"
+	"encoding/binary"
 	"errors"
 	"math/rand/v2"
 	"os"
@@ -183,6 +185,37 @@ func TestFlippedBytes(t *testing.T) {
 		}
 	}
 	t.Logf("%d of 300 opened", opened)
+}
+
+// TestReferenceToFreePage changes the page that the bucket of entries refers to. The new target is a free page
+// that was once the file's root, so it is well formed but lists buckets instead of entries.
+func TestReferenceToFreePage(t *testing.T) {
+	dir := t.TempDir()
+	s := mustOpen(t, dir)
+	if err := errors.Join(s.StoreLog(&raft.Log{Index: 1}), s.Close()); err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(dir, FileName)
+	data := []byte(testfile.Read(t, path))
+	var older, newer metaPage
+	_, err1 := binary.Decode(data[headSize:], binary.NativeEndian, &older)
+	_, err2 := binary.Decode(data[older.PageSize+headSize:], binary.NativeEndian, &newer)
+	if err := errors.Join(err1, err2); err != nil {
+		t.Fatal(err)
+	}
+	if older.Tx > newer.Tx {
+		older, newer = newer, older
+	}
+	root := data[newer.Root*uint64(newer.PageSize):]
+	binary.NativeEndian.PutUint64(root[bytes.Index(root, []byte("logs"))+len("logs"):], older.Root)
+	testfile.Write(t, path, data)
+
+	// The second attempt shows that the first one released the file.
+	for range 2 {
+		if _, err := Open(dir); !errors.Is(err, ErrDamaged) || !errors.Is(err, errElements) {
+			t.Errorf("error %v, want %q and %q", err, ErrDamaged, errElements)
+		}
+	}
 }
 
 // TestOtherFiles checks that a file that is not a log, or is a truncated log, is reported as damaged.

@@ -127,6 +127,12 @@ func (c *pageChecker) checkElements(page []byte, bucket string) error {
 		if start+position != at || value+valueSize > len(page) {
 			return errElements
 		}
+		// A corrupt page ID can refer to a free page, which is well formed but may come from another bucket.
+		// Only the root contains buckets, and the key of an entry is its 8-byte index.
+		isBucket := kind == leafPage && field(0) != 0
+		if isBucket != (bucket == "") || bucket == "logs" && keySize != 8 {
+			return errElements
+		}
 		key := page[at:value]
 		// A page's first key may equal the key in the branch that points to the page.
 		if order := bytes.Compare(key, c.last); order < 0 || order == 0 && i > 0 {
@@ -137,7 +143,7 @@ func (c *pageChecker) checkElements(page []byte, bucket string) error {
 		switch {
 		case kind == branchPage:
 			err = c.checkPage(binary.NativeEndian.Uint64(page[start+8:]), bucket)
-		case field(0) != 0:
+		case isBucket:
 			err = c.checkBucket(string(key), page[value:at])
 		case bucket == "conf":
 			_, err = cutChecksum(page[value:at], key)
