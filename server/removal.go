@@ -41,8 +41,8 @@ type removalWindow struct {
 	closesAt   time.Time // zero until the client has acknowledged the routes
 }
 
-// openRemovalWindow opens a removal window because the snapshot's routes are about to be
-// sent.
+// openRemovalWindow opens a removal window because the snapshot's routes are about to be sent, or because the
+// snapshot changes the resources that the client's current routes use.
 func (s *stream) openRemovalWindow(snap *snapshot.Snapshot) {
 	for sub := range s.ordered(orderSidecars, orderHosts) {
 		set := snap.XDSResources(sub.resourceType.ID)
@@ -103,7 +103,7 @@ func (s *stream) releaseForRoutes(snap *snapshot.Snapshot) {
 	// The client's routes also match this snapshot.
 	for sub := range s.ordered(orderSidecars, orderHosts) {
 		set := snap.XDSResources(sub.resourceType.ID)
-		if s.removal.open && sub.usedByLastRoutes != set {
+		if s.removal.open && sub.usedByLastRoutes != set || set.SwitchesToDNS(sub.usedByLastRoutes) {
 			s.openRemovalWindow(snap)
 			return
 		}

@@ -193,6 +193,43 @@ func TestRemovalWindow(t *testing.T) {
 	s.expect("after the second window", serviceEntries+"[shop/three]")
 }
 
+// TestSwitchToDNS checks that an entry's first DNS name is sent one removal window after its new resolution,
+// although no route changes. Other changes of an endpoint are sent at once.
+func TestSwitchToDNS(t *testing.T) {
+	m := newStore(t)
+	set := func(resolution, address string) {
+		m.apply(t, resourceOp(t, "ServiceEntry", "one", fmt.Sprintf(`{"hosts":["one.entry.example"],"location":"MESH_INTERNAL",
+			"ports":[{"number":80,"name":"http","protocol":"HTTP"}],"resolution":%q,"endpoints":[{"address":%q}]}`, resolution, address), "a"))
+	}
+	set("STATIC", "192.0.2.1")
+	h := startServer(t, m, func(c *Config) { c.RemovalDelay = time.Hour })
+	s := newManualStream(t, h, serviceEntries, virtualServices)
+	s.acknowledge(serviceEntries)
+	s.acknowledge(virtualServices)
+	s.closeRemovalWindow()
+	s.expect("first responses", serviceEntries+"[shop/one]", virtualServices+"[]")
+	expectEntry := func(what string, isFinal bool) {
+		t.Helper()
+		s.acknowledge(serviceEntries)
+		s.expect(what, serviceEntries+"[shop/one]")
+		diff(t, what+" is final", isFinal, s.subs[serviceEntries].sent == h.desired("a", resource.ServiceEntry))
+	}
+
+	set("STATIC", "192.0.2.2")
+	s.handleAndPush(request{})
+	expectEntry("another address", true)
+
+	set("DNS", "gateway.example")
+	s.handleAndPush(request{})
+	expectEntry("the new resolution", false)
+	s.closeRemovalWindow()
+	expectEntry("the name", true)
+
+	set("DNS", "other.example")
+	s.handleAndPush(request{})
+	expectEntry("another name", true)
+}
+
 // TestDrainingHostsAreLimited checks that frequent changes don't make a client accumulate an unbounded number
 // of removed hosts.
 func TestDrainingHostsAreLimited(t *testing.T) {

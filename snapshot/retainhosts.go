@@ -2,6 +2,8 @@ package snapshot
 
 import (
 	"fmt"
+	"maps"
+	"net"
 	"slices"
 	"strings"
 
@@ -135,16 +137,53 @@ func (h *hostIndex) addMissingExports(e *newerEntry, namespaces []string) {
 func (e *newerEntry) retainResolution(from *networking.ServiceEntry) {
 	const static, dns = networking.ServiceEntry_STATIC, networking.ServiceEntry_DNS
 	leadsToService := len(e.spec.Endpoints) == 1 && strings.Contains(e.spec.Endpoints[0].Address, ".svc.")
-	hasSamePorts := slices.EqualFunc(from.Ports, e.spec.Ports, func(a, b *networking.ServicePort) bool { return proto.Equal(a, b) })
 	switch {
 	case from.Resolution == dns && e.spec.Resolution == static && !generate.HasNoEndpoints(e.spec):
 		// An EnvoyFilter may still turn the host into an aggregate, which Envoy rejects for a STATIC entry.
 		e.spec.Resolution, e.changed = dns, true
-	case from.Resolution == static && len(from.Endpoints) > 0 && leadsToService && hasSamePorts:
+	case from.Resolution == static && len(from.Endpoints) > 0 && leadsToService && hasSamePorts(from, e.spec):
 		// The service has moved to this cluster. Without the old endpoints, proxies would have none until they
 		// resolve the service's DNS name.
 		e.spec.Resolution, e.spec.Endpoints, e.spec.SubjectAltNames, e.changed = static, from.Endpoints, from.SubjectAltNames, true
+	case !leadsToService && replacesAddressesWithNames(from, e.spec):
+		// When a STATIC entry changes to DNS, istiod removes its endpoints from the proxies immediately, before
+		// they have resolved the names. Change only the resolution first, because IP addresses need no lookup.
+		// After that, Envoy keeps using the old endpoints until it has resolved the new ones.
+		e.spec.Endpoints, e.changed = from.Endpoints, true
 	}
+}
+
+func hasSamePorts(a, b *networking.ServiceEntry) bool {
+	return slices.EqualFunc(a.Ports, b.Ports, func(a, b *networking.ServicePort) bool { return proto.Equal(a, b) })
+}
+
+// replacesAddressesWithNames reports whether an entry gets its first endpoint with a DNS name, and its old
+// endpoints can stand in for the new ones. They can if the ports and identities are the same, and if every
+// subset that selects a new endpoint also selects an old one.
+func replacesAddressesWithNames(from, to *networking.ServiceEntry) bool {
+	hasName := func(ep *networking.WorkloadEntry) bool { return net.ParseIP(ep.Address) == nil }
+	hasNewLabels := func(ep *networking.WorkloadEntry) bool {
+		return !slices.ContainsFunc(from.Endpoints, func(was *networking.WorkloadEntry) bool { return maps.Equal(was.Labels, ep.Labels) })
+	}
+	return to.Resolution == networking.ServiceEntry_DNS &&
+		!slices.ContainsFunc(from.Endpoints, hasName) && slices.ContainsFunc(to.Endpoints, hasName) &&
+		hasSamePorts(from, to) && slices.Equal(from.SubjectAltNames, to.SubjectAltNames) &&
+		!slices.ContainsFunc(to.Endpoints, hasNewLabels)
+}
+
+// SwitchesToDNS reports whether a ServiceEntry has STATIC resolution in old and DNS resolution in s. Proxies
+// then need time to apply the result of [ResourceSet.RetainFrom], even if no route changes. It returns false
+// if old is nil or the sets contain another type.
+func (s *ResourceSet) SwitchesToDNS(old *ResourceSet) bool {
+	if old == nil || old == s || s.Type.ID != resource.ServiceEntry {
+		return false
+	}
+	return slices.ContainsFunc(s.differingNames(old), func(name string) bool {
+		was, is := old.Get(name), s.Get(name)
+		return was != nil && is != nil &&
+			specOf[*networking.ServiceEntry](is).Resolution == networking.ServiceEntry_DNS &&
+			specOf[*networking.ServiceEntry](was).Resolution == networking.ServiceEntry_STATIC
+	})
 }
 
 // addMissingLabels restores the old labels of each endpoint that is in both from and e. If a label's value has

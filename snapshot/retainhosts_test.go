@@ -70,11 +70,27 @@ func TestRetainResolution(t *testing.T) {
 	entry := func(resolution networking.ServiceEntry_Resolution, address string) *networking.ServiceEntry {
 		return &networking.ServiceEntry{Resolution: resolution, Endpoints: []*networking.WorkloadEntry{{Address: address}}}
 	}
+	const hostName = "gateway.example"
+	with := func(change func(*networking.ServiceEntry)) *networking.ServiceEntry {
+		e := entry(dns, hostName)
+		change(e)
+		return e
+	}
+	newLabel := func(e *networking.ServiceEntry) { e.Endpoints[0].Labels = map[string]string{"cluster": "b"} }
+	newPort := func(e *networking.ServiceEntry) { e.Ports = httpPort }
+	newIdentity := func(e *networking.ServiceEntry) { e.SubjectAltNames = []string{"spiffe://b/ns/shop/sa/cart"} }
 	for name, test := range map[string]struct{ from, to, want *networking.ServiceEntry }{
-		"the service moves here": {entry(static, gateway), entry(dns, service), entry(static, gateway)},
-		"failover begins":        {entry(static, gateway), entry(dns, other), entry(dns, other)},
-		"failover ends":          {entry(dns, gateway), entry(static, other), entry(dns, other)},
-		"another gateway":        {entry(static, gateway), entry(static, other), entry(static, other)},
+		"the gateway gets a name":               {entry(static, gateway), entry(dns, hostName), entry(dns, gateway)},
+		"the address is already retained":       {entry(dns, gateway), entry(dns, hostName), entry(dns, gateway)},
+		"another name":                          {entry(dns, "old.example"), entry(dns, hostName), entry(dns, hostName)},
+		"a name and a new label":                {entry(static, gateway), with(newLabel), with(newLabel)},
+		"a name and a new port":                 {entry(static, gateway), with(newPort), with(newPort)},
+		"a name and a new identity":             {entry(static, gateway), with(newIdentity), with(newIdentity)},
+		"a name for an entry without endpoints": {&networking.ServiceEntry{Resolution: static}, entry(dns, hostName), entry(dns, hostName)},
+		"the service moves here":                {entry(static, gateway), entry(dns, service), entry(static, gateway)},
+		"failover begins":                       {entry(static, gateway), entry(dns, other), entry(dns, other)},
+		"failover ends":                         {entry(dns, gateway), entry(static, other), entry(dns, other)},
+		"another gateway":                       {entry(static, gateway), entry(static, other), entry(static, other)},
 	} {
 		(&newerEntry{spec: test.to}).retainResolution(test.from)
 		if diff := cmp.Diff(test.want, test.to, protocmp.Transform()); diff != "" {

@@ -1,7 +1,6 @@
 package traffic
 
 import (
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -88,14 +87,20 @@ func TestClusterRecord(t *testing.T) {
 
 	t.Run("gateway with a host name", func(t *testing.T) {
 		m.AddName(t, "gateway.odd.example", odd.EastWestIP)
+		// Lose the first DNS query for the name. Calls must use the old address until the proxy has an answer.
+		a.Run(t, "iptables -I INPUT -p udp --dport 53 -m string --algo bm --string gateway -m limit --limit 1/day --limit-burst 1 -j DROP")
+		load := startSteadyLoad(t, []callCase{{stock, getOrders, 200}})
+		load.awaitAnswers(t, []*mesh.Pod{orders})
+		load.step.Store("the change from an address to a name")
 		m.Apply(t, strings.Replace(odd.Record(), odd.EastWestIP, "gateway.odd.example", 1))
 		mesh.Await(t, "the caller to know the name", func() error {
-			if !strings.Contains(stock.Admin(t, "clusters"), "gateway.odd.example") {
-				return errors.New("no endpoint has it")
+			if n := strings.Count(stock.Admin(t, "clusters"), "hostname::gateway.odd.example"); n < len(ports) {
+				return fmt.Errorf("only %d of the %d ports use it", n, len(ports))
 			}
 			return nil
 		})
-		expectCases(t, []callCase{{stock, getOrders, 200}, {stock, "GET http://orders.${NS}.mesh.internal:9090", 200}})
+		load.awaitAnswers(t, []*mesh.Pod{orders})
+		expectCases(t, []callCase{{stock, "GET http://orders.${NS}.mesh.internal:9090", 200}})
 	})
 
 	t.Run("dns", func(t *testing.T) {
