@@ -19,7 +19,8 @@ import (
 // the server sends s itself. RetainFrom returns s if nothing needs to be kept. What is kept depends on the
 // type:
 //
-//   - ServiceEntry: removed hosts and ports, for each namespace to which they were visible.
+//   - ServiceEntry: removed hosts and ports, for each namespace to which they were visible. An entry whose
+//     resolution changes may also keep its old resolution or endpoints.
 //   - DestinationRule: removed rules, subsets and port settings.
 //   - Gateway: removed objects.
 //   - PeerAuthentication, RequestAuthentication, AuthorizationPolicy: a removed object, unless another object

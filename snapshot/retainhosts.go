@@ -133,7 +133,8 @@ func (h *hostIndex) addMissingExports(e *newerEntry, namespaces []string) {
 	}
 }
 
-// retainResolution delays a change of an entry's resolution until the routes have changed.
+// retainResolution keeps an entry's old resolution or endpoints in the cases where proxies can't switch between
+// STATIC and DNS resolution in one step.
 func (e *newerEntry) retainResolution(from *networking.ServiceEntry) {
 	const static, dns = networking.ServiceEntry_STATIC, networking.ServiceEntry_DNS
 	leadsToService := len(e.spec.Endpoints) == 1 && strings.Contains(e.spec.Endpoints[0].Address, ".svc.")
