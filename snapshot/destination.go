@@ -28,30 +28,21 @@ func (s *Snapshot) RoutesToNewDestination(routes, hosts, rules *ResourceSet) boo
 	if nextRoutes == routes || nextHosts == hosts && nextRules == rules {
 		return false
 	}
-	key := [...]string{routes.version, hosts.version, rules.version, nextHosts.version, nextRules.version}
-	nextRoutes.comparing.Lock()
-	defer nextRoutes.comparing.Unlock()
-	result, isKnown := nextRoutes.hasNewDestination[key]
-	if isKnown {
-		return result
-	}
-	added := map[destination]bool{}
-	findAdded(hosts, nextHosts, entryDestinations, added)
-	findAdded(rules, nextRules, subsetDestinations, added)
-	result = len(added) > 0 && slices.ContainsFunc(nextRoutes.differingNames(routes), func(name string) bool {
-		o := nextRoutes.Get(name)
-		if o == nil {
-			return false
-		}
-		spec := specOf[*networking.VirtualService](o)
-		return slices.ContainsFunc(spec.Hosts, func(host string) bool { return !added[destination{host: host}] }) &&
-			slices.ContainsFunc(routeDestinations(spec), func(d destination) bool { return added[d] || added[destination{host: d.host}] })
+	key := comparisonKey{routes.version, hosts.version, rules.version, nextHosts.version, nextRules.version}
+	return nextRoutes.cachedComparison(key, func() bool {
+		added := map[destination]bool{}
+		findAdded(hosts, nextHosts, entryDestinations, added)
+		findAdded(rules, nextRules, subsetDestinations, added)
+		return len(added) > 0 && slices.ContainsFunc(nextRoutes.differingNames(routes), func(name string) bool {
+			o := nextRoutes.Get(name)
+			if o == nil {
+				return false
+			}
+			spec := specOf[*networking.VirtualService](o)
+			return slices.ContainsFunc(spec.Hosts, func(host string) bool { return !added[destination{host: host}] }) &&
+				slices.ContainsFunc(routeDestinations(spec), func(d destination) bool { return added[d] || added[destination{host: d.host}] })
+		})
 	})
-	if nextRoutes.hasNewDestination == nil || len(nextRoutes.hasNewDestination) == maxRetained {
-		nextRoutes.hasNewDestination = map[[5]string]bool{}
-	}
-	nextRoutes.hasNewDestination[key] = result
-	return result
 }
 
 // findAdded compares the objects that differ between old and next, and records in added each destination that

@@ -28,8 +28,27 @@ type ResourceSet struct {
 	retaining sync.Mutex                           // guards retained; held while a set is added
 	retained  map[string]weak.Pointer[ResourceSet] // results of RetainFrom, by the version of the older set
 
-	comparing         sync.Mutex         // guards hasNewDestination; held while a result is added
-	hasNewDestination map[[5]string]bool // results of RoutesToNewDestination, by the versions of the other sets
+	comparing   sync.Mutex // guards comparisons; held while a result is added
+	comparisons map[comparisonKey]bool
+}
+
+// comparisonKey holds the versions of the sets that a set was compared with. It doesn't name the comparison,
+// because each type has only one: [Snapshot.RoutesToNewDestination] for VirtualServices, and
+// [ResourceSet.SwitchesToDNS] for ServiceEntries.
+type comparisonKey [5]string
+
+// cachedComparison returns the result of compare, and caches it for all other clients that have the same sets.
+func (s *ResourceSet) cachedComparison(key comparisonKey, compare func() bool) bool {
+	s.comparing.Lock()
+	defer s.comparing.Unlock()
+	if result, isKnown := s.comparisons[key]; isKnown {
+		return result
+	}
+	if s.comparisons == nil || len(s.comparisons) == maxCachedResults {
+		s.comparisons = map[comparisonKey]bool{}
+	}
+	s.comparisons[key] = compare()
+	return s.comparisons[key]
 }
 
 // setDelta records the changes by which a set was derived from an earlier set. It lets consecutive sets be

@@ -46,15 +46,15 @@ func (s *ResourceSet) RetainFrom(old *ResourceSet) *ResourceSet {
 	if kept := retainers[s.Type.ID](old, s); len(kept) > 0 {
 		result = s.pool.derive(s, kept, s)
 	}
-	if s.retained == nil || len(s.retained) == maxRetained {
+	if s.retained == nil || len(s.retained) == maxCachedResults {
 		s.retained = map[string]weak.Pointer[ResourceSet]{}
 	}
 	s.retained[old.version] = weak.Make(result)
 	return result
 }
 
-// maxRetained is the maximum number of RetainFrom results that a set caches.
-const maxRetained = 8
+// maxCachedResults limits how many results of RetainFrom, and how many comparisons, a set caches.
+const maxCachedResults = 8
 
 // retainers maps each type to the function that computes the changes that next needs in order to still provide
 // everything that old provides.

@@ -364,7 +364,7 @@ func TestRetainedSetsAreBounded(t *testing.T) {
 	for i := range 100 {
 		next.RetainFrom(setOf(s, resource.ServiceEntry, entryForHosts(t, "e", fmt.Sprintf("h%d.x", i))))
 	}
-	if n := len(next.retained); n > maxRetained {
+	if n := len(next.retained); n > maxCachedResults {
 		t.Errorf("%d results are remembered", n)
 	}
 }

@@ -174,16 +174,18 @@ func replacesAddressesWithNames(from, to *networking.ServiceEntry) bool {
 
 // SwitchesToDNS reports whether a ServiceEntry has STATIC resolution in old and DNS resolution in s. Proxies
 // then need time to apply the result of [ResourceSet.RetainFrom], even if no route changes. It returns false
-// if old is nil or the sets contain another type.
+// if old is nil or the sets contain another type. The result is cached, and shared by all clients that have old.
 func (s *ResourceSet) SwitchesToDNS(old *ResourceSet) bool {
 	if old == nil || old == s || s.Type.ID != resource.ServiceEntry {
 		return false
 	}
-	return slices.ContainsFunc(s.differingNames(old), func(name string) bool {
-		was, is := old.Get(name), s.Get(name)
-		return was != nil && is != nil &&
-			specOf[*networking.ServiceEntry](is).Resolution == networking.ServiceEntry_DNS &&
-			specOf[*networking.ServiceEntry](was).Resolution == networking.ServiceEntry_STATIC
+	return s.cachedComparison(comparisonKey{old.version}, func() bool {
+		return slices.ContainsFunc(s.differingNames(old), func(name string) bool {
+			was, is := old.Get(name), s.Get(name)
+			return was != nil && is != nil &&
+				specOf[*networking.ServiceEntry](is).Resolution == networking.ServiceEntry_DNS &&
+				specOf[*networking.ServiceEntry](was).Resolution == networking.ServiceEntry_STATIC
+		})
 	})
 }
 

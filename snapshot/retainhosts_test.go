@@ -1,11 +1,14 @@
 package snapshot
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/testing/protocmp"
 	networking "istio.io/api/networking/v1alpha3"
+
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // TestAddPort checks the target ports for a port that a ServiceEntry temporarily retains. An endpoint from the
@@ -96,5 +99,57 @@ func TestRetainResolution(t *testing.T) {
 		if diff := cmp.Diff(test.want, test.to, protocmp.Transform()); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
+	}
+}
+
+// TestSwitchesToDNS checks which changes count as a switch to DNS, and that the entries are decoded only for
+// the first client that asks.
+func TestSwitchesToDNS(t *testing.T) {
+	pool := newResourcePool()
+	setWith := func(name string, resolution networking.ServiceEntry_Resolution, address string) *ResourceSet {
+		return setOf(pool, resource.ServiceEntry, newObject(t, resource.ServiceEntry, name, &networking.ServiceEntry{
+			Hosts: []string{"a.x"}, Ports: httpPort, Resolution: resolution, Endpoints: []*networking.WorkloadEntry{{Address: address}},
+		}))
+	}
+	const static, dns = networking.ServiceEntry_STATIC, networking.ServiceEntry_DNS
+	withAddress, withName := setWith("e", static, "192.0.2.1"), setWith("e", dns, "gateway.example")
+	for name, test := range map[string]struct {
+		old, next *ResourceSet
+		want      bool
+	}{
+		"from STATIC to DNS": {withAddress, withName, true},
+		"from DNS to STATIC": {withName, withAddress, false},
+		"another address":    {setWith("e", static, "192.0.2.2"), withAddress, false},
+		"another name":       {setWith("e", dns, "old.example"), withName, false},
+		"another entry":      {setWith("other", static, "192.0.2.1"), withName, false},
+		"no older set":       {nil, withName, false},
+	} {
+		check := func() {
+			if got := test.next.SwitchesToDNS(test.old); got != test.want {
+				t.Errorf("%s: got %t, want %t", name, got, test.want)
+			}
+		}
+		check()
+		if allocations := testing.AllocsPerRun(10, check); allocations > 0 {
+			t.Errorf("%s: %v allocations for each further client, want none", name, allocations)
+		}
+	}
+}
+
+// BenchmarkSwitchesToDNS measures the cost for each client after 100 of 10,000 ServiceEntries have changed.
+func BenchmarkSwitchesToDNS(b *testing.B) {
+	pool := newResourcePool()
+	objects := make([]*resource.Resource, 10_000)
+	for i := range objects {
+		objects[i] = entryForHosts(b, fmt.Sprint("e", i), fmt.Sprintf("h%d.x", i))
+	}
+	var changes []resource.Change
+	for i, o := range objects[:100] {
+		changes = append(changes, resource.Change{Old: o, New: entryForHosts(b, o.Name, fmt.Sprintf("v%d.x", i))})
+	}
+	old := setOf(pool, resource.ServiceEntry, objects...)
+	next := pool.apply(old, changes)
+	for b.Loop() {
+		next.SwitchesToDNS(old)
 	}
 }
