@@ -100,17 +100,22 @@ func (s *stream) releaseForRoutes(snap *snapshot.Snapshot) {
 	if !current {
 		return
 	}
-	// The client's routes also match this snapshot.
+	// The client's routes also match this snapshot. Check all types before releasing any, because a host that
+	// the window retains still needs its DestinationRule and Sidecar.
 	for sub := range s.ordered(orderSidecars, orderHosts) {
 		set := snap.XDSResources(sub.resourceType.ID)
 		if s.removal.open && sub.usedByLastRoutes != set || set.SwitchesToDNS(sub.usedByLastRoutes) {
 			s.openRemovalWindow(snap)
 			return
 		}
-		if !s.removal.open {
-			sub.usedAfterRemoval, sub.usedByLastRoutes = set, set
-			s.setUsedByRoutes(sub, set)
-		}
+	}
+	if s.removal.open {
+		return
+	}
+	for sub := range s.ordered(orderSidecars, orderHosts) {
+		set := snap.XDSResources(sub.resourceType.ID)
+		sub.usedAfterRemoval, sub.usedByLastRoutes = set, set
+		s.setUsedByRoutes(sub, set)
 	}
 }
 

@@ -193,14 +193,18 @@ func TestRemovalWindow(t *testing.T) {
 	s.expect("after the second window", serviceEntries+"[shop/three]")
 }
 
+// resolvedEntry returns an operation that stores the ServiceEntry "one" with a single endpoint.
+func resolvedEntry(t *testing.T, resolution, address string) intent.Op {
+	t.Helper()
+	return resourceOp(t, "ServiceEntry", "one", fmt.Sprintf(`{"hosts":["one.entry.example"],"location":"MESH_INTERNAL",
+		"ports":[{"number":80,"name":"http","protocol":"HTTP"}],"resolution":%q,"endpoints":[{"address":%q}]}`, resolution, address), "a")
+}
+
 // TestSwitchToDNS checks that an entry's first DNS name is sent one removal window after its new resolution,
 // although no route changes. Other changes of an endpoint are sent at once.
 func TestSwitchToDNS(t *testing.T) {
 	m := newStore(t)
-	set := func(resolution, address string) {
-		m.apply(t, resourceOp(t, "ServiceEntry", "one", fmt.Sprintf(`{"hosts":["one.entry.example"],"location":"MESH_INTERNAL",
-			"ports":[{"number":80,"name":"http","protocol":"HTTP"}],"resolution":%q,"endpoints":[{"address":%q}]}`, resolution, address), "a"))
-	}
+	set := func(resolution, address string) { m.apply(t, resolvedEntry(t, resolution, address)) }
 	set("STATIC", "192.0.2.1")
 	h := startServer(t, m, func(c *Config) { c.RemovalDelay = time.Hour })
 	s := newManualStream(t, h, serviceEntries, virtualServices)
@@ -228,6 +232,31 @@ func TestSwitchToDNS(t *testing.T) {
 	set("DNS", "other.example")
 	s.handleAndPush(request{})
 	expectEntry("another name", true)
+}
+
+// TestSwitchToDNSKeepsRules removes a host in the same change that switches another entry to DNS. The host is
+// retained during the removal window, so its DestinationRule must be too. Otherwise, the host would be called
+// in plaintext.
+func TestSwitchToDNSKeepsRules(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, resolvedEntry(t, "STATIC", "192.0.2.1"), entry(t, "two", "a"),
+		resourceOp(t, "DestinationRule", "two-rule", `{"host":"two.entry.example"}`, "a"))
+	h := startServer(t, m, func(c *Config) { c.RemovalDelay = time.Hour })
+	s := newManualStream(t, h, destinationRules, serviceEntries, virtualServices)
+	s.acknowledge(destinationRules)
+	s.acknowledge(serviceEntries)
+	s.acknowledge(virtualServices)
+	s.closeRemovalWindow()
+	s.expect("first responses", destinationRules+"[shop/two-rule]", serviceEntries+"[shop/one shop/two]", virtualServices+"[]")
+
+	m.apply(t, resolvedEntry(t, "DNS", "gateway.example"), fleettest.RemoveOp(resourcePath("two")), fleettest.RemoveOp(resourcePath("two-rule")))
+	s.handleAndPush(request{})
+	s.acknowledge(serviceEntries)
+	s.expect("during the window", serviceEntries+"[shop/one shop/two]")
+	s.closeRemovalWindow()
+	s.expect("after the window", serviceEntries+"[shop/one]")
+	s.acknowledge(serviceEntries)
+	s.expect("after the host's removal", destinationRules+"[]")
 }
 
 // TestDrainingHostsAreLimited checks that frequent changes don't make a client accumulate an unbounded number
