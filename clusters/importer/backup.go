@@ -78,9 +78,10 @@ func TakeBack(ctx context.Context, kubernetes *installer.APIServer, objects []*u
 	return created, nil
 }
 
-// rivals holds the objects that may have been created in the current second, indexed by each subject on which
-// they could conflict. Creation timestamps have one-second resolution, and istiod breaks ties by preferring the
-// lower name.
+// rivals holds the objects that [TakeBack] has created since it last paused. The next object could get the same
+// creation timestamp as these, because timestamps have one-second resolution, and istiod would then prefer the
+// object with the lower name. Each key names something that two objects can both configure, such as
+// "VirtualService for reviews"; see subjectsOf.
 type rivals map[string][]*unstructured.Unstructured
 
 func (r rivals) add(o *unstructured.Unstructured) {

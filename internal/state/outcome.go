@@ -136,7 +136,7 @@ func (tx *Txn) apply(o *Outcome) ([]Change, error) {
 		stamped := tx.stamp(stored.Body, o)
 		lacksChange := stored.Path.Kind() == intent.KindRollout && IsActiveRollout(stamped) && stamped.RolloutSpec().Resolved == nil
 		if stored.Path.Kind() == "" || lacksChange {
-			return nil, fmt.Errorf("the outcome contains an unknown or incomplete object at %q", stored.Path)
+			return nil, fmt.Errorf("the log entry contains an object at %q that has an unknown kind, or is an active rollout without its list of changes", stored.Path)
 		}
 		tx.replace(stored.Path, stamped)
 	}

@@ -204,8 +204,9 @@ func describeService(st *state.State, svc, cluster *intent.Object) *service {
 	return p
 }
 
-// planService adds the entries and routes to p and returns the Service. It returns nil unless p's intent is the
-// first that describes the service. The problems that it reports may concern any of the service's intents.
+// planService adds the entries and routes to p and returns the Service. If several intents describe the service,
+// only the first one produces a Service, and planService returns nil for the others. The problems that it
+// reports may concern any of these intents.
 func planService(p *service, out *report) *Service {
 	planRoutes(p, out)
 	if p.intents[0].Path != p.intent.Path || p.isLeftOut(state.ServicePart) {
@@ -246,8 +247,9 @@ func planRoutes(p *service, out *report) {
 	}
 }
 
-// ofIntent returns a view of the service with only the ports, clients and exposure of p's own intent. The other
-// intents that describe the service are treated as separate services with the same pods.
+// ofIntent returns the part of the service that p.intent declares. Several intents can describe the same
+// Kubernetes Service, in which case p combines them all. The result omits the ports and clients of the other
+// intents, and treats those intents as separate services that select the same pods.
 func (p *service) ofIntent() *service {
 	if len(p.intents) == 1 {
 		return p
