@@ -51,7 +51,8 @@ func (u unitOutput) afterPanic(unit intent.Path, parts plan.Parts) unitOutput {
 	return u
 }
 
-// generated holds one part of a [unitOutput].
+// generated holds either the routing objects or the access policies that one unit generates for a cluster.
+// A [unitOutput] has one of each.
 type generated struct {
 	objects  []*resource.Resource
 	problems []plan.Problem

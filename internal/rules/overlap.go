@@ -179,8 +179,9 @@ func (tx *txn) amendRollouts(c Command, overlaps []Overlap) error {
 		if len(o.Repeated) == 0 {
 			continue
 		}
-		// The write skipped its Repeated operations so that the rollout would deliver them. If the write also ends
-		// the rollout, those changes would either be lost or have to reach all clusters at once, so reject it.
+		// Some operations make the same changes as the rollout, so the write skipped them and left those changes
+		// to the rollout. If the write also ends the rollout, the changes would either be lost or have to reach
+		// all clusters at once, so reject the write.
 		progress := tx.next.Get(o.Rollout.Path).RolloutSpec().Progress
 		if progress.Phase.IsFinal() && slices.ContainsFunc(o.Repeated, func(i int) bool { return !hasContent(tx.Snapshot(), c.Ops[i]) }) {
 			if c.Confined { // the reason may name objects in another project
