@@ -23,7 +23,12 @@ func (s *Store) Available() error {
 	if s.logs.Reserve.IsFull() {
 		return intent.ErrDiskFull
 	}
-	if last := *s.leaderContact.Load(); time.Since(last) > leaderTimeout {
+	return s.checkLeaderContact(leaderTimeout)
+}
+
+// checkLeaderContact returns an error if this node is not the leader, and has not reached a leader within limit.
+func (s *Store) checkLeaderContact(limit time.Duration) error {
+	if last := *s.leaderContact.Load(); time.Since(last) > limit && !s.IsLeader() {
 		return fmt.Errorf("no contact with a leader since %s", last.UTC().Format(time.RFC3339))
 	}
 	return nil
@@ -53,7 +58,15 @@ func (s *Store) canReachLeader(ctx context.Context) bool {
 
 func (s *Store) recordLeaderContact() { s.leaderContact.Store(new(time.Now())) }
 
-// degradedAfter is how long a node waits for a leader before it serves its local state.
+// cutOffAfter is how long a node may fail to reach the leader before it is cut off. It is much longer than an
+// election, and short enough for a starting istiod to reach another node before it exits, after 20 seconds.
+const cutOffAfter = 10 * time.Second
+
+// CutOff returns an error if this node has not reached a leader for cutOffAfter, and nil otherwise. A node that is
+// not ready yet can be cut off too. The error includes the time of the last contact.
+func (s *Store) CutOff() error { return s.checkLeaderContact(cutOffAfter) }
+
+// degradedAfter is how long a node waits for a leader before it serves its local state to agents.
 const degradedAfter = 30 * time.Second
 
 // Degraded returns an error if this node is ready but has had no leader for degradedAfter, and nil otherwise.

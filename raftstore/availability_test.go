@@ -112,27 +112,27 @@ func TestAvailableWithFullDisk(t *testing.T) {
 	})
 }
 
-// TestDegraded isolates all members. WaitCurrent must wait for a leader, and return without a leader once
-// degradedAfter has elapsed.
-func TestDegraded(t *testing.T) {
+// TestCutOffAndDegraded isolates all members. A node must be cut off first and degraded later, and must recover
+// from both when it reaches a leader again.
+func TestCutOffAndDegraded(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
-		if err := all[0].WaitCurrent(t.Context()); err != nil || all[0].Degraded() != nil {
-			t.Fatalf("with a leader: %v, %v", err, all[0].Degraded())
+		check := func(when string, wantCutOff, wantDegraded bool) {
+			t.Helper()
+			if cutOff, degraded := all[1].CutOff(), all[1].Degraded(); (cutOff != nil) != wantCutOff || (degraded != nil) != wantDegraded {
+				t.Errorf("%s: CutOff() = %v, Degraded() = %v", when, cutOff, degraded)
+			}
 		}
+		check("with a leader", false, false)
 		isolate(w, "a", "b", "c")
-		start := time.Now()
-		if err := all[1].WaitCurrent(t.Context()); err != nil {
-			t.Error(err)
-		}
-		if took := time.Since(start); took < degradedAfter || took > 2*degradedAfter {
-			t.Errorf("without a leader it waited for %s, want some %s", took, degradedAfter)
-		}
-		if all[1].Degraded() == nil {
-			t.Error("the node does not say that it is degraded")
-		}
+		time.Sleep(leaderTimeout) // the clock is virtual
+		check("during what may be an election", false, false)
+		time.Sleep(cutOffAfter)
+		check("after cutOffAfter", true, false)
+		time.Sleep(degradedAfter)
+		check("after degradedAfter", true, true)
 		isolate(w)
-		wait.True(t, "it has a leader again", func() bool { return all[1].Degraded() == nil })
+		wait.True(t, "the node has a leader again", func() bool { return all[1].CutOff() == nil && all[1].Degraded() == nil })
 		mustPropose(t, all[1], cluster("a"))
 	})
 }

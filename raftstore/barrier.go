@@ -87,14 +87,3 @@ func (s *Store) Barrier(ctx context.Context) error {
 	}
 	return fmt.Errorf("barrier: %w: %w", intent.ErrUnavailable, err)
 }
-
-// WaitCurrent is like [Store.Barrier], for readers that prefer stale data to none: it skips the barrier if the
-// node is degraded.
-func (s *Store) WaitCurrent(ctx context.Context) error {
-	for s.Degraded() == nil {
-		if err := s.Barrier(ctx); err == nil || !s.sleep(ctx, retryPause) {
-			return err
-		}
-	}
-	return nil
-}

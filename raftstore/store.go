@@ -58,7 +58,7 @@ type Store struct {
 	failure     chan error                // receives the reason for the failure, once
 	runningRaft atomic.Pointer[raft.Raft] // set once Raft is running; other goroutines may need it before Open returns
 
-	leaderContact atomic.Pointer[time.Time] // when this node last reached the leader; set before ready is closed
+	leaderContact atomic.Pointer[time.Time] // when this node last reached the leader, or else when it started
 
 	membershipLock chan struct{} // a semaphore that is held during a membership change
 	isMember       atomic.Bool   // this node is, or once was, a member
@@ -93,6 +93,7 @@ func Open(c Config) (*Store, error) {
 		s.stop(err)
 		return nil, fmt.Errorf("open store: %w", err)
 	}
+	s.recordLeaderContact()
 	s.registerGauges()
 	s.background.Go(func() { s.barriers.serve(s.running, s.commitBarrier) })
 	for _, run := range []func(context.Context){

@@ -42,7 +42,10 @@ const (
 // If the cluster is unknown, requires a credential, or has reached its stream limit, the stream waits instead
 // of being refused, because an unmodified istiod that is refused retries about twice a second, forever.
 func (s *Server) admitStream(ctx context.Context, c client) (intent.Path, error) {
-	if err := s.waitUntilCurrent(ctx); err != nil {
+	if !c.isAgent {
+		connOf(ctx).markIstiod()
+	}
+	if err := s.waitUntilCurrent(ctx, c); err != nil {
 		// istiod would retry on the same connection, and so never reach another node behind
 		// a load balancer. An agent dials again by itself.
 		if err == errNodeBehind && !c.isAgent {
@@ -112,14 +115,14 @@ func isFinal(err error) bool {
 // older configuration than it already has.
 //
 // It gives up after Config.CatchUpTimeout, because another node may be up to date.
-func (s *Server) waitUntilCurrent(ctx context.Context) error {
+func (s *Server) waitUntilCurrent(ctx context.Context, c client) error {
 	ctx, cancel := context.WithTimeout(ctx, s.config.CatchUpTimeout)
 	defer cancel()
 	if err := s.waitForRevision(ctx, 0); err != nil {
 		return err
 	}
 	current := make(chan error, 1)
-	go func() { current <- s.config.Store.WaitCurrent(ctx) }()
+	go func() { current <- s.waitForStore(ctx, c) }()
 	select {
 	case <-s.stopping:
 		return errStopping
@@ -129,6 +132,17 @@ func (s *Server) waitUntilCurrent(ctx context.Context) error {
 		}
 	}
 	return s.waitForRevision(ctx, s.config.Store.State().Revision())
+}
+
+// waitForStore waits until the store has applied all committed writes, or ctx is done. An agent doesn't wait for
+// a degraded node, because an agent rejects a configuration that is older than its own. istiod would apply it.
+func (s *Server) waitForStore(ctx context.Context, c client) error {
+	for !c.isAgent || !s.config.isDegraded() {
+		if err := s.config.Store.Barrier(ctx); err == nil || !backoff.Sleep(ctx, minAdmissionInterval) {
+			return err
+		}
+	}
+	return nil
 }
 
 // waitForRevision waits until the snapshots are built from a revision or a later

@@ -199,7 +199,7 @@ func TestNoResponseWhileNodeIsBehind(t *testing.T) {
 	h := startServer(t, m)
 	c := h.connect(t, "a.example:15010")
 	c.Ask(virtualServices)
-	wait.True(t, "the stream waits", func() bool { return goroutines("(*memoryStore).WaitCurrent") > 0 })
+	wait.True(t, "the stream waits", func() bool { return goroutines("(*memoryStore).Barrier") > 0 })
 	m.apply(t, route(t, "new", "two", "a"))
 	close(m.current)
 	diff(t, "first response", []string{"shop/new", "shop/old"}, xdstest.Names(t, c.Next()))

@@ -182,7 +182,7 @@ func (s *agentStream) push(needsReport bool) error {
 	}
 	next := &sentCheckpoint{revision: max(revision, snap.Revision), terms: terms, snap: snap}
 	isAnswered := last != nil && last.terms == terms && hasSameResources(last.snap, snap)
-	if s.server.config.Degraded != nil && s.server.config.Degraded() != nil && (isAnswered || s.connectedWith(snap)) {
+	if s.server.config.isDegraded() && (isAnswered || s.connectedWith(snap)) {
 		return errNodeBehind // another node may have newer configuration for the agent
 	}
 	if isAnswered && !needsReport {

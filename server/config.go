@@ -42,9 +42,9 @@ type Store interface {
 	State() *state.State
 	// Changed returns a channel that is closed when the State changes.
 	Changed() <-chan struct{}
-	// WaitCurrent returns once the State includes everything that was committed before the call. A cluster may
-	// already have received those changes from another node.
-	WaitCurrent(context.Context) error
+	// Barrier returns nil once the State includes everything that was committed before the call. A cluster may
+	// already have received those changes from another node. After an error, it may be called again.
+	Barrier(context.Context) error
 }
 
 // Config holds the dependencies and limits of a Server.
@@ -59,9 +59,12 @@ type Config struct {
 	PreviousSnapshot func(current *snapshot.Snapshot) *snapshot.Snapshot
 
 	Checkpoints *checkpoint.Issuer // nil: agents are not served
-	// Degraded returns an error if the node has lost contact with the other nodes. Agents that are up to date
-	// with this node are then disconnected, so that they try another node. If Degraded is nil, the node is
-	// never degraded.
+	// CutOff returns an error if the node can't reach the store's leader, and may therefore miss writes. All
+	// clients other than agents are then sent to other nodes. If CutOff is nil, the node is never cut off.
+	CutOff func() error
+	// Degraded returns an error if the node has had no leader for so long that agents should receive its last
+	// configuration. Agents that are up to date with this node are then disconnected, so that they try another
+	// node. If Degraded is nil, the node is never degraded.
 	Degraded func() error
 	// AgentCA returns the CA that issues agents' client certificates, or nil if there currently is none. The
 	// Store records which certificates are revoked.
@@ -111,7 +114,8 @@ type Config struct {
 	RecheckInterval time.Duration // how often the server rechecks that each stream is still authorized for its cluster
 	ShutdownTimeout time.Duration // how long responses that are being sent may delay a shutdown, or the end of a stream
 
-	options []grpc.ServerOption // set by tests
+	refusals refusalSchedule
+	options  []grpc.ServerOption // set by tests
 }
 
 // DefaultConfig returns a Config with limits suitable for thousands of clusters. It has no addresses.
@@ -130,6 +134,7 @@ func DefaultConfig() Config {
 		SubscribeTimeout:     time.Second,
 		RecheckInterval:      10 * time.Second,
 		ShutdownTimeout:      2 * time.Second,
+		refusals:             defaultRefusals,
 	}
 }
 
@@ -188,3 +193,5 @@ func (c Config) Validate() error {
 
 // servesTLS reports whether there is a TLS listener.
 func (c Config) servesTLS() bool { return c.TLSAddr != "" && c.CertFile != "" }
+
+func (c Config) isDegraded() bool { return c.Degraded != nil && c.Degraded() != nil }

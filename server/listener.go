@@ -5,7 +5,9 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
+	"maps"
 	"net"
+	"slices"
 	"sync"
 
 	"google.golang.org/grpc/peer"
@@ -61,13 +63,13 @@ func (s *Server) Close() {
 	}
 }
 
-func (s *Server) listen(addr string) (net.Listener, error) {
-	lis, err := s.config.Network.OrTCP().Listen(addr)
+func (s *Server) listen(addr string) (*limitListener, error) {
+	lis, err := newSocket(s.config.Network.OrTCP().Listen, addr)
 	if err != nil {
 		return nil, err
 	}
 	refused := s.metrics.refused.WithLabelValues("connections")
-	return &limitListener{Listener: lis, max: s.config.MaxConnections, onRefuse: refused.Inc}, nil
+	return &limitListener{socket: lis, max: s.config.MaxConnections, onRefuse: refused.Inc, istiods: map[*limitConn]struct{}{}}, nil
 }
 
 // Addr returns the first bound plaintext address, or nil.
@@ -91,19 +93,20 @@ func (s *Server) TLSAddr() net.Addr {
 // no idle connection, the new connection is closed immediately, so that its client tries another node.
 // (netutil.LimitListener would make the client wait.)
 type limitListener struct {
-	net.Listener
+	*socket
 	max      int
 	onRefuse func()
 
-	mu   sync.Mutex // guards the rest, and the state of each limitConn
-	open int
-	idle list.List // the *limitConn values that have no admitted stream, oldest first
+	mu      sync.Mutex // guards the rest, and the state of each limitConn
+	open    int
+	idle    list.List               // the *limitConn values that have no admitted stream, oldest first
+	istiods map[*limitConn]struct{} // the open connections on which a client other than an agent has opened a stream
 }
 
 // Accept returns the next connection that is within the limit.
 func (l *limitListener) Accept() (net.Conn, error) {
 	for {
-		accepted, err := l.Listener.Accept()
+		accepted, err := l.socket.Accept()
 		if err != nil {
 			return nil, err
 		}
@@ -131,6 +134,13 @@ func (l *limitListener) add(c *limitConn) (extraneous *limitConn) {
 	return l.idle.Front().Value.(*limitConn)
 }
 
+// istiodConns returns the connections of clients other than agents, whether or not their streams were admitted.
+func (l *limitListener) istiodConns() []*limitConn {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.Collect(maps.Keys(l.istiods))
+}
+
 // limitConn is a connection that counts toward the limit until it is closed.
 type limitConn struct {
 	net.Conn
@@ -151,6 +161,15 @@ func (c *limitConn) countStreams(delta int) {
 	}
 }
 
+// markIstiod adds the connection to [limitListener.istiodConns].
+func (c *limitConn) markIstiod() {
+	c.listener.mu.Lock()
+	defer c.listener.mu.Unlock()
+	if !c.isClosed {
+		c.listener.istiods[c] = struct{}{}
+	}
+}
+
 // Close closes the connection. It may be called more than once.
 func (c *limitConn) Close() error {
 	c.listener.mu.Lock()
@@ -158,6 +177,7 @@ func (c *limitConn) Close() error {
 		c.isClosed = true
 		c.listener.open--
 		c.listener.idle.Remove(c.idle)
+		delete(c.listener.istiods, c)
 	}
 	c.listener.mu.Unlock()
 	return c.Conn.Close()

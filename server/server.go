@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
-	"net"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -31,8 +30,8 @@ type Server struct {
 	metrics    *metrics
 	logLimiter *logging.Limiter
 
-	plaintextListeners []net.Listener // empty before Listen
-	tlsListener        net.Listener   // nil before Listen, and without a certificate
+	plaintextListeners []*limitListener // empty before Listen
+	tlsListener        *limitListener   // nil before Listen, and without a certificate
 	tlsConfig          *tls.Config
 	certificateFiles   *access.CertificateReloader
 	stopping           chan struct{} // closed when Run begins to shut down
@@ -77,10 +76,12 @@ func (s *Server) Run(ctx context.Context) error {
 			return err
 		}
 	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	var servers []*grpc.Server
 	failed := make(chan error, len(s.plaintextListeners)+1)
 	var serving sync.WaitGroup
-	start := func(lis net.Listener, options ...grpc.ServerOption) {
+	start := func(lis *limitListener, options ...grpc.ServerOption) {
 		srv := grpc.NewServer(append(s.grpcOptions(), options...)...)
 		discovery.RegisterAggregatedDiscoveryServiceServer(srv, s)
 		if lis == s.tlsListener && s.config.RegisterServices != nil {
@@ -92,6 +93,9 @@ func (s *Server) Run(ctx context.Context) error {
 				failed <- fmt.Errorf("serve xDS on %s: %w", lis.Addr(), err)
 			}
 		})
+		if s.config.CutOff != nil {
+			serving.Go(func() { s.redirectIstiods(ctx, lis) })
+		}
 		s.config.Logger.Info("serving xDS", "addr", lis.Addr().String(), "tls", len(options) > 0)
 	}
 	for _, lis := range s.plaintextListeners {
@@ -122,6 +126,7 @@ func (s *Server) Run(ctx context.Context) error {
 			s.recheckStreams()
 		}
 	}
+	cancel()
 	s.shutdown(servers)
 	serving.Wait()
 	return err

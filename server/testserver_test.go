@@ -46,8 +46,8 @@ func newMemoryStore() *memoryStore {
 	return m
 }
 
-// WaitCurrent waits until current is closed.
-func (m *memoryStore) WaitCurrent(ctx context.Context) error {
+// Barrier waits until current is closed.
+func (m *memoryStore) Barrier(ctx context.Context) error {
 	select {
 	case <-m.current:
 		return nil

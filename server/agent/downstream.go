@@ -52,4 +52,4 @@ func (s clusterStore) State() *state.State { return s.state }
 
 func (clusterStore) Changed() <-chan struct{} { return nil }
 
-func (clusterStore) WaitCurrent(context.Context) error { return nil }
+func (clusterStore) Barrier(context.Context) error { return nil }

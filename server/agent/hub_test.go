@@ -33,7 +33,7 @@ import (
 // testStore is the store of the test's nodes.
 type testStore struct{ *fleettest.MemoryStore }
 
-func (testStore) WaitCurrent(context.Context) error { return nil }
+func (testStore) Barrier(context.Context) error { return nil }
 
 func (testStore) Barrier(context.Context) error { return nil }
 

@@ -28,8 +28,8 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.xds.service.type }}
-  # A node without a leader is not ready, but still serves clusters. A node that has not caught up since it
-  # started sends nothing, and closes the connection so that the client tries another node.
+  # A node without a leader is not ready, but still serves agents. A node that may be out of date
+  # sends an istiod nothing, and closes the connection so that the client tries another node.
   publishNotReadyAddresses: true
   {{- if ne .Values.xds.service.type "ClusterIP" }}
   externalTrafficPolicy: Local # preserves the client's source address, which the NetworkPolicy needs
