@@ -36,6 +36,7 @@ type Invitation struct {
 // script holds the template's data. The fields that the template does not quote are validated names.
 type script struct {
 	Name, Network, Token, ExpiresAt string
+	TrustDomain                     string
 	Revision                        string // Istio's revision
 	MeshRoots                       string
 	IsShared, IsAmbient             bool
@@ -51,7 +52,7 @@ type gateway struct{ Name, Namespace, Values string }
 func Script(cluster *intent.Object, in Invitation) (string, error) {
 	record := cluster.ClusterSpec()
 	s := script{
-		Name: cluster.Path.ClusterName(), Network: record.Network, Token: in.Token,
+		Name: cluster.Path.ClusterName(), Network: record.Network, TrustDomain: record.TrustDomain, Token: in.Token,
 		Locality: map[string]string{"region": record.Region, "zone": record.Zone},
 		// The mesh CA is valid only for the record's trust domain.
 		ClusterValues: []string{"meshConfig.trustDomain=" + record.TrustDomain},
@@ -74,7 +75,8 @@ func Script(cluster *intent.Object, in Invitation) (string, error) {
 func SharedScript(token *intent.SharedTokenSpec, in Invitation) (string, error) {
 	record := token.Cluster(clusterPlaceholder).ClusterSpec()
 	s := script{
-		Name: token.Provider + "/" + clusterPlaceholder, Network: record.Network, Token: strings.Replace(in.Token, access.AnyCluster, clusterPlaceholder, 1), IsShared: true,
+		Name: token.Provider + "/" + clusterPlaceholder, Network: record.Network, TrustDomain: record.TrustDomain,
+		Token: strings.Replace(in.Token, access.AnyCluster, clusterPlaceholder, 1), IsShared: true,
 		ClusterValues: []string{"global.multiCluster.clusterName=" + clusterPlaceholder, "global.network=" + record.Network, "meshConfig.trustDomain=" + record.TrustDomain},
 	}
 	record.Network, record.TrustDomain = "", ""

@@ -116,6 +116,16 @@ func TestScriptKeepsValues(t *testing.T) {
 
 	c.invitation.Token, c.record.TrustDomain = "second", "depot-2.example"
 	c.Exec(t, "IMAGE=registry.example/meshwright:2")
+
+	// The script changes the trust domain only if the user names the one that the pods use.
+	for _, replaced := range []string{"", "true", "depot-2.example"} {
+		c.Exec(t, "export REPLACE_TRUST_DOMAIN="+replaced)
+		c.runScript(t, 1, "1. Run this script again with REPLACE_TRUST_DOMAIN=depot.example.")
+	}
+	c.checkOutput(t, listReleases, "agent:2 cross:2 istio-base:2 istiod:2")
+	c.checkOutput(t, "kubectl -n istio-system get secret join-token -o jsonpath={.data.token} | base64 -d", "first")
+
+	c.Exec(t, "export REPLACE_TRUST_DOMAIN=depot.example")
 	c.runScript(t, 0, "")
 	c.checkOutput(t, printValues, strings.NewReplacer(`tag: "1"`, `tag: "2"`, "depot.example", "depot-2.example").Replace(before))
 	c.checkOutput(t, listReleases, "agent:3 cross:3 istio-base:3 istiod:3")

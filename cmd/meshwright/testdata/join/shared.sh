@@ -9,6 +9,7 @@
 #   IMAGE          Meshwright's image, such as registry.example/meshwright:1
 #   ISTIO          the directory of an Istio release
 #   ISTIO_OPTIONS  additional Helm options for Istio's charts, such as --set global.hub=registry.example/istio
+#   REPLACE_TRUST_DOMAIN  the trust domain that the cluster uses now, if the script must change it
 set -eu
 : "${CLUSTER:?}" "${IMAGE:?}" "${ISTIO:?}"
 charts=$ISTIO/manifests/charts
@@ -42,6 +43,23 @@ if [ -n "$own_istiod" ]; then
   other_istio=$(kubectl get deployments --all-namespaces --selector 'app=istiod,istio.io/rev!=default' --output name)
 else
   other_istio=$(kubectl get deployments,mutatingwebhookconfigurations --all-namespaces --selector 'app in (istiod,sidecar-injector)' --output name)
+fi
+
+# Running pods keep their identities, so changing istiod's trust domain breaks all their calls.
+if [ -n "$own_istiod" ] && [ -z "$other_istio" ]; then
+  mesh=$(kubectl --namespace istio-system get configmap istio --ignore-not-found --output 'jsonpath={.data.mesh}')
+  installed=$(echo "$mesh" | sed -n 's/^trustDomain: *//p' | tr -d "\"'")
+  if [ -n "$installed" ] && [ "$installed" != "${CLUSTER}.shops.example" ] && [ "$installed" != "${REPLACE_TRUST_DOMAIN:-}" ]; then
+    cat >&2 <<EOF
+Nothing was changed: this cluster's pods use the trust domain $installed, but this script installs ${CLUSTER}.shops.example.
+If the cluster is already registered, use the script that "meshwright cluster add edge/${CLUSTER}" prints instead.
+To change the trust domain, which makes all calls fail until you have finished:
+  1. Run this script again with REPLACE_TRUST_DOMAIN=$installed.
+  2. Wait until "meshwright doctor edge/${CLUSTER}" reports no problem with the mesh CA, and then restart istiod.
+  3. Restart every pod that has a proxy, including the gateways.
+EOF
+    exit 1
+  fi
 fi
 
 kubectl apply --server-side --field-manager meshwright-script --force-conflicts --filename - <<EOF
