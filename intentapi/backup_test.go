@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/raftstore"
@@ -58,17 +59,17 @@ func TestRestore(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	backup, content, id := s.backup(), s.content(), s.store.State().StoreID()
-	whole := s.must(200, "GET", servicePath, "").body
+	whole, lastWrite := s.must(200, "GET", servicePath, "").body, s.store.State().Time().UTC().Format(time.RFC3339)
 	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, "8080", "9090", 1))
 	s.must(204, "DELETE", clientPath+"?cascade=true", "")
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"new"}}`)
 	changed := s.content()
 
-	want := `{"revision":11,"backup":{"store":"` + id + `","revision":7},"created":2,"replaced":1,"deleted":1}`
+	want := `{"revision":11,"backup":{"store":"` + id + `","revision":7},"created":2,"replaced":1,"deleted":0,` +
+		`"warnings":["the restore keeps the clusters that were registered after the backup: acme/new"]}`
 	undone := []string{
 		"accesspoint shop/store/v1/production/traffic/basket/web/read would be recreated",
 		"client shop/store/v1/production/traffic/basket/web would be recreated",
-		"cluster acme/new would be deleted",
 		"service shop/store/v1/production/traffic/basket would be reverted",
 	}
 	diff(t, "without confirmation", undone, s.do("POST", s.restorePath(), backup).losses(t))
@@ -79,10 +80,9 @@ func TestRestore(t *testing.T) {
 	r := s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
 	diff(t, "restore", parse(t, want), r.decoded(t))
 	diff(t, "Meshwright-Revision", "11", r.header.Get("Meshwright-Revision"))
-	diff(t, "after a restore", content, s.content())
-	for i, path := range []string{clustersPath + "/new", servicePath, clientPath, accessPath} {
+	for i, path := range []string{servicePath, clientPath, accessPath} {
 		e := next(t, events)
-		if !strings.Contains(e.Data, `"path":"`+path+`"`) || (e.ID == "11") != (i == 3) {
+		if !strings.Contains(e.Data, `"path":"`+path+`"`) || (e.ID == "11") != (i == 2) {
 			t.Errorf("event %d is %+v, want one of %s", i, e, path)
 		}
 	}
@@ -100,13 +100,47 @@ func TestRestore(t *testing.T) {
 	}
 
 	again := s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
-	diff(t, "once more", parse(t, `{"revision":11,"backup":{"store":"`+id+`","revision":7},"created":0,"replaced":0,"deleted":0}`), again.decoded(t))
+	diff(t, "once more", parse(t, `{"revision":11,"backup":{"store":"`+id+`","revision":7},"created":0,"replaced":0,"deleted":0,`+
+		`"warnings":["the restore keeps the clusters that were registered after the backup: acme/new"]}`), again.decoded(t))
+	s.must(204, "DELETE", clustersPath+"/new", "")
+	diff(t, "after a restore", content, s.content())
 
 	empty := start(t)
 	r = empty.must(200, "POST", empty.restorePath()+"&confirm=true", backup)
-	diff(t, "into another store", parse(t, `{"revision":1000000008,"backup":{"store":"`+id+`","revision":7},"created":7,"replaced":0,"deleted":0,"warnings":["`+
-		"an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster accept`"+`"]}`), r.decoded(t))
+	diff(t, "into another store", parse(t, `{"revision":1000000008,"backup":{"store":"`+id+`","revision":7},"created":7,"replaced":0,"deleted":0,"warnings":`+encode(t, []string{
+		"the backup's last write was at " + lastWrite + ", and later decisions are lost: quarantines, retirements, revoked agents and tokens, removed role bindings, removed clients, and CA rotations. " +
+			"Repeat them now, starting with the quarantines: until then, a stolen cluster can connect and obtain a mesh CA",
+		"a cluster whose trust domain changed after the backup has its earlier trust domain again, and other clusters will refuse its calls: " +
+			"repeat that change, for example by quarantining the cluster and releasing it with --new-trust-domain",
+		"an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster accept`",
+	})+"}"), r.decoded(t))
 	diff(t, "another store's objects", content, empty.content())
+}
+
+// TestTrustDomainWarnings checks what each write says that changes a cluster's identity, or brings one back.
+func TestTrustDomainWarnings(t *testing.T) {
+	s := start(t)
+	const shop = clustersPath + "/shop"
+	put := func(status int, spec string) any {
+		t.Helper()
+		return s.must(status, "PUT", shop, `{"metadata":{"name":"shop"},"spec":{`+spec+`}}`).warnings(t)
+	}
+	put(201, `"trustDomain":"one.example"`)
+	backup := s.backup()
+	put(200, `"trustDomain":"two.example"`)
+	diff(t, "a restore without confirmation", []string{"cluster acme/shop would be reverted, and its trust domain would change from two.example to one.example"},
+		s.do("POST", s.restorePath(), backup).losses(t))
+	diff(t, "the restore", []any{"the restore changes the trust domain of acme/shop, so other clusters refuse pods that were started with the newer trust domain: if there are any, set trustDomain in the cluster record again"},
+		s.must(200, "POST", s.restorePath()+"&confirm=true", backup).member(t, "warnings"))
+
+	s.must(204, "DELETE", shop, "")
+	diff(t, "a reverted deletion", []any{"cluster acme/shop: the cluster regains trust domain one.example, so its previous mesh CA is admitted again: " +
+		"if that CA's key may be compromised, quarantine the cluster and release it with --new-trust-domain"}, put(201, ""))
+
+	s.must(200, "PUT", shop+"/retirement", "")
+	s.must(204, "DELETE", shop, "")
+	diff(t, "a retired cluster's name", []any{"cluster acme/shop: the cluster had trust domain one.example before it was retired, and now has cluster.local: " +
+		"other clusters refuse pods that still have the old identity; see docs/reference/clusters.md#changing-a-trust-domain"}, put(201, ""))
 }
 
 // TestRestoreRefuses checks that a damaged backup, or a restore addressed to another store, changes nothing.

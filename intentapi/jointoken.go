@@ -106,11 +106,11 @@ func addCluster(r *request) (*rest.Response, error) {
 }
 
 // withOwnTrustDomain fills in the defaults of a new cluster whose Istio the join script installs. Such a cluster
-// gets its own trust domain even if the hub issues no CAs.
+// gets its own trust domain even if the hub issues no CAs, unless it regains its identity from before a deletion.
 func withOwnTrustDomain(st *state.State, record *intent.Object) *intent.Object {
 	named, spec := *record, *record.ClusterSpec()
-	if spec.TrustDomain == "" {
-		spec.TrustDomain = rules.NewTrustDomain(st, record.Path.Name())
+	if _, hasIdentity := rules.PreviousIdentity(st, record.Path); spec.TrustDomain == "" && !hasIdentity {
+		spec.TrustDomain = rules.NewTrustDomain(st, record.Path)
 	}
 	named.Spec = &spec
 	return rules.WithClusterDefaults(st, record.Path, &named)

@@ -349,7 +349,9 @@ func TestPatternFollowsClusters(t *testing.T) {
 	}{
 		{"a new shop", chain.ShopOp(t, 16), false},
 		{"a deleted shop", fleettest.RemoveOp(fleettest.ShopPath(16)), true},
-		{"its successor", put(fleettest.ShopPath(16), "", "tier", "shop"), false},
+		{"its successor", put(fleettest.ShopPath(16), "shop-16-2.example", "tier", "shop"), false},
+		{"a deleted successor", fleettest.RemoveOp(fleettest.ShopPath(16)), true},
+		{"a shop that regains its trust domain", put(fleettest.ShopPath(16), "", "tier", "shop"), true},
 		{"another trust domain of a shop", put(fleettest.ShopPath(5), "shop-50.example", "tier", "shop"), true},
 		{"an unrelated cluster", put(other, "other.example"), false},
 		{"a trust domain that matches", put(other, "shop-99.example"), true},

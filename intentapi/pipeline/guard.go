@@ -2,15 +2,11 @@ package pipeline
 
 import (
 	"context"
-	"fmt"
-	"slices"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/internal/rules"
-	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
@@ -57,31 +53,4 @@ func guardLosses(ctx context.Context, w *write) error {
 		return problem.Unconfirmed(losses)
 	}
 	return nil
-}
-
-// maxUndoneWrites limits the number of objects that guardLosses lists for a restore.
-const maxUndoneWrites = 50
-
-// undoneWrites returns a message for each user object that a restore deletes, reverts or recreates. Creating an
-// object in an unrelated store does not undo anything, so it is not listed.
-func undoneWrites(d *diff.Diff, backup *state.State) (out []string) {
-	isRelated := d.Old.Timeline().IsRelated(backup.Timeline())
-	for _, c := range d.Changes {
-		switch {
-		case c.Path.Kind() == intent.KindRollout && state.IsActiveRollout(c.Old) && !state.IsActiveRollout(c.New):
-			out = append(out, "rollout "+c.Path.Name()+" would be canceled")
-		case !slices.Contains(intent.Kinds, c.Path.Kind()):
-		case c.New == nil:
-			out = append(out, document.Name(c.Path)+" would be deleted")
-		case c.Old != nil:
-			out = append(out, document.Name(c.Path)+" would be reverted")
-		case isRelated:
-			out = append(out, document.Name(c.Path)+" would be recreated")
-		}
-	}
-	slices.Sort(out)
-	if more := len(out) - maxUndoneWrites; more > 0 {
-		out = append(out[:maxUndoneWrites], fmt.Sprintf("other changed objects: %d", more))
-	}
-	return out
 }

@@ -39,6 +39,7 @@ var warners = []func(context.Context, *write) ([]string, error){
 	lintIntents,
 	warnOfSuccessor,
 	warnOfNewTimeline,
+	warnOfRestoredClusters,
 	warnOfPausedClusters,
 	warnOfFacts,
 	warnOfGrants,

@@ -39,14 +39,6 @@ func warnOfSuccessor(_ context.Context, w *write) ([]string, error) {
 		"see docs/tasks/troubleshooting.md#the-store-may-have-been-replaced"}, nil
 }
 
-// warnOfNewTimeline explains what follows from restoring the backup of another store.
-func warnOfNewTimeline(_ context.Context, w *write) ([]string, error) {
-	if w.decision.Outcome.Fork == nil {
-		return nil, nil
-	}
-	return []string{"an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster accept`"}, nil
-}
-
 // warnOfPausedClusters warns about the clusters whose objects the write changes, but whose agents have paused
 // updates.
 func warnOfPausedClusters(ctx context.Context, w *write) ([]string, error) {

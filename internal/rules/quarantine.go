@@ -45,7 +45,7 @@ func (tx *txn) changeQuarantine(q *QuarantineChange) error {
 	m.ResourceVersion, m.UpdatedAt = tx.revision.String(), tx.at
 	if q.NeedsNewTrustDomain {
 		spec := *old.ClusterSpec()
-		spec.TrustDomain = NewTrustDomain(tx.base, q.Cluster.Name())
+		spec.TrustDomain = NewTrustDomain(tx.base, q.Cluster)
 		record.Spec = &spec
 		m.Generation++
 	}

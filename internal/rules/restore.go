@@ -11,7 +11,8 @@ import (
 
 // restore replaces the stored objects with those in a backup, without validating them again.
 //
-// Restoring a backup from this store's own history is an ordinary write, which never widens access to the hub.
+// Restoring a backup from this store's own history is an ordinary write, which never widens access to the hub, and
+// keeps the clusters that were registered after the backup.
 // Restoring any other backup starts a new timeline, and also restores role bindings, projects, rollouts and
 // addresses. In both cases, quarantines and credential revocations remain in effect.
 func (tx *txn) restore(c Command) error {
@@ -54,10 +55,8 @@ func (tx *txn) restore(c Command) error {
 	if err := r.endNewerRollouts(c); err != nil {
 		return err
 	}
-	for o := range tx.next.List(intent.KindCluster, "") { // this read is the only one that detects a concurrently registered cluster
-		if err := tx.checkAuthorities(o, o.ClusterSpec()); err != nil {
-			return err
-		}
+	if err := r.checkNewerClusters(); err != nil {
+		return err
 	}
 	_, err := tx.allocateVIPs()
 	return err
@@ -107,6 +106,10 @@ func (r restorer) deletes(own *intent.Object) bool {
 		return false
 	case intent.KindAgent:
 		return r.deletes(r.base.Get(own.Path.Parent()))
+	case intent.KindCluster:
+		if r.isInPlace { // deleting a running cluster would revoke its agent
+			return false
+		}
 	}
 	return r.backup.Stored(own.Path) == nil && r.restores(own.Kind(), own) && !own.IsShutOut()
 }
@@ -116,9 +119,9 @@ func (r restorer) deleteObject(own *intent.Object) {
 	if own.Kind() != intent.KindCluster {
 		return
 	}
-	// A tombstone tells an installer to remove the cluster's objects. On a new timeline, omit it unless it is
-	// needed for a revocation.
-	if before := r.base.RevokedBefore(own.Path); r.isInPlace || !before.IsZero() {
+	// A tombstone tells an installer to remove the cluster's objects, so omit it unless it is needed for a
+	// revocation.
+	if before := r.base.RevokedBefore(own.Path); !before.IsZero() {
 		r.PutTombstone(state.Tombstone{Cluster: own.Path, RevokedBefore: before})
 	}
 }
@@ -189,6 +192,40 @@ func (r restorer) releaseAuthorities() {
 			r.put(intent.Op{Path: own.Path, Object: &intent.Object{Metadata: own.Metadata, Spec: &spec}}, own)
 		}
 	}
+}
+
+// checkNewerClusters rejects the restore if a cluster that is not in the backup uses the host name or the trust
+// domain of a restored cluster. Only the admin can tell which of the two records is right.
+func (r restorer) checkNewerClusters() error {
+	checked := map[string]bool{}
+	for restored := range r.backup.List(intent.KindCluster, "") {
+		// Only these lookups detect a cluster that is registered concurrently.
+		spec := r.next.Get(restored.Path).ClusterSpec()
+		for _, authority := range spec.Authorities {
+			for other := range r.next.Lookup(state.ByAuthority, authority) {
+				if other != restored.Path {
+					return newerClusterError(other, restored.Path, "host name "+authority)
+				}
+			}
+		}
+		if checked[spec.TrustDomain] { // a whole fleet may share one trust domain
+			continue
+		}
+		checked[spec.TrustDomain] = true
+		for other := range r.next.Lookup(state.ByTrustDomain, spec.TrustDomain) {
+			record := r.next.Get(other)
+			canShare := spec.MeshCA != intent.CAFromHub && record.ClusterSpec().MeshCA != intent.CAFromHub
+			if !canShare && r.backup.Get(other) == nil && !record.IsShutOut() {
+				return newerClusterError(other, restored.Path, "trust domain "+spec.TrustDomain)
+			}
+		}
+	}
+	return nil
+}
+
+func newerClusterError(newer, restored intent.Path, shared string) error {
+	return intent.Errorf(intent.Conflict, "cluster %s is newer than the backup, and uses the %s of the backup's cluster %s: change or delete %[1]s, and restore again",
+		newer.ShortClusterName(), shared, restored.ShortClusterName())
 }
 
 // adoptVIPs assigns every host the addresses that it has in the backup.

@@ -2,7 +2,7 @@ package rules
 
 import (
 	"fmt"
-	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -68,14 +68,14 @@ func TestRestoreInPlace(t *testing.T) {
 }
 
 // TestRestoreBesideNewCluster registers a cluster with an entry in its authorities field, while a concurrent
-// restore returns the same entry to another cluster.
+// restore returns the same entry to another cluster. The restore keeps the new cluster, so it must be refused.
 func TestRestoreBesideNewCluster(t *testing.T) {
 	a, b, spec := lengthen("C/acme/a"), lengthen("C/acme/b"), &intent.ClusterSpec{Authorities: []string{"x.example"}}
 	backup := mustApply(t, newStore("store"), transaction(putOp(a, spec, nil)))
 	seen := mustApply(t, backup, transaction(deleteOp(a)))
-	next, _, err := write{Command: restoreOf(t, backup)}.applyLagging(t, seen, mustApply(t, seen, transaction(putOp(b, spec, nil))))
-	if got := slices.Collect(next.Lookup(state.ByAuthority, "x.example")); err != nil || !slices.Equal(got, []intent.Path{a}) {
-		t.Errorf("the authority belongs to %v (error %v), want only %s", got, err, a)
+	_, _, err := write{Command: restoreOf(t, backup)}.applyLagging(t, seen, mustApply(t, seen, transaction(putOp(b, spec, nil))))
+	if want := "cluster acme/b is newer than the backup"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got the error %v, want %q", err, want)
 	}
 }
 

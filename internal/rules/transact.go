@@ -232,7 +232,7 @@ func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 	}
 	tx.Delete(op.Path)
 	if op.Path.Kind() == intent.KindCluster && tx.base.Get(op.Path) != nil {
-		tx.PutTombstone(state.Tombstone{Cluster: op.Path, RevokedBefore: tx.base.RevokedBefore(op.Path)})
+		tx.PutTombstone(tx.base.NewTombstone(op.Path))
 	}
 	return nil
 }

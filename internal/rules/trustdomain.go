@@ -15,9 +15,9 @@ import (
 
 // WithClusterDefaults returns a copy of a cluster record with defaults for its trust domain and mesh CA source.
 //
-// An update that omits these fields keeps their current values. If the hub has an issuing CA, a new cluster
-// defaults to a CA from the hub and a unique trust domain. Otherwise Istio is set up by someone else, so the
-// record assumes Istio's default trust domain.
+// An update that omits these fields keeps their current values, and a deleted cluster that is created again regains
+// its [PreviousIdentity]. If the hub has an issuing CA, a new cluster defaults to a CA from the hub and a unique
+// trust domain. Otherwise Istio is set up by someone else, so the record assumes Istio's default trust domain.
 func WithClusterDefaults(st *state.State, cluster intent.Path, record *intent.Object) *intent.Object {
 	spec := *record.ClusterSpec()
 	var defaults intent.ClusterSpec
@@ -25,6 +25,8 @@ func WithClusterDefaults(st *state.State, cluster intent.Path, record *intent.Ob
 	if old := st.Get(cluster); old != nil {
 		defaults = *old.ClusterSpec()
 		isRunning = spec.MeshCA == intent.CAFromHub && (st.HasJoinedAgent(cluster) || st.HasAcknowledgments(cluster))
+	} else if previous, ok := PreviousIdentity(st, cluster); ok {
+		defaults.TrustDomain, defaults.MeshCA = previous.TrustDomain, previous.MeshCA
 	} else if st.MeshCA() != nil && !spec.DataPlane.HasZtunnel() && !spec.AllowUnauthenticated {
 		defaults.MeshCA = intent.CAFromHub
 	}
@@ -36,10 +38,30 @@ func WithClusterDefaults(st *state.State, cluster intent.Path, record *intent.Ob
 		spec.TrustDomain = cmp.Or(defaults.TrustDomain, intent.IstioTrustDomain)
 		// The identities of running pods change only if the user names the new trust domain.
 		if spec.TrustDomain == intent.IstioTrustDomain && spec.MeshCA == intent.CAFromHub && !isRunning {
-			spec.TrustDomain = NewTrustDomain(st, cluster.Name())
+			spec.TrustDomain = NewTrustDomain(st, cluster)
 		}
 	}
 	return &intent.Object{Path: cluster, Metadata: record.Metadata, Spec: &spec}
+}
+
+// PreviousIdentity returns the identity that a deleted cluster had, and whether the cluster regains that identity
+// when it is created again. Its pods may still be running, as when a commit that removed its record is reverted.
+// The cluster does not regain the identity if it was quarantined or retired, or if its trust domain has since
+// been stolen or taken by a cluster that can't share it.
+func PreviousIdentity(st *state.State, cluster intent.Path) (state.ClusterIdentity, bool) {
+	tombstone, _ := st.Tombstone(cluster)
+	previous := tombstone.Identity
+	if previous.TrustDomain == "" || previous.ShutOutReason != "" {
+		return previous, false
+	}
+	if former := st.FormerDomain(previous.TrustDomain); former != nil && former.IsStolen {
+		return previous, false
+	}
+	for holder := range st.Lookup(state.ByTrustDomain, previous.TrustDomain) {
+		// If several clusters share the trust domain, none has a CA from the hub.
+		return previous, previous.MeshCA != intent.CAFromHub && st.Get(holder).ClusterSpec().MeshCA != intent.CAFromHub
+	}
+	return previous, true
 }
 
 var separators = regexp.MustCompile(`[^a-z0-9]+`)
@@ -47,17 +69,28 @@ var separators = regexp.MustCompile(`[^a-z0-9]+`)
 // NewTrustDomain returns a trust domain, derived from the cluster name, that is neither in use nor excluded:
 // for example shop-7.mesh.internal, or shop-7-2.mesh.internal if that is taken. Its first label is unique,
 // because patterns compare only that label.
-func NewTrustDomain(st *state.State, name string) string {
+func NewTrustDomain(st *state.State, cluster intent.Path) string {
 	const maxLength = 56 // leaves room for a number in a DNS label
-	label := separators.ReplaceAllString(strings.ToLower(name), "-")
+	label := separators.ReplaceAllString(strings.ToLower(cluster.Name()), "-")
 	label = strings.Trim(label[:min(len(label), maxLength)], "-")
 
 	suffix := st.Settings().HostSuffix
 	domain := label + "." + suffix
-	for n := 2; st.HasTrustDomainLabel(domain); n++ {
+	for n := 2; st.HasTrustDomainLabel(domain) && !wasDroppedByRestore(st, cluster, domain); n++ {
 		domain = fmt.Sprintf("%s-%d.%s", label, n, suffix)
 	}
 	return domain
+}
+
+// wasDroppedByRestore reports whether cluster used domain until the restore of another store's backup deleted the
+// cluster. Such a restore records no identity in a tombstone.
+func wasDroppedByRestore(st *state.State, cluster intent.Path, domain string) bool {
+	former := st.FormerDomain(domain)
+	if former == nil || former.Cluster != cluster || former.IsStolen || former.IsRetired {
+		return false
+	}
+	tombstone, _ := st.Tombstone(cluster)
+	return st.Get(cluster) == nil && tombstone.Identity.TrustDomain == "" && !st.HasTrustDomain(domain)
 }
 
 // checkTrustDomain checks that a cluster with a CA from the hub has a unique trust domain, and that no cluster
@@ -70,7 +103,7 @@ func (tx *txn) checkTrustDomain(o *intent.Object, spec *intent.ClusterSpec) erro
 	}
 	if hasHubCA && spec.TrustDomain == intent.IstioTrustDomain {
 		domain.Add("a cluster with a CA from the hub needs its own trust domain, such as %s. Other clusters will refuse calls from its running pods until those pods use the new trust domain: see docs/tasks/join-running-istio.md",
-			NewTrustDomain(tx.next, o.Path.Name()))
+			NewTrustDomain(tx.next, o.Path))
 	}
 	for other := range tx.next.Lookup(state.ByTrustDomain, spec.TrustDomain) {
 		if other == o.Path {

@@ -48,9 +48,7 @@ func (f *domainFleet) put(wantError, cluster string, spec intent.ClusterSpec) {
 	f.apply(wantError, fleettest.PutOp(f.t, intent.ParseClusterName(cluster), &spec))
 }
 
-func (f *domainFleet) expect(want ...string) {
-	f.t.Helper()
-	var got []string
+func (f *domainFleet) clusters() (got []string) {
 	for o := range f.state.List(intent.KindCluster, "") {
 		line := strings.TrimSpace(fmt.Sprint(o.Path.ClusterName(), " ", o.ClusterSpec().TrustDomain, " ", o.ClusterSpec().MeshCA))
 		if o.IsShutOut() {
@@ -58,6 +56,21 @@ func (f *domainFleet) expect(want ...string) {
 		}
 		got = append(got, line)
 	}
+	return got
+}
+
+// expectClusters checks the identities of the clusters, in path order.
+func (f *domainFleet) expectClusters(want ...string) {
+	f.t.Helper()
+	if diff := cmp.Diff(want, f.clusters()); diff != "" {
+		f.t.Fatalf("clusters (-want +got):\n%s", diff)
+	}
+}
+
+// expect checks the identities of the clusters, and the former trust domains.
+func (f *domainFleet) expect(want ...string) {
+	f.t.Helper()
+	got := f.clusters()
 	for o := range f.state.List(intent.KindFormerDomain, "") {
 		former := o.FormerDomainSpec()
 		got = append(got, fmt.Sprintf("former %s stolen=%t until %d", former.TrustDomain, former.IsStolen, former.ExpiresAt.Year()))
@@ -161,4 +174,84 @@ func TestFormerDomainOfRollout(t *testing.T) {
 		f.run("", rules.Command{Kind: rules.ControlRollout, Control: &rules.RolloutControl{Rollout: f.state.ActiveRollouts()[0].Path, Action: waves.Promote}})
 	}
 	f.expect("a/shop new.example hub", "former old.example stolen=false until 2031")
+}
+
+// TestRecreatedClusterKeepsIdentity deletes clusters and applies the same files again, as a reverted commit does.
+func TestRecreatedClusterKeepsIdentity(t *testing.T) {
+	f := newDomainFleet(t)
+	quarantine := func(name string, q rules.QuarantineChange) {
+		q.Cluster = intent.ParseClusterName(name)
+		f.run("", rules.Command{Kind: rules.Quarantine, Quarantine: &q})
+	}
+	f.put("", "a/early", intent.ClusterSpec{})
+	f.apply("", intent.PutOp(intent.MeshCAPath, &intent.MeshCASpec{}))
+	f.put("", "a/pki", intent.ClusterSpec{MeshCA: intent.CAFromCluster, TrustDomain: "pki.example"})
+	f.put("", "a/twin", intent.ClusterSpec{MeshCA: intent.CAFromCluster, TrustDomain: "pki.example"})
+	names := []string{"a/early", "a/pki", "a/shop", "b/shop", "a/replaced", "a/retired", "a/taken"}
+	for _, name := range names {
+		f.put("", name, intent.ClusterSpec{})
+	}
+	quarantine("a/replaced", rules.QuarantineChange{})
+	quarantine("a/replaced", rules.QuarantineChange{IsRelease: true, NeedsNewTrustDomain: true})
+	f.put("", "a/retired", intent.ClusterSpec{TrustDomain: "moved.example"}) // its first trust domain must not return either
+	quarantine("a/retired", rules.QuarantineChange{IsRetirement: true})
+
+	for _, name := range names {
+		f.apply("", fleettest.RemoveOp(intent.ParseClusterName(name)))
+	}
+	f.put("", "a/taker", intent.ClusterSpec{TrustDomain: "taken.mesh.internal"})
+	for _, name := range slices.Backward(names) {
+		f.put("", name, intent.ClusterSpec{})
+	}
+	f.expectClusters(
+		"a/early cluster.local", "a/pki pki.example cluster", "a/replaced replaced-2.mesh.internal hub",
+		"a/retired retired-2.mesh.internal hub", "a/shop shop.mesh.internal hub", "a/taken taken-2.mesh.internal hub",
+		"a/taker taken.mesh.internal hub", "a/twin pki.example cluster", "b/shop shop-2.mesh.internal hub")
+}
+
+// TestRestoreKeepsIdentities applies the files again after each kind of restore. They contain a cluster that is
+// newer than the backup.
+func TestRestoreKeepsIdentities(t *testing.T) {
+	want := []string{"a/new new.mesh.internal hub", "a/old old.mesh.internal hub"}
+	applyFiles := func(f *domainFleet) {
+		f.put("", "a/old", intent.ClusterSpec{})
+		f.put("", "a/new", intent.ClusterSpec{})
+	}
+	original := newDomainFleet(t)
+	original.apply("", intent.PutOp(intent.MeshCAPath, &intent.MeshCASpec{}))
+	original.put("", "a/old", intent.ClusterSpec{})
+	restore := rules.Command{Kind: rules.Restore, Backup: original.state}
+	applyFiles(original)
+	original.run("", restore)
+	original.expect(want...)
+
+	for name, prepare := range map[string]func(*domainFleet){
+		"an empty store":             func(*domainFleet) {},
+		"a store that has the files": applyFiles,
+		"a store with a CA and the files": func(f *domainFleet) {
+			f.apply("", intent.PutOp(intent.MeshCAPath, &intent.MeshCASpec{}))
+			applyFiles(f)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newDomainFleet(t)
+			prepare(f)
+			f.run("", restore)
+			applyFiles(f)
+			f.expectClusters(want...)
+		})
+	}
+}
+
+// TestRestoreOfRenamedCluster restores a backup in which a cluster has its former name.
+func TestRestoreOfRenamedCluster(t *testing.T) {
+	f, spec := newDomainFleet(t), intent.ClusterSpec{TrustDomain: "shop.example", MeshCA: intent.CAFromHub}
+	f.put("", "a/before", spec)
+	restore := rules.Command{Kind: rules.Restore, Backup: f.state}
+	f.apply("", fleettest.RemoveOp(intent.ClusterPath("a", "before")))
+	f.put("", "a/after", spec)
+	f.run("cluster a/after is newer than the backup, and uses the trust domain shop.example of the backup's cluster a/before", restore)
+	f.apply("", fleettest.RemoveOp(intent.ClusterPath("a", "after")))
+	f.run("", restore)
+	f.expectClusters("a/before shop.example hub")
 }

@@ -52,7 +52,7 @@ func examples() map[string]*Outcome {
 	acknowledged := intent.Acknowledgment{Version: "9b74", Revision: 7, At: epoch}
 	return map[string]*Outcome{
 		"put":    put,
-		"delete": {Writes: Keys{1}, Objects: []StoredObject{{Path: a}}, ResetClusters: []intent.Path{a}, Tombstones: []Tombstone{{a, epoch}}},
+		"delete": {Writes: Keys{1}, Objects: []StoredObject{{Path: a}}, ResetClusters: []intent.Path{a}, Tombstones: []Tombstone{{a, epoch, ClusterIdentity{"a.example", intent.CAFromHub, "retired"}}}},
 		"rollout": {Writes: Keys{1}, Objects: []StoredObject{{rollout, &intent.Object{Path: rollout, Spec: &intent.RolloutSpec{
 			Ops: ops, Resolved: &intent.ResolvedChange{Ops: ops, Keys: put.Writes},
 			Strategy: waves.Strategy{Waves: []waves.Wave{{Percent: 10}}, Soak: "1m", Absent: waves.Absence{Policy: waves.Skip}, Metric: &waves.Metric{Query: "up", Min: new(0.0)}},

@@ -113,7 +113,7 @@ func (s *State) Records() iter.Seq[Record] {
 		_ = yieldTree(s.vips, yield, func(host string, vip intent.VIP) Record { return Record{VIP: &StoredVIP{host, vip}} }) &&
 			yieldTree(s.statuses, yield, func(_ intent.Path, c intent.ClusterStatus) Record { return Record{Status: &c} }) &&
 			yieldTree(s.registrations, yield, func(_ intent.Path, c *intent.RegistrationStatus) Record { return Record{Registration: c} }) &&
-			yieldTree(s.tombstones, yield, func(p intent.Path, at time.Time) Record { return Record{Tombstone: &Tombstone{p, at}} }) &&
+			yieldTree(s.tombstones, yield, func(_ intent.Path, t Tombstone) Record { return Record{Tombstone: &t} }) &&
 			yieldTree(s.leases, yield, func(_ string, l intent.Lease) Record { return Record{Lease: &l} }) &&
 			yieldTree(s.bySeq, yield, s.receiptRecord) &&
 			s.yieldHistory(yield) &&
@@ -220,7 +220,7 @@ func (s *State) add(r Record) error {
 	case r.Status != nil:
 		open(s.statuses).Set(r.Status.Cluster, *r.Status)
 	case r.Tombstone != nil:
-		open(s.tombstones).Set(r.Tombstone.Cluster, r.Tombstone.RevokedBefore)
+		open(s.tombstones).Set(r.Tombstone.Cluster, *r.Tombstone)
 	case r.Registration != nil:
 		open(s.registrations).Set(r.Registration.Cluster, r.Registration)
 	case r.Writes != nil:

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -27,6 +28,27 @@ func (s *State) NextRevocation(cluster intent.Path, now time.Time) time.Time {
 type Tombstone struct {
 	Cluster       intent.Path `json:"cluster"`
 	RevokedBefore time.Time   `json:"revokedBefore,omitzero"` // see [State.RevokedBefore]
+
+	// Identity is the identity that the cluster had when it was last deleted, or zero if that is not known.
+	Identity ClusterIdentity `json:"identity,omitzero"`
+}
+
+// A ClusterIdentity holds the fields of a cluster record that are fixed when the cluster's Istio is installed, and
+// whether the cluster had lost that identity.
+type ClusterIdentity struct {
+	TrustDomain   string          `json:"trustDomain"`
+	MeshCA        intent.CASource `json:"meshCA,omitempty"`
+	ShutOutReason string          `json:"shutOutReason,omitempty"` // see [intent.Object.ShutOutReason]
+}
+
+// NewTombstone returns the tombstone for deleting a cluster that exists in s.
+func (s *State) NewTombstone(cluster intent.Path) Tombstone {
+	record := s.Get(cluster)
+	identity := ClusterIdentity{TrustDomain: record.ClusterSpec().TrustDomain, MeshCA: record.ClusterSpec().MeshCA}
+	if record.IsShutOut() {
+		identity.ShutOutReason = record.ShutOutReason()
+	}
+	return Tombstone{cluster, s.RevokedBefore(cluster), identity}
 }
 
 // Tombstone returns the tombstone of a cluster, and whether there is one.
@@ -34,8 +56,7 @@ type Tombstone struct {
 //go:noinline
 func (s *State) Tombstone(cluster intent.Path) (Tombstone, bool) {
 	track(s.reads, tombstoneSpace, cluster)
-	before, ok := get(s.tombstones, cluster)
-	return Tombstone{cluster, before}, ok
+	return get(s.tombstones, cluster)
 }
 
 // IsDeletedCluster reports whether a cluster was deleted, and has not been created again.
@@ -44,10 +65,11 @@ func (s *State) IsDeletedCluster(cluster intent.Path) bool {
 	return hasTombstone && s.Get(cluster) == nil
 }
 
-// PutTombstone stores a tombstone. It never moves an existing tombstone's time backward.
+// PutTombstone stores a tombstone. It never moves an existing tombstone's time backward, or clears its identity.
 func (tx *Txn) PutTombstone(t Tombstone) {
 	known, _ := tx.next.Tombstone(t.Cluster)
-	writable(tx, &tx.next.tombstones).Set(t.Cluster, later(t.RevokedBefore, known.RevokedBefore))
+	merged := Tombstone{t.Cluster, later(t.RevokedBefore, known.RevokedBefore), cmp.Or(t.Identity, known.Identity)}
+	writable(tx, &tx.next.tombstones).Set(t.Cluster, merged)
 	track(tx.writes, tombstoneSpace, t.Cluster)
 	tx.outcome.Tombstones = append(tx.outcome.Tombstones, t)
 }

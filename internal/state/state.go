@@ -29,16 +29,16 @@ type State struct {
 	// States share one lock.
 	copying *sync.Mutex
 
-	objects       [23]tree[intent.Path, *intent.Object]         // in the order of AllKinds
-	index         tree[string, intent.Path]                     // see index.go
-	vips          tree[string, intent.VIP]                      // by global host
-	statuses      tree[intent.Path, intent.ClusterStatus]       // by cluster
-	byID          tree[string, numberedReceipt]                 // receipts, by tenant and ID
-	bySeq         tree[string, string]                          // their keys in byID, by tenant and age
-	usage         tree[intent.Path, Usage]                      // by project
-	gaps          tree[intent.Path, intent.Revision]            // the last change that the history lacks, by cluster; "" for all clusters
-	leases        tree[string, intent.Lease]                    // by name
-	tombstones    tree[intent.Path, time.Time]                  // see [Tombstone]
+	objects       [23]tree[intent.Path, *intent.Object]   // in the order of AllKinds
+	index         tree[string, intent.Path]               // see index.go
+	vips          tree[string, intent.VIP]                // by global host
+	statuses      tree[intent.Path, intent.ClusterStatus] // by cluster
+	byID          tree[string, numberedReceipt]           // receipts, by tenant and ID
+	bySeq         tree[string, string]                    // their keys in byID, by tenant and age
+	usage         tree[intent.Path, Usage]                // by project
+	gaps          tree[intent.Path, intent.Revision]      // the last change that the history lacks, by cluster; "" for all clusters
+	leases        tree[string, intent.Lease]              // by name
+	tombstones    tree[intent.Path, Tombstone]
 	registrations tree[intent.Path, *intent.RegistrationStatus] // by cluster
 
 	selections *selections // cache of the clusters that each selector matches
@@ -78,7 +78,7 @@ func New() *State {
 		history:       history{entries: newTree[uint64, *HistoryEntry](treeDegree)},
 		gaps:          newTree[intent.Path, intent.Revision](0),
 		leases:        newTree[string, intent.Lease](0),
-		tombstones:    newTree[intent.Path, time.Time](0),
+		tombstones:    newTree[intent.Path, Tombstone](0),
 		registrations: newTree[intent.Path, *intent.RegistrationStatus](0),
 		recent:        recentWrites{bySequence: newTree[uint64, Keys](treeDegree)},
 		staged:        &stagedStates{},

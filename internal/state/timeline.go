@@ -71,8 +71,8 @@ func (tx *Txn) applyFork(f *Fork) error {
 	} else {
 		tx.breakHistory()
 	}
-	for cluster, before := range open(backup.tombstones).Scan {
-		tx.PutTombstone(Tombstone{cluster, before})
+	for _, tombstone := range open(backup.tombstones).Scan {
+		tx.PutTombstone(tombstone)
 	}
 	for cluster, status := range open(backup.registrations).Scan {
 		if tx.next.Registration(cluster) == nil {

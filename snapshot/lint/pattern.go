@@ -28,18 +28,3 @@ func longListWarnings(st *state.State, service *intent.Object) (out []plan.Probl
 	}
 	return out
 }
-
-// reusedDomainWarnings warns about clusters that reuse a former trust domain, which makes the fleet accept that
-// domain's previous mesh CA again.
-func reusedDomainWarnings(old *state.State, changes []state.Change) (out []plan.Problem) {
-	for _, c := range changes {
-		if c.New == nil || c.Path.Kind() != intent.KindCluster {
-			continue
-		}
-		domain := c.New.ClusterSpec().TrustDomain
-		if former := old.FormerDomain(domain); former != nil && former.ExpiresAt.After(old.Time()) && !old.HasTrustDomain(domain) {
-			out = append(out, plan.NewProblem(c.Path, "trust domain %s was previously used by %s: anyone who holds the key of that cluster's mesh CA is admitted again", domain, former.Cluster.ShortClusterName()))
-		}
-	}
-	return out
-}

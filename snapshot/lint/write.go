@@ -32,7 +32,7 @@ func collectWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path
 			w.addUnit(d, unit)
 		}
 	}
-	w.add(reusedDomainWarnings(d.Old, d.Changes))
+	w.add(trustDomainWarnings(d.Old, d.Changes))
 	w.add(renameWarnings(d.Old, d.New, d.Changes))
 	w.add(protocolChangeWarnings(d.Changes))
 	w.add(inheritedClientWarnings(d.New, d.Changes))

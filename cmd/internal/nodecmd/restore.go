@@ -25,13 +25,11 @@ To avoid overwriting the wrong store, you must specify the ID of the store to re
 --store, the command prints the ID of the hub's store.
 
 On the store that the backup was taken from, a restore is an ordinary write that all clusters receive. Role bindings,
-projects, quarantines and revoked credentials are left unchanged.
+projects, quarantines, revoked credentials and clusters that were registered after the backup are left unchanged.
 
-On a new store, role bindings and projects are restored too. Agents and installers that received changes after the
-backup was taken keep those changes until you write them again or run ` + "`meshwright cluster accept`" + `.
-
---store must name the store to replace, so that the wrong one is not overwritten. Without it, the command prints the
-id of the server's store.`
+On a new store, role bindings and projects are restored too, and quarantines and revocations that followed the backup
+are lost. Agents and installers that received changes after the backup was taken keep those changes until you write
+them again or run ` + "`meshwright cluster accept`" + `.`
 
 func newRestore(conn *cli.Connection) *cobra.Command {
 	var store string

@@ -1,0 +1,36 @@
+package lint
+
+import (
+	"cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// trustDomainWarnings warns about clusters that reuse a former trust domain, which makes the fleet accept that
+// domain's previous mesh CA again, and about deleted clusters that return with a different trust domain.
+func trustDomainWarnings(old *state.State, changes []state.Change) (out []plan.Problem) {
+	for _, c := range changes {
+		if c.New == nil || c.Path.Kind() != intent.KindCluster {
+			continue
+		}
+		domain := c.New.ClusterSpec().TrustDomain
+		if former := old.FormerDomain(domain); former != nil && former.ExpiresAt.After(old.Time()) && !old.HasTrustDomain(domain) {
+			out = append(out, reusedDomainWarning(c.Path, former))
+		}
+		tombstone, _ := old.Tombstone(c.Path)
+		if was := tombstone.Identity; c.Old == nil && was.TrustDomain != "" && was.TrustDomain != domain {
+			out = append(out, plan.NewProblem(c.Path, "the cluster had trust domain %s before it was %s, and now has %s: other clusters refuse pods that still have the old identity; see docs/reference/clusters.md#changing-a-trust-domain",
+				was.TrustDomain, cmp.Or(was.ShutOutReason, "deleted"), domain))
+		}
+	}
+	return out
+}
+
+func reusedDomainWarning(cluster intent.Path, former *intent.FormerDomainSpec) plan.Problem {
+	if former.Cluster == cluster && !former.IsRetired {
+		return plan.NewProblem(cluster, "the cluster regains trust domain %s, so its previous mesh CA is admitted again: if that CA's key may be compromised, quarantine the cluster and release it with --new-trust-domain", former.TrustDomain)
+	}
+	return plan.NewProblem(cluster, "trust domain %s was previously used by %s: anyone who holds the key of that cluster's mesh CA is admitted again", former.TrustDomain, former.Cluster.ShortClusterName())
+}
