@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/atomicfile"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore/archive"
@@ -29,27 +30,47 @@ type BackupSchedule struct {
 const backupRetryPause = time.Minute
 
 // A backup's file name contains the store's ID and the time: meshwright-ID-TIME.backup. Names sort
-// chronologically.
+// chronologically. A backup that follows a quarantine or retirement is named
+// meshwright-ID-TIME-quarantine-REVISION.backup.
 const (
 	backupTimeFormat  = "20060102T150405.000Z"
 	backupTimePattern = "????????T??????.???Z"
 	backupSuffix      = ".backup"
+	quarantineInfix   = "-quarantine-"
 )
 
-// RunBackups makes backups while this node is the leader, until ctx is done. It logs errors and retries.
+// quarantineCheckInterval is how often the leader checks whether a quarantine or retirement needs a backup.
+const quarantineCheckInterval = time.Second
+
+// RunBackups makes backups while this node is the leader, until ctx is done: on a schedule, and after each quarantine
+// or retirement. It logs errors and retries.
 func (s *Store) RunBackups(ctx context.Context, schedule BackupSchedule) error {
 	if err := s.WaitReady(ctx); err != nil {
 		return nil //nolint:nilerr // Failed reports it
 	}
-	for {
-		wait, err := s.backupIfDue(ctx, schedule)
+	scheduled, quarantined := time.NewTimer(0), time.NewTimer(quarantineCheckInterval)
+	reset := func(timer *time.Timer, wait time.Duration, err error) {
 		if err != nil && ctx.Err() == nil {
 			s.metrics.backupFailures.Inc()
 			s.log.Error("backup failed", "dir", schedule.Dir, "error", err)
 			wait = min(schedule.Interval, backupRetryPause)
 		}
-		if !s.sleep(ctx, wait) {
+		timer.Reset(wait)
+	}
+	var saved intent.Revision // so that the directory is read only after a quarantine
+	for {
+		select {
+		case <-ctx.Done():
 			return nil
+		case <-s.running.Done():
+			return nil
+		case <-scheduled.C:
+			wait, err := s.backupIfDue(ctx, schedule)
+			reset(scheduled, wait, err)
+		case <-quarantined.C:
+			var err error
+			saved, err = s.backupQuarantines(ctx, schedule.Dir, saved)
+			reset(quarantined, quarantineCheckInterval, err)
 		}
 	}
 }
@@ -70,31 +91,69 @@ func (s *Store) backupIfDue(ctx context.Context, schedule BackupSchedule) (time.
 	return schedule.Interval, s.createBackup(ctx, schedule)
 }
 
+// backupQuarantines makes a backup unless dir has one with the latest quarantine or retirement. saved is the
+// [state.State.ShutOutRevision] that is known to have a backup, and the result is its new value.
+//
+// The file name contains that revision, so a node that becomes the leader can tell whether the backup is still
+// missing. Only the newest of these backups is kept, and it does not count toward [BackupSchedule.Keep].
+func (s *Store) backupQuarantines(ctx context.Context, dir string, saved intent.Revision) (intent.Revision, error) {
+	st := s.State()
+	revision := st.ShutOutRevision()
+	if revision <= saved || !s.IsLeader() {
+		return saved, nil
+	}
+	suffix := quarantineInfix + revision.String() + backupSuffix
+	older, _ := fs.Glob(os.DirFS(dir), s.backupPrefix()+backupTimePattern+quarantineInfix+"*"+backupSuffix)
+	if slices.ContainsFunc(older, func(name string) bool { return strings.HasSuffix(name, suffix) }) {
+		return revision, nil
+	}
+	if err := s.saveBackup(ctx, dir, suffix, st); err != nil {
+		return saved, err
+	}
+	return revision, removeFiles(dir, older)
+}
+
 // backupPrefix returns the file name prefix of this store's backups.
 func (s *Store) backupPrefix() string {
 	return fmt.Sprintf("meshwright-%.8s-", s.State().StoreID())
 }
 
-func (s *Store) backupName(at time.Time) string {
-	return s.backupPrefix() + at.UTC().Format(backupTimeFormat) + backupSuffix
+func (s *Store) backupName(at time.Time, suffix string) string {
+	return s.backupPrefix() + at.UTC().Format(backupTimeFormat) + suffix
 }
 
-// listBackups lists the names of this store's backups, the oldest first. Those with a
+// listBackups lists the names of this store's scheduled backups, the oldest first. Those with a
 // time in the future, from a clock that was ahead, count as the oldest.
 func (s *Store) listBackups(dir string) []string {
 	names, _ := fs.Glob(os.DirFS(dir), s.backupPrefix()+backupTimePattern+backupSuffix) // sorted
-	future, _ := slices.BinarySearch(names, s.backupName(time.Now().Add(time.Millisecond)))
+	future, _ := slices.BinarySearch(names, s.backupName(time.Now().Add(time.Millisecond), backupSuffix))
 	return slices.Concat(names[future:], names[:future])
 }
 
-// createBackup writes a backup and verifies it before it removes old ones.
+// createBackup writes a scheduled backup and verifies it before it removes old ones.
 func (s *Store) createBackup(ctx context.Context, schedule BackupSchedule) error {
-	if err := os.MkdirAll(schedule.Dir, 0o700); err != nil {
+	if err := s.saveBackup(ctx, schedule.Dir, backupSuffix, s.State()); err != nil {
 		return err
 	}
-	st, at := s.State(), time.Now()
-	partial := filepath.Join(schedule.Dir, s.backupPrefix()+string(s.transport.NodeID[:8])+".partial")
-	path := filepath.Join(schedule.Dir, s.backupName(at))
+	names := s.listBackups(schedule.Dir)
+	return removeFiles(schedule.Dir, names[:max(0, len(names)-schedule.Keep)])
+}
+
+func removeFiles(dir string, names []string) (err error) {
+	for _, name := range names {
+		err = errors.Join(err, os.Remove(filepath.Join(dir, name)))
+	}
+	return err
+}
+
+// saveBackup writes st to a new, verified file in dir, whose name ends with suffix.
+func (s *Store) saveBackup(ctx context.Context, dir, suffix string, st *state.State) error {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	at := time.Now()
+	partial := filepath.Join(dir, s.backupPrefix()+string(s.transport.NodeID[:8])+".partial")
+	path := filepath.Join(dir, s.backupName(at, suffix))
 	var size int64
 	err := atomicfile.Replace(path, partial, 0o600, func(f *os.File) (err error) {
 		size, err = s.writeBackupFile(ctx, f, st)
@@ -106,11 +165,7 @@ func (s *Store) createBackup(ctx context.Context, schedule BackupSchedule) error
 	s.metrics.backupTime.Set(float64(at.Unix()))
 	s.metrics.backupBytes.Set(float64(size))
 	s.log.Info("backup created", "file", path, "revision", uint64(st.Revision()), "bytes", size)
-	names := s.listBackups(schedule.Dir)
-	for _, old := range names[:max(0, len(names)-schedule.Keep)] {
-		err = errors.Join(err, os.Remove(filepath.Join(schedule.Dir, old)))
-	}
-	return err
+	return nil
 }
 
 // writeBackupFile writes a backup to a file, verifies the file, and returns

@@ -3,6 +3,7 @@ package raftstore
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/background"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -73,6 +75,52 @@ func TestScheduledBackups(t *testing.T) {
 	}
 }
 
+// TestBackupAfterQuarantine checks that a quarantine and a retirement each trigger a backup, also if the node
+// stops first, and that these backups leave the scheduled backup alone.
+func TestBackupAfterQuarantine(t *testing.T) {
+	s := mustBeReady(t, testConfig(t.TempDir()))
+	mustPropose(t, s, cluster("a"))
+	mustPropose(t, s, cluster("b"))
+	plan := BackupSchedule{Dir: t.TempDir(), Interval: time.Hour, Keep: 1}
+	stop := runBackups(t, s, plan)
+	wait.True(t, "the scheduled backup", func() bool { return len(s.listBackups(plan.Dir)) == 1 })
+	scheduled := s.listBackups(plan.Dir)[0]
+
+	shutOut := func(change rules.QuarantineChange) {
+		mustPropose(t, s, rules.Command{Kind: rules.Quarantine, At: time.Now(), Quarantine: &change})
+	}
+	waitForBackupOf := func(cluster string) (name string) {
+		t.Helper()
+		wait.True(t, "a backup in which "+cluster+" is shut out, beside the scheduled backup", func() bool {
+			names, _ := fs.Glob(os.DirFS(plan.Dir), "*"+backupSuffix)
+			if names = slices.DeleteFunc(names, func(name string) bool { return name == scheduled }); len(names) != 1 {
+				return false
+			}
+			name = names[0]
+			data, err := os.ReadFile(filepath.Join(plan.Dir, name))
+			return err == nil && mustRead(t, s, data).IsShutOut(clusterPath(cluster))
+		})
+		if diff := cmp.Diff([]string{scheduled}, s.listBackups(plan.Dir)); diff != "" {
+			t.Errorf("scheduled backups (-want +got):\n%s", diff)
+		}
+		return name
+	}
+	shutOut(rules.QuarantineChange{Cluster: clusterPath("a")})
+	waitForBackupOf("a")
+
+	stop()
+	shutOut(rules.QuarantineChange{Cluster: clusterPath("b"), IsRetirement: true})
+	stop = runBackups(t, s, plan)
+	name := waitForBackupOf("b")
+
+	// Neither an ordinary write nor a restart triggers another backup.
+	stop()
+	mustPropose(t, s, cluster("c"))
+	if _, err := s.backupQuarantines(t.Context(), plan.Dir, 0); err != nil || waitForBackupOf("b") != name {
+		t.Errorf("the backup %s was replaced (error %v)", name, err)
+	}
+}
+
 // TestBackupsOfLeader runs a backup schedule on several members. Only the leader may take backups.
 func TestBackupsOfLeader(t *testing.T) {
 	a := mustBeReady(t, peerConfig(t))
@@ -99,7 +147,7 @@ func TestBackupsWithFutureTime(t *testing.T) {
 	plan := BackupSchedule{Dir: t.TempDir(), Interval: time.Hour, Keep: 2}
 	var ahead []string
 	for _, days := range []int{2, 3} {
-		name := s.backupName(time.Now().AddDate(0, 0, days))
+		name := s.backupName(time.Now().AddDate(0, 0, days), backupSuffix)
 		ahead = append(ahead, name)
 		testfile.Write(t, filepath.Join(plan.Dir, name), "")
 	}
@@ -120,11 +168,11 @@ func TestBackupOfThisMillisecond(t *testing.T) {
 	s := mustBeReady(t, testConfig(t.TempDir()))
 	plan := BackupSchedule{Dir: t.TempDir(), Interval: time.Hour, Keep: 1}
 	synctest.Test(t, func(t *testing.T) {
-		testfile.Write(t, filepath.Join(plan.Dir, s.backupName(time.Now().Add(-plan.Interval))), "")
+		testfile.Write(t, filepath.Join(plan.Dir, s.backupName(time.Now().Add(-plan.Interval), backupSuffix)), "")
 		if _, err := s.backupIfDue(t.Context(), plan); err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff([]string{s.backupName(time.Now())}, s.listBackups(plan.Dir)); diff != "" {
+		if diff := cmp.Diff([]string{s.backupName(time.Now(), backupSuffix)}, s.listBackups(plan.Dir)); diff != "" {
 			t.Errorf("backups (-want +got):\n%s", diff)
 		}
 	})

@@ -34,6 +34,7 @@ const (
 	ByTrustDomain            Index = "trustdomain"  // trust domain other than Istio's default → cluster
 	ByDomainLabel            Index = "domainlabel"  // first label of such a trust domain → cluster or former trust domain
 	ByStolenDomain           Index = "stolen"       // "" → quarantined cluster with such a trust domain, or stolen former trust domain
+	ByShutOut                Index = "shutout"      // "" → quarantined or retired cluster
 	ByLabel                  Index = "label"        // key=value → cluster, unless it is quarantined or retired
 	ByCluster                Index = "cluster"      // cluster → group or Istio resource that names it
 	BySelecting              Index = "selecting"    // "" → group or Istio resource with a selector
@@ -131,6 +132,9 @@ func (s *State) keysOf(o *intent.Object) []string {
 			if o.IsQuarantined() {
 				add(ByStolenDomain, "")
 			}
+		}
+		if o.IsShutOut() {
+			add(ByShutOut, "")
 		}
 		for k, v := range o.Metadata.Labels {
 			if !o.IsShutOut() {

@@ -22,3 +22,20 @@ func (s *State) CheckNotShutOut(cluster intent.Path) error {
 	}
 	return intent.Errorf(intent.Conflict, "cluster %s is %s: an admin can release it with `meshwright cluster release %[1]s`", cluster.ShortClusterName(), s.Get(cluster).ShutOutReason())
 }
+
+// ShutOutRevision returns the last revision that wrote a quarantined or retired cluster, or a stolen trust domain.
+// It returns 0 if there are none.
+func (s *State) ShutOutRevision() intent.Revision {
+	if !s.has(ByShutOut, "") && !s.has(ByStolenDomain, "") {
+		return 0
+	}
+	type key struct{}
+	return summarizeFleet(s, key{}, func() (last intent.Revision) {
+		for _, index := range []Index{ByShutOut, ByStolenDomain} {
+			for o := range s.objectsAt(s.Lookup(index, "")) {
+				last = max(last, o.Revision())
+			}
+		}
+		return last
+	})
+}
