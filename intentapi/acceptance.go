@@ -1,6 +1,8 @@
 package intentapi
 
 import (
+	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -8,9 +10,11 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // acceptTimeline lets the selected clusters' agents resume paused updates, even if that deletes or reverts
@@ -23,6 +27,14 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	isConfirmed, readmitted, err := r.admissionConsent()
+	if err != nil {
+		return nil, err
+	}
+	if unconfirmed := unconfirmedAdmissions(r.State, clusters, isConfirmed, readmitted); unconfirmed != nil {
+		return nil, unconfirmed
+	}
+
 	answer := response.Acceptance{Timeline: r.State.Timeline().ID, Revision: r.State.Revision()}
 	var warnings []string
 	for batch := range slices.Chunk(clusters, intent.MaxOps) {
@@ -31,7 +43,7 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 				return nil, problem.New(http.StatusConflict, "the store was restored during the request; check the clusters' status and accept them again")
 			}
 			for _, cluster := range batch {
-				ops = append(ops, r.State.Accept(cluster, r.Now()))
+				ops = append(ops, r.State.Accept(cluster, r.Now(), readmitted...))
 			}
 			return ops, nil
 		})
@@ -73,11 +85,71 @@ func (r *request) clustersToAccept() (clusters []intent.Path, err error) {
 		return slices.Compact(slices.Sorted(slices.Values(clusters))), nil
 	}
 	for o := range r.State.List(intent.KindCluster, "") {
-		report := r.State.AgentStatus(o.Path).Report
-		isHeld := report != nil && report.PausedUpdate != nil && report.PausedUpdate.Timeline == r.State.Timeline().ID
-		if r.State.HasAgent(o.Path) && (isHeld || !onlyPaused) && selector.Matches(labels.Set(o.Metadata.Labels)) {
+		if r.State.HasAgent(o.Path) && (!onlyPaused || pausedUpdateOf(r.State, o.Path) != nil) && selector.Matches(labels.Set(o.Metadata.Labels)) {
 			clusters = append(clusters, o.Path)
 		}
 	}
 	return clusters, nil
+}
+
+// pausedUpdateOf returns the update from the store's current timeline that a cluster's agent has paused, or nil.
+func pausedUpdateOf(st *state.State, cluster intent.Path) *intent.PausedUpdate {
+	if report := st.AgentStatus(cluster).Report; report != nil && report.PausedUpdate != nil && report.PausedUpdate.Timeline == st.Timeline().ID {
+		return report.PausedUpdate
+	}
+	return nil
+}
+
+// maxListedAdmissions limits the trust domains that an acceptance may name, and the identities that its refusal lists.
+const maxListedAdmissions = 50
+
+// admissionConsent parses the confirm and readmit parameters of an acceptance.
+func (r *request) admissionConsent() (isConfirmed bool, readmitted []string, err error) {
+	readmitted = strings.FieldsFunc(r.Gin.Query("readmit"), func(c rune) bool { return c == ',' })
+	if len(readmitted) > maxListedAdmissions || slices.ContainsFunc(readmitted, func(domain string) bool { return field.CheckHost(domain) != "" }) {
+		return false, nil, rest.InvalidParameter("readmit", fmt.Sprintf("must list up to %d trust domains, separated by commas", maxListedAdmissions))
+	}
+	isConfirmed, err = r.BoolParameter("confirm")
+	return isConfirmed, readmitted, err
+}
+
+// unconfirmedAdmissions returns a problem that names the identities that the clusters' paused updates would admit
+// without the admin's consent, or nil. The agents enforce the consent for quarantined trust domains themselves,
+// because an agent may not have reported its pause yet.
+func unconfirmedAdmissions(st *state.State, clusters []intent.Path, isConfirmed bool, readmitted []string) *problem.Problem {
+	quarantined, admitted := map[string][]intent.Path{}, map[string][]intent.Path{}
+	for _, cluster := range clusters {
+		update := pausedUpdateOf(st, cluster)
+		if update == nil {
+			continue
+		}
+		for _, domain := range update.QuarantinedDomains {
+			if !slices.Contains(readmitted, domain) && !slices.Contains(st.StolenDomains(), domain) {
+				quarantined[domain] = append(quarantined[domain], cluster)
+			}
+		}
+		for _, identity := range update.DescribeIdentities() {
+			admitted[identity] = append(admitted[identity], cluster)
+		}
+	}
+	if len(quarantined) == 0 && (isConfirmed || len(admitted) == 0) {
+		return nil
+	}
+
+	var lines []string
+	for _, domain := range slices.Sorted(maps.Keys(quarantined)) {
+		lines = append(lines, fmt.Sprintf("%s would admit the trust domain %s, whose quarantine this store has lost", st.DescribeClusters(quarantined[domain]), domain))
+	}
+	for _, identity := range slices.Sorted(maps.Keys(admitted)) {
+		lines = append(lines, st.DescribeClusters(admitted[identity])+" would admit "+identity)
+	}
+	if more := len(lines) - maxListedAdmissions; more > 0 {
+		lines = append(lines[:maxListedAdmissions], fmt.Sprintf("and %d more: see the status of each cluster", more))
+	}
+	p := problem.Unconfirmed(lines)
+	p.Detail = "the updates would admit callers that these clusters now refuse: revoke the callers again, or confirm with --confirm or ?confirm=true"
+	if len(quarantined) > 0 {
+		p.Detail = "the updates would admit a cluster that was quarantined: run `meshwright cluster quarantine` for it again, or, if it is safe, name its trust domain with `meshwright cluster accept --confirm --readmit`, or ?confirm=true&readmit"
+	}
+	return p
 }

@@ -45,7 +45,7 @@ func TestAccept(t *testing.T) {
 		s.must(200, "POST", "/v2/accept?"+query, "")
 		var accepted []string
 		for o := range s.store.State().List(intent.KindCluster, "") {
-			if !s.store.State().AcceptedAt(o.Path).Equal(before.AcceptedAt(o.Path)) {
+			if !s.store.State().Acceptance(o.Path).At.Equal(before.Acceptance(o.Path).At) {
 				accepted = append(accepted, o.Path.Name())
 			}
 		}
@@ -54,7 +54,7 @@ func TestAccept(t *testing.T) {
 	got := s.must(200, "POST", "/v2/accept?cluster=acme/shop-0", "").decoded(t)
 	diff(t, "the answer", parse(t, fmt.Sprintf(`{"timeline":%q,"revision":%d,"clusters":["acme/shop-0"]}`, line, s.store.State().Revision())), got)
 	record := s.must(200, "GET", clustersPath+"/shop-0/agent", "").decoded(t).(map[string]any)
-	at := s.store.State().AcceptedAt(intent.ClusterPath("acme", "shop-0")).Format(time.RFC3339Nano)
+	at := s.store.State().Acceptance(intent.ClusterPath("acme", "shop-0")).At.Format(time.RFC3339Nano)
 	diff(t, "the record", parse(t, fmt.Sprintf(`{"accepted":{"timeline":%q,"at":%q}}`, line, at)), record["spec"])
 	for _, query := range []string{"", "paused=false", "cluster=a/b/c", "cluster=acme/shop-0&paused=true", "labelSelector=%3D"} {
 		s.must(400, "POST", "/v2/accept?"+query, "")
@@ -64,6 +64,46 @@ func TestAccept(t *testing.T) {
 	s.must(404, "POST", "/v2/accept?cluster=shop-0", "") // shop-0 belongs to acme, not to the default provider
 	s.must(201, "POST", "/v2/cluster-providers/edge/clusters", `{"metadata":{"name":"shop-1"}}`)
 	diff(t, "a cluster without its provider", parse(t, `["edge/shop-1"]`), s.must(200, "POST", "/v2/accept?cluster=shop-1", "").member(t, "clusters"))
+}
+
+// TestAcceptAsksAboutIdentities accepts updates that would admit a revoked client and a quarantined cluster.
+func TestAcceptAsksAboutIdentities(t *testing.T) {
+	s := start(t)
+	line, web := s.store.State().Timeline().ID, "a.example/ns/shop/sa/web"
+	for name, update := range map[string]*intent.PausedUpdate{
+		"core":   {Timeline: line, QuarantinedDomains: []string{"stolen.example"}, Admitted: 3, Identities: []string{"*", web}},
+		"shop":   {Timeline: line, Admitted: 1, Identities: []string{web}},
+		"stolen": nil,
+	} {
+		s.must(201, "POST", clustersPath, fmt.Sprintf(`{"metadata":{"name":%q},"spec":{"trustDomain":"%[1]s.example"}}`, name))
+		agent := &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{At: time.Now()}, Report: &intent.AgentReport{PausedUpdate: update}}
+		if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: intent.ClusterPath("acme", name), Agent: agent}}}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	accept := func(query string) reply { return s.do("POST", "/v2/accept?"+query, "") }
+	all := []string{
+		"acme/core would admit the trust domain stolen.example, whose quarantine this store has lost",
+		"acme/core would admit 1 unlisted identities",
+		"acme/core, acme/shop would admit " + web,
+		"acme/core would admit any caller to some workloads",
+	}
+	before := s.store.State().Revision()
+	diff(t, "a revoked client", []string{"acme/shop would admit " + web}, accept("cluster=acme/shop").losses(t))
+	for _, query := range []string{"paused=true", "paused=true&confirm=true", "paused=true&confirm=true&readmit=other.example", "paused=true&readmit=other.example"} {
+		diff(t, query, all, accept(query).losses(t))
+	}
+	diff(t, "a malformed trust domain", 400, accept("paused=true&readmit=a/b").status)
+	diff(t, "the revision after the refusals", before, s.store.State().Revision())
+
+	diff(t, "a confirmed client", 200, accept("cluster=acme/shop&confirm=true").status)
+	diff(t, "a named trust domain", 200, accept("cluster=acme/core&confirm=true&readmit=stolen.example").status)
+	diff(t, "the readmitted trust domains", []string{"stolen.example"}, s.store.State().Acceptance(intent.ClusterPath("acme", "core")).ReadmittedDomains)
+	s.must(200, "GET", clustersPath+"/core/agent", "")
+	s.must(200, "GET", shortPath("status", clustersPath+"/core"), "")
+
+	s.must(200, "PUT", clustersPath+"/stolen/quarantine", "")
+	diff(t, "after the quarantine was repeated", 200, accept("paused=true&confirm=true").status)
 }
 
 // TestBundlePosition checks that an installer learns of a restore that has not changed its bundle.

@@ -206,7 +206,7 @@ func (s *agentStream) sendUpdate(update *sentCheckpoint) error {
 	}
 	signed, err := s.server.config.Checkpoints.Checkpoint(snap, known, revision, update.terms)
 	if errors.Is(err, checkpoint.ErrReplaced) {
-		return nil // the watch will deliver the newer snapshot
+		return nil // the watch or the next recheck will deliver the newer snapshot
 	}
 	if err != nil {
 		return status.Error(codes.Unavailable, err.Error())

@@ -11,7 +11,10 @@ func NewPausedUpdate(in *agentpb.PausedUpdate) *intent.PausedUpdate {
 	if in == nil {
 		return nil
 	}
-	out := &intent.PausedUpdate{Timeline: in.Timeline, Created: int(in.Created), Replaced: int(in.Replaced), Deleted: int(in.Deleted)}
+	out := &intent.PausedUpdate{
+		Timeline: in.Timeline, Created: int(in.Created), Replaced: int(in.Replaced), Deleted: int(in.Deleted),
+		QuarantinedDomains: in.QuarantinedDomains, Admitted: int(in.Admitted), Identities: in.Identities,
+	}
 	for _, r := range in.Resources {
 		o := intent.PausedObject{Effect: intent.Replaced, Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}
 		switch r.Effect {

@@ -73,6 +73,6 @@ func TestAgentKeepsConfiguration(t *testing.T) {
 	}
 	h.Run(t, "", "restore", backup, "--confirm", "--store", header.Get("Meshwright-Store"))
 	waitUntilPaused("the store has lost writes that the cluster has already applied")
-	h.Run(t, "", "cluster", "accept", "edge/shop-1")
+	h.Run(t, "", "cluster", "accept", "edge/shop-1", "--confirm")
 	waitForBundle(t, h, i, "edge/shop-1")
 }

@@ -1,6 +1,10 @@
 package intent
 
-import "time"
+import (
+	"fmt"
+	"slices"
+	"time"
+)
 
 // PausedUpdate describes an update that an agent has paused until an admin accepts it.
 type PausedUpdate struct {
@@ -9,6 +13,30 @@ type PausedUpdate struct {
 	Replaced int            `json:"replaced"`
 	Deleted  int            `json:"deleted"`
 	Objects  []PausedObject `json:"objects"` // the first MaxFailures affected objects
+
+	// QuarantinedDomains are the first MaxFailures trust domains whose quarantine the agent knows of, but the store has
+	// lost. The agent stays paused until the quarantines are repeated, or an [Acceptance] names these trust domains.
+	QuarantinedDomains []string `json:"quarantinedDomains,omitempty"`
+
+	Admitted   int      `json:"admitted,omitempty"`   // the number of identities that the update would newly admit
+	Identities []string `json:"identities,omitempty"` // the first MaxFailures of them: principals, CIDRs, or * for any caller
+}
+
+// DescribeIdentities returns the admitted identities for use in a message, followed by the number of omitted ones.
+func (h *PausedUpdate) DescribeIdentities() []string {
+	out := slices.Clone(h.Identities)
+	if i := slices.Index(out, "*"); i >= 0 {
+		out[i] = "any caller to some workloads"
+	}
+	if more := h.Admitted - len(h.Identities); more > 0 {
+		out = append(out, fmt.Sprintf("%d unlisted identities", more))
+	}
+	return out
+}
+
+// Counts returns a copy of h that names no objects or identities.
+func (h *PausedUpdate) Counts() *PausedUpdate {
+	return &PausedUpdate{Timeline: h.Timeline, Created: h.Created, Replaced: h.Replaced, Deleted: h.Deleted, Objects: []PausedObject{}, Admitted: h.Admitted}
 }
 
 // PausedObject is an object that a paused update would create, replace or delete.
@@ -30,6 +58,12 @@ func (h *PausedUpdate) sanitized() *PausedUpdate {
 		sanitizeNames(&out.Objects[i].Kind, &out.Objects[i].Namespace, &out.Objects[i].Name)
 	}
 	sanitizeNames(&out.Timeline)
+	for _, list := range []*[]string{&out.QuarantinedDomains, &out.Identities} {
+		*list = slices.Clone((*list)[:min(len(*list), MaxFailures)])
+		for i := range *list {
+			sanitizeTexts(&(*list)[i])
+		}
+	}
 	return &out
 }
 
@@ -39,4 +73,7 @@ func (h *PausedUpdate) sanitized() *PausedUpdate {
 type Acceptance struct {
 	Timeline string    `json:"timeline"`
 	At       time.Time `json:"at"`
+
+	// ReadmittedDomains lists the [PausedUpdate.QuarantinedDomains] that the admin has named, sorted.
+	ReadmittedDomains []string `json:"readmittedDomains,omitempty"`
 }

@@ -51,8 +51,7 @@ func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.
 		i.Repairs = slices.DeleteFunc(slices.Clone(i.Repairs), func(r intent.Repair) bool { return isHidden(r.FailedObject) })
 	}
 	if r := out.Agent; r != nil && r.PausedUpdate != nil && !canRead("") { // the store cannot map these objects to intents
-		counts := *r.PausedUpdate
-		counts.Objects, r.PausedUpdate = []intent.PausedObject{}, &counts
+		r.PausedUpdate = r.PausedUpdate.Counts()
 	}
 	if r := out.Agent; r != nil {
 		r.Unused = slices.DeleteFunc(append([]intent.UnusedObject{}, r.Unused...), func(u intent.UnusedObject) bool { return isHidden(u.FailedObject) })

@@ -1,16 +1,19 @@
 package main
 
 import (
+	"encoding/json"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/atomicfile"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // testHub is a node that stores the example fleet and serves agents.
@@ -56,6 +59,35 @@ func (h *testHub) url() string { return "http://" + h.node.RESTAddr() }
 func (h *testHub) mustRun(stdin string, args ...string) string {
 	h.t.Helper()
 	return mustRun(h.t, stdin, cli.Environment{"MESHWRIGHT_SERVER": h.url()}, args...)
+}
+
+// run runs a command against the hub.
+func (h *testHub) run(stdin string, args ...string) result {
+	h.t.Helper()
+	return meshwright(stdin, cli.Environment{"MESHWRIGHT_SERVER": h.url()}, args...)
+}
+
+// revision returns the store's revision.
+func (h *testHub) revision() string {
+	h.t.Helper()
+	var status response.FleetStatus
+	if err := json.Unmarshal([]byte(h.mustRun("", "status", "-o", "json")), &status); err != nil {
+		h.t.Fatal(err)
+	}
+	return status.Revision.String()
+}
+
+// rebuild replaces the hub's disk with an empty one, restores a backup, and returns the output of the restore.
+func (h *testHub) rebuild(backup string) string {
+	h.t.Helper()
+	h.stop()
+	h.dataDir = h.t.TempDir()
+	h.start()
+	store, err := storeID(h.url())
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	return h.mustRun("", "restore", "--store", store, backup)
 }
 
 // newToken returns a join token as the command prints it, with a newline.
@@ -210,4 +242,32 @@ func TestStopWhileJoining(t *testing.T) {
 	p := startProcess(t, t.TempDir(), nil, "agent", "--hub", "127.0.0.1:1", "--join-token", "edge/shop-1/X:"+strings.Repeat("0", 32), "--http-addr", "127.0.0.1:0")
 	p.waitForLog("the agent can't join yet")
 	p.stop()
+}
+
+// TestRestoreAfterQuarantine loses the hub's disk after shop-2 was quarantined, and restores an older backup. Each step
+// of the documented recovery must name the quarantine, and none may admit shop-2 to the catalog on shop-1.
+func TestRestoreAfterQuarantine(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	h.mustRun("{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: shop-2}, spec: {network: shop-2, trustDomain: shop-2.example}}", "apply", "--confirm", "-f", "-")
+	r := h.startAgent(t.TempDir(), nil, "--join-token", h.newToken("edge/shop-1"))
+	r.waitUntilConnected("edge/shop-1")
+	backup := filepath.Join(t.TempDir(), "backup")
+	h.mustRun("", "backup", "-o", backup)
+	h.mustRun("", "cluster", "quarantine", "shop-2")
+	waitForPage(t, r.url+"/status", `"revision":`+h.revision()+",")
+	status := func() string { return h.mustRun("", shopStatus...) }
+
+	if restored := h.rebuild(backup); !strings.Contains(restored, "later decisions are lost: quarantines") {
+		t.Errorf("restore prints\n%s", restored)
+	}
+	waitForLine(t, status, "The store has lost a quarantine", "shop-2.example")
+	waitForLine(t, status, "shop-2.example/ns/shop/sa/frontend")
+	for _, confirm := range []string{"--confirm=false", "--confirm"} {
+		checkFailure(t, h.run("", "cluster", "accept", "--paused", confirm), cli.ExitRefused,
+			"shop-1 would admit the trust domain shop-2.example, whose quarantine this store has lost", "meshwright cluster quarantine")
+	}
+
+	h.mustRun("", "cluster", "quarantine", "shop-2")
+	wait.True(t, "the agent resumes updates", func() bool { return !strings.Contains(status(), "paused") })
 }

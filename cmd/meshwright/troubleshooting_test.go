@@ -364,14 +364,7 @@ func provokePausedUpdate(t *testing.T) {
 	h.mustRun("", "backup", "-o", backup)
 	h.mustRun("", "delete", "--cascade", exampleGroup)
 	waitForPage(t, r.url+"/status", `"resources":0`)
-	h.stop()
-	h.dataDir = t.TempDir()
-	h.start()
-	store, err := storeID(h.url())
-	if err != nil {
-		t.Fatal(err)
-	}
-	restored := h.mustRun("", "restore", "--store", store, backup)
+	restored := h.rebuild(backup)
 	if !strings.Contains(restored, "warning: an agent that received changes after the backup was taken keeps those changes") {
 		t.Errorf("restore prints\n%s", restored)
 	}
@@ -379,7 +372,8 @@ func provokePausedUpdate(t *testing.T) {
 	waitForPage(t, r.url+"/status", "an update needs approval", remedy, `"resources":0`)
 	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "an update needs approval", remedy)
 	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "created", "Gateway")
-	h.mustRun("", "cluster", "accept", "--paused")
+	checkFailure(t, h.run("", "cluster", "accept", "--paused"), cli.ExitRefused, "shop-1 would admit cluster.local/ns/shop/sa/frontend", "--confirm")
+	h.mustRun("", "cluster", "accept", "--paused", "--confirm")
 	waitForPage(t, r.url+"/status", `"resources":7`)
 }
 

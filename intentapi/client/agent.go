@@ -45,6 +45,9 @@ type AcceptOptions struct {
 	Clusters   []intent.Path
 	Selector   string // label selector
 	OnlyPaused bool   // select the clusters whose agents have reported a paused update
+
+	Confirm bool     // accept updates that admit more callers
+	Readmit []string // trust domains that the clusters may admit, although their agents know them as quarantined
 }
 
 // Accept lets the specified clusters' agents resume paused updates, even if that deletes or reverts objects.
@@ -53,7 +56,10 @@ func (c *Client) Accept(ctx context.Context, o AcceptOptions) (done response.Acc
 	for _, cluster := range o.Clusters {
 		names = append(names, cluster.ClusterName())
 	}
-	query := newQuery(map[string]string{"cluster": strings.Join(names, ","), "labelSelector": o.Selector, "paused": strconv.FormatBool(o.OnlyPaused)})
+	query := newQuery(map[string]string{
+		"cluster": strings.Join(names, ","), "labelSelector": o.Selector, "paused": strconv.FormatBool(o.OnlyPaused),
+		"confirm": strconv.FormatBool(o.Confirm), "readmit": strings.Join(o.Readmit, ","),
+	})
 	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: "/v2/accept", Query: query}, &done)
 	return done, err
 }

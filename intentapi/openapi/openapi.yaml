@@ -2379,6 +2379,7 @@ components:
               properties:
                 timeline: { type: string }
                 at: { type: string, format: date-time, description: 'When an admin accepted the timeline. The acceptance doesn''t cover configuration that the cluster later receives from another store.' }
+                readmittedDomains: { type: array, items: { type: string }, description: 'The trust domains that the cluster may admit although an earlier store had quarantined them.' }
     IssuingCA:
       type: object
       required: [chain, privateKey]
@@ -3368,6 +3369,19 @@ components:
             created: { type: integer, description: 'The number of objects that the update would create.' }
             replaced: { type: integer }
             deleted: { type: integer }
+            quarantinedDomains:
+              type: array
+              items: { type: string }
+              description: >-
+                The first twenty trust domains whose quarantine the agent knows of, but this store has lost. Omitted unless
+                the caller may read the whole bundle.
+            admitted: { type: integer, description: 'The number of identities that the update would admit, and that the cluster now refuses.' }
+            identities:
+              type: array
+              items: { type: string }
+              description: >-
+                The first twenty of those identities: principals, CIDRs, or * for any caller. Omitted unless the caller may
+                read the whole bundle.
             objects:
               type: array
               description: >-

@@ -574,6 +574,10 @@ type Checkpoint struct {
 	ChangedRevision uint64 `protobuf:"varint,11,opt,name=changed_revision,json=changedRevision,proto3" json:"changed_revision,omitempty"`
 	// When an admin accepted the timeline for the cluster. Unset if no admin has accepted it.
 	AcceptedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=accepted_at,json=acceptedAt,proto3" json:"accepted_at,omitempty"`
+	// The trust domains that the store knows to be stolen, sorted. The agent compares them with those of a rebuilt store.
+	StolenDomains []string `protobuf:"bytes,13,rep,name=stolen_domains,json=stolenDomains,proto3" json:"stolen_domains,omitempty"`
+	// The trust domains that the admin has named in accepting the timeline, although an earlier store had them as stolen.
+	ReadmittedDomains []string `protobuf:"bytes,14,rep,name=readmitted_domains,json=readmittedDomains,proto3" json:"readmitted_domains,omitempty"`
 	// The next two fields determine which types go to istiod, and which go to the Kubernetes API server.
 	Delivery       string `protobuf:"bytes,20,opt,name=delivery,proto3" json:"delivery,omitempty"` // from the cluster record
 	HasAmbientPods bool   `protobuf:"varint,21,opt,name=has_ambient_pods,json=hasAmbientPods,proto3" json:"has_ambient_pods,omitempty"`
@@ -664,6 +668,20 @@ func (x *Checkpoint) GetChangedRevision() uint64 {
 func (x *Checkpoint) GetAcceptedAt() *timestamppb.Timestamp {
 	if x != nil {
 		return x.AcceptedAt
+	}
+	return nil
+}
+
+func (x *Checkpoint) GetStolenDomains() []string {
+	if x != nil {
+		return x.StolenDomains
+	}
+	return nil
+}
+
+func (x *Checkpoint) GetReadmittedDomains() []string {
+	if x != nil {
+		return x.ReadmittedDomains
 	}
 	return nil
 }
@@ -1365,7 +1383,12 @@ type PausedUpdate struct {
 	Replaced uint32                 `protobuf:"varint,3,opt,name=replaced,proto3" json:"replaced,omitempty"`
 	Deleted  uint32                 `protobuf:"varint,4,opt,name=deleted,proto3" json:"deleted,omitempty"`
 	// The first twenty affected resources, with authorization policies listed first.
-	Resources     []*PausedResource `protobuf:"bytes,5,rep,name=resources,proto3" json:"resources,omitempty"`
+	Resources []*PausedResource `protobuf:"bytes,5,rep,name=resources,proto3" json:"resources,omitempty"`
+	// The first twenty trust domains that were quarantined, that the update's store admits, and that no admin has named.
+	QuarantinedDomains []string `protobuf:"bytes,6,rep,name=quarantined_domains,json=quarantinedDomains,proto3" json:"quarantined_domains,omitempty"`
+	// The number of identities that the update's authorization policies newly admit, and the first twenty of them.
+	Admitted      uint32   `protobuf:"varint,7,opt,name=admitted,proto3" json:"admitted,omitempty"`
+	Identities    []string `protobuf:"bytes,8,rep,name=identities,proto3" json:"identities,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1431,6 +1454,27 @@ func (x *PausedUpdate) GetDeleted() uint32 {
 func (x *PausedUpdate) GetResources() []*PausedResource {
 	if x != nil {
 		return x.Resources
+	}
+	return nil
+}
+
+func (x *PausedUpdate) GetQuarantinedDomains() []string {
+	if x != nil {
+		return x.QuarantinedDomains
+	}
+	return nil
+}
+
+func (x *PausedUpdate) GetAdmitted() uint32 {
+	if x != nil {
+		return x.Admitted
+	}
+	return 0
+}
+
+func (x *PausedUpdate) GetIdentities() []string {
+	if x != nil {
+		return x.Identities
 	}
 	return nil
 }
@@ -1879,7 +1923,7 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\vCredentials\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12 \n" +
 	"\vcertificate\x18\x02 \x01(\fR\vcertificate\x12 \n" +
-	"\vauthorities\x18\x03 \x03(\fR\vauthorities\"\xdf\x03\n" +
+	"\vauthorities\x18\x03 \x03(\fR\vauthorities\"\xb5\x04\n" +
 	"\n" +
 	"Checkpoint\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x1a\n" +
@@ -1890,7 +1934,9 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	" \x01(\v2\x1d.meshwright.agent.v1.TimelineR\btimeline\x12)\n" +
 	"\x10changed_revision\x18\v \x01(\x04R\x0fchangedRevision\x12;\n" +
 	"\vaccepted_at\x18\f \x01(\v2\x1a.google.protobuf.TimestampR\n" +
-	"acceptedAt\x12\x1a\n" +
+	"acceptedAt\x12%\n" +
+	"\x0estolen_domains\x18\r \x03(\tR\rstolenDomains\x12-\n" +
+	"\x12readmitted_domains\x18\x0e \x03(\tR\x11readmittedDomains\x12\x1a\n" +
 	"\bdelivery\x18\x14 \x01(\tR\bdelivery\x12(\n" +
 	"\x10has_ambient_pods\x18\x15 \x01(\bR\x0ehasAmbientPods\x12\x12\n" +
 	"\x04hash\x18\x16 \x01(\fR\x04hash\x12'\n" +
@@ -1961,13 +2007,18 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12;\n" +
 	"\vrepaired_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"repairedAt\x12\x18\n" +
-	"\apending\x18\x06 \x01(\bR\apending\"\xbd\x01\n" +
+	"\apending\x18\x06 \x01(\bR\apending\"\xaa\x02\n" +
 	"\fPausedUpdate\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x18\n" +
 	"\acreated\x18\x02 \x01(\rR\acreated\x12\x1a\n" +
 	"\breplaced\x18\x03 \x01(\rR\breplaced\x12\x18\n" +
 	"\adeleted\x18\x04 \x01(\rR\adeleted\x12A\n" +
-	"\tresources\x18\x05 \x03(\v2#.meshwright.agent.v1.PausedResourceR\tresources\"\xe4\x01\n" +
+	"\tresources\x18\x05 \x03(\v2#.meshwright.agent.v1.PausedResourceR\tresources\x12/\n" +
+	"\x13quarantined_domains\x18\x06 \x03(\tR\x12quarantinedDomains\x12\x1a\n" +
+	"\badmitted\x18\a \x01(\rR\badmitted\x12\x1e\n" +
+	"\n" +
+	"identities\x18\b \x03(\tR\n" +
+	"identities\"\xe4\x01\n" +
 	"\x0ePausedResource\x12B\n" +
 	"\x06effect\x18\x01 \x01(\x0e2*.meshwright.agent.v1.PausedResource.EffectR\x06effect\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x1c\n" +

@@ -19,7 +19,7 @@ func (s *State) Agent(cluster intent.Path) intent.AgentSpec {
 // count, because every quarantine creates one.
 func (s *State) HasAgent(cluster intent.Path) bool {
 	agent := s.Agent(cluster)
-	hasOnlyRevocation := !agent.CertificatesValidFrom.IsZero() && len(agent.JoinTokens) == 0 && agent.Accepted == intent.Acceptance{}
+	hasOnlyRevocation := !agent.CertificatesValidFrom.IsZero() && len(agent.JoinTokens) == 0 && agent.Accepted.At.IsZero()
 	return s.AgentStatus(cluster).Report != nil || s.Get(intent.AgentPath(cluster)) != nil && !hasOnlyRevocation
 }
 

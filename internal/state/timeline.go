@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -99,20 +100,21 @@ func (tx *Txn) applyFork(f *Fork) error {
 	return nil
 }
 
-// Accept returns the operation that records an admin's acceptance of the store's timeline for a cluster.
-func (s *State) Accept(cluster intent.Path, now time.Time) intent.Op {
+// Accept returns the operation that records an admin's acceptance of the store's timeline for a cluster. readmitted
+// is added to the [intent.Acceptance.ReadmittedDomains] of earlier acceptances of this timeline.
+func (s *State) Accept(cluster intent.Path, now time.Time, readmitted ...string) intent.Op {
 	agent := s.Agent(cluster)
-	agent.Accepted = intent.Acceptance{Timeline: s.Timeline().ID, At: now.UTC()}
+	readmitted = distinct(slices.Concat(s.Acceptance(cluster).ReadmittedDomains, readmitted))
+	agent.Accepted = intent.Acceptance{Timeline: s.Timeline().ID, At: now.UTC(), ReadmittedDomains: readmitted}
 	return intent.PutOp(intent.AgentPath(cluster), &agent)
 }
 
-// AcceptedAt returns when an admin accepted the store's timeline for a cluster, or the zero time if no admin
-// has.
-func (s *State) AcceptedAt(cluster intent.Path) time.Time {
+// Acceptance returns an admin's acceptance of the store's timeline for a cluster, or the zero value if there is none.
+func (s *State) Acceptance(cluster intent.Path) intent.Acceptance {
 	if a := s.Agent(cluster).Accepted; a.Timeline == s.Timeline().ID {
-		return a.At
+		return a
 	}
-	return time.Time{}
+	return intent.Acceptance{}
 }
 
 // forgetVersions clears the versions and revisions in all acknowledgments. The clusters may have acknowledged

@@ -105,6 +105,21 @@ func (s *State) GatewayDomains() (domains CallerDomains, isLimited bool) {
 	}), true
 }
 
+// StolenDomains returns the trust domains of the quarantined clusters and the stolen former trust domains, sorted.
+// Callers must not modify the list.
+func (s *State) StolenDomains() []string {
+	if !s.has(ByStolenDomain, "") {
+		return nil
+	}
+	type key struct{}
+	return summarizeFleet(s, key{}, func() (domains []string) {
+		for o := range s.objectsAt(s.Lookup(ByStolenDomain, "")) {
+			domains = append(domains, trustDomainOf(o))
+		}
+		return distinct(domains)
+	})
+}
+
 // summarizeFleet is like [SummarizeClusters] for a result that depends on all clusters and former trust domains.
 func summarizeFleet[T any](s *State, key any, summarize func() T) T {
 	return SummarizeClusters(s, intent.ClusterSelector{}, key, func([]*intent.Object) T { return summarize() })

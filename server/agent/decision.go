@@ -3,6 +3,9 @@ package agent
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/agentpb"
@@ -21,6 +24,10 @@ type pauseError struct {
 
 // Error names neither the cluster nor a revision, so that the fleet status can group clusters by message.
 func (h *pauseError) Error() string {
+	if domains := h.update.QuarantinedDomains; len(domains) > 0 {
+		return fmt.Sprintf("an update needs approval because %s. The store has lost a quarantine: run `meshwright cluster quarantine` again for the cluster of each of these trust domains: %s",
+			h.reason, strings.Join(domains, ", "))
+	}
 	objects := "objects"
 	if h.update.Deleted == 1 {
 		objects = "object"
@@ -60,12 +67,31 @@ func (c *configuration) decide(next *version) error {
 	if paused != nil && paused.position.Timeline.ID == offered.Timeline.ID && paused.position.At.Before(have.At) {
 		have.At = paused.position.At // an acceptance during a pause counts, even if the previous node's clock was ahead
 	}
-	err := timeline.Decide(have, offered, effect)
-	if reason, isHold := errors.AsType[timeline.PauseError](err); isHold {
-		update.Timeline = offered.Timeline.ID
-		return &pauseError{reason: reason, update: update, position: offered}
+	lost := lostQuarantines(old.checkpoint, next.checkpoint)
+	if len(lost) > 0 {
+		offered.Accepted = time.Time{} // the admin may not have known of these quarantines
 	}
-	return err
+	err := timeline.Decide(have, offered, effect)
+	reason, isPaused := errors.AsType[timeline.PauseError](err)
+	if !isPaused {
+		return err
+	}
+
+	identities, err := admittedIdentities(old.snap.Resources(resource.AuthorizationPolicy).All(), next.snap.Resources(resource.AuthorizationPolicy).All())
+	if err != nil {
+		return err
+	}
+	update.Timeline, update.QuarantinedDomains = offered.Timeline.ID, lost[:min(len(lost), intent.MaxFailures)]
+	update.Admitted, update.Identities = uint32(len(identities)), identities[:min(len(identities), intent.MaxFailures)]
+	return &pauseError{reason: reason, update: update, position: offered}
+}
+
+// lostQuarantines returns the trust domains that are stolen according to old, but not according to next, except
+// those that an admin has readmitted. old may be nil.
+func lostQuarantines(old, next *agentpb.Checkpoint) []string {
+	return slices.DeleteFunc(slices.Clone(old.GetStolenDomains()), func(domain string) bool {
+		return slices.Contains(next.StolenDomains, domain) || slices.Contains(next.ReadmittedDomains, domain)
+	})
 }
 
 // describePausedUpdate counts the differences between two snapshots, and lists the first few. AuthorizationPolicies

@@ -284,6 +284,48 @@ func TestRestoreInPlace(t *testing.T) {
 	checkAdmitted("revocation")
 }
 
+// TestLostQuarantine restores a backup that predates a quarantine into a new store. The service is open, so no policy
+// names the stolen cluster. An acceptance that doesn't name it either must not end the pause.
+func TestLostQuarantine(t *testing.T) {
+	for name, resume := range map[string]func(*fleet, rules.Command){
+		"repeated": func(f *fleet, quarantine rules.Command) {
+			if err := f.store.Run(quarantine); err != nil {
+				f.t.Fatal(err)
+			}
+		},
+		"readmitted": func(f *fleet, _ rules.Command) {
+			f.store.MustApply(f.t, f.store.State().Accept(fleettest.ClusterPath(0), time.Now(), "stolen.example"))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f, cluster := newFleet(t, fleettest.Fleet(t, 3)), fleettest.ClusterPath(0)
+			stolen, open := fleettest.ClusterSpec(2), *f.store.State().Get(fleettest.ServicePath(0, 0)).ServiceSpec()
+			stolen.TrustDomain, open.Authorization = "stolen.example", intent.AuthorizeOpen
+			f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(2), stolen), fleettest.PutOp(t, fleettest.ServicePath(0, 0), &open),
+				fleettest.RemoveOp(clientPath(0)), fleettest.PutOp(t, clientPath(0)+"2", fleettest.ClientSpec()))
+			backup, h := f.store.State(), f.startHub("")
+			quarantine := rules.Command{Kind: rules.Quarantine, At: time.Now(), Quarantine: &rules.QuarantineChange{Cluster: fleettest.ClusterPath(2)}}
+			if err := f.store.Run(quarantine); err != nil {
+				t.Fatal(err)
+			}
+			f.store.MustApply(t, fleettest.ServiceOps(t, 0, 1)...) // repeating the quarantine does not make the two stores equal
+			r := f.startInSync(f.config(cluster, h), h)
+			before := servedVersions(r)
+
+			f = f.restoreToNewStore(backup)
+			f.accept(cluster) // before the agent can report its pause
+			h = f.replaceHub(h)
+			f.waitUntilPaused(r, timeline.ErrLostWrites, before)
+			c := ownConfiguration(r)
+			if got := c.pausedUpdate().QuarantinedDomains; !slices.Equal(got, []string{"stolen.example"}) || !strings.HasSuffix(c.rejection(), ": stolen.example") {
+				t.Errorf("the agent names %q, and says %q", got, c.rejection())
+			}
+			resume(f, quarantine)
+			f.waitOnTimeline(r, h)
+		})
+	}
+}
+
 // TestOlderBackup restores a backup that predates a revocation into a new store, three times.
 func TestOlderBackup(t *testing.T) {
 	f, cluster := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(0)
@@ -315,7 +357,7 @@ func TestOlderBackup(t *testing.T) {
 		}
 		return got != nil
 	})
-	want := &intent.PausedUpdate{Timeline: f.store.State().Timeline().ID, Created: 3, Replaced: 1, Deleted: 1, Objects: []intent.PausedObject{
+	want := &intent.PausedUpdate{Timeline: f.store.State().Timeline().ID, Created: 3, Replaced: 1, Deleted: 1, Admitted: 1, Identities: []string{"cluster.local/ns/shop/sa/client"}, Objects: []intent.PausedObject{
 		{Effect: intent.Created, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-c-allow-c7zuom2ajkmbyyg4"},
 		{Effect: intent.Deleted, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-allow-mxd43m36ri7oc7wr"},
 		{Effect: intent.Replaced, Kind: "DestinationRule", Namespace: "shop", Name: "mw-p-g0-in0-service-ymintvnepepdph4w"},

@@ -35,8 +35,6 @@ type testStore struct{ *fleettest.MemoryStore }
 
 func (testStore) Barrier(context.Context) error { return nil }
 
-func (testStore) Barrier(context.Context) error { return nil }
-
 func (s testStore) Update(ctx context.Context, priority state.Priority, decide state.DecideFunc) (state.Result, error) {
 	return state.NewWriter(s).Update(ctx, priority, decide)
 }

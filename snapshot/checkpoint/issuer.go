@@ -29,7 +29,7 @@ func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
 	return Terms{
 		Timeline:      st.Timeline().ID,
 		TimelineStart: st.Timeline().Start,
-		Accepted:      st.AcceptedAt(snap.Cluster),
+		Accepted:      st.Acceptance(snap.Cluster).At,
 		Authority:     st.Get(intent.AgentCAPath),
 		MeshCAVersion: meshca.Version(st, snap.Cluster),
 	}
@@ -37,10 +37,14 @@ func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
 
 // Checkpoint returns the signed checkpoint of snap for an agent that supports the given types. revision is the
 // store revision that snap was built from. It returns [ErrReplaced] if the store has since started a new
-// timeline.
+// timeline, or if terms has an acceptance and snap predates a quarantine.
 func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, revision intent.Revision, terms Terms) (*agentpb.SignedCheckpoint, error) {
 	st := i.Store.State()
 	if st.Timeline().ID != terms.Timeline {
+		return nil, ErrReplaced
+	}
+	// The checkpoint would list the trust domain as stolen, so a paused agent would accept a snapshot that admits it.
+	if !terms.Accepted.IsZero() && revision < st.ShutOutRevision() {
 		return nil, ErrReplaced
 	}
 	authority, err := i.Authorities.CA(st)
@@ -50,7 +54,9 @@ func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, re
 	if authority == nil {
 		return nil, errors.New("the store no longer has an agent CA")
 	}
-	text, err := proto.Marshal(New(snap, types, st.Timeline(), revision, terms, i.Now()))
+	c := New(snap, types, st.Timeline(), revision, terms, i.Now())
+	c.StolenDomains, c.ReadmittedDomains = st.StolenDomains(), st.Acceptance(snap.Cluster).ReadmittedDomains
+	text, err := proto.Marshal(c)
 	if err != nil {
 		return nil, fmt.Errorf("encode a checkpoint: %w", err)
 	}

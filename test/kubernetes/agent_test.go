@@ -205,7 +205,7 @@ func TestAgent(t *testing.T) {
 	wait.ForText(t, 2*time.Minute, "an update needs approval", status)
 	c.Kubectl(t, "", "delete", "networkpolicy", "web", "--namespace=shop") // its repair shows that the agent has reconciled again
 	wait.True(t, "the agent has restored the objects while updates are paused", func() bool { return c.shopObjects(t) == installed })
-	node.Run(t, "", "cluster", "accept", "edge/shop")
+	node.Run(t, "", "cluster", "accept", "edge/shop", "--confirm")
 	waitForInstaller(t, node, "InSync")
 	if left := c.shopObjects(t); left != "" {
 		t.Errorf("after the update was accepted, these objects are left:\n%s", left)

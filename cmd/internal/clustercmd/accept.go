@@ -18,6 +18,10 @@ An agent pauses updates when they come from a different store than before, or fr
 that is missing writes that the cluster has already received.
 Run ` + "`meshwright status CLUSTER`" + ` to list the objects that would change.
 
+If an update would admit callers that the cluster now refuses, the command lists their identities and requires
+--confirm. If the hub has lost a quarantine, quarantine that cluster again. An agent that knew of the quarantine stays
+paused until you do, or until you name the cluster's trust domain with --readmit.
+
 The acceptance also applies to an agent that connects later. It does not cover a later restore or recovery, and it
 expires if the agent first receives an update from another store.`
 
@@ -56,14 +60,26 @@ func newAccept(conn *cli.Connection) *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&choice.OnlyPaused, "paused", false, "Select the clusters whose agents have reported a paused update.")
 	cmd.Flags().StringVarP(&choice.Selector, "selector", "l", "", "Select the clusters whose labels match this `selector`, including disconnected clusters.")
+	cmd.Flags().BoolVar(&choice.Confirm, "confirm", false, "Accept even if that admits callers that the clusters now refuse.")
+	cmd.Flags().StringSliceVar(&choice.Readmit, "readmit", nil, "Admit these trust `domains` although they were quarantined.")
 	return cli.TakeCluster(conn, cmd)
 }
 
-// writePausedUpdate lists the objects that a paused update would change.
+// writePausedUpdate lists the identities that a paused update would admit, and the objects that it would change.
 func writePausedUpdate(w io.Writer, hold *intent.PausedUpdate) {
 	if hold == nil || len(hold.Objects) == 0 {
 		return
 	}
+	if len(hold.QuarantinedDomains)+hold.Admitted > 0 {
+		fmt.Fprintln(w, "\nWOULD ADMIT")
+	}
+	for _, domain := range hold.QuarantinedDomains {
+		fmt.Fprintf(w, "the trust domain %s, whose quarantine this store has lost\n", domain)
+	}
+	for _, identity := range hold.DescribeIdentities() {
+		fmt.Fprintln(w, identity)
+	}
+
 	fmt.Fprintln(w)
 	cli.WriteRow(w, "WOULD BE", "KIND", "NAMESPACE", "NAME")
 	for _, o := range hold.Objects {
