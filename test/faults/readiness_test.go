@@ -50,24 +50,23 @@ func (s *Store) waitForProbes(t *testing.T, want ...probes) {
 	})
 }
 
-// firstResponse connects a new XDSClient to only the given node, and returns the objects in its first response.
-func (s *Store) firstResponse(t *testing.T, node int) (objects map[string]int) {
+// waitForResponse waits until x has received a response, and returns the objects in the latest response.
+func (x *XDSClient) waitForResponse(t *testing.T) (objects map[string]int) {
 	t.Helper()
-	e := (&Store{Nodes: s.Nodes[node : node+1]}).XDSClient(t, 0)
 	wait.Within(t, 2*time.Minute, "the xDS client to get a response", func() error {
-		e.mu.Lock()
-		defer e.mu.Unlock()
-		if e.responses == 0 {
+		x.mu.Lock()
+		defer x.mu.Unlock()
+		if x.responses == 0 {
 			return errors.New("it has none")
 		}
-		objects = e.numbers
+		objects = x.numbers
 		return nil
 	})
 	return objects
 }
 
 // TestReadinessInPartitions isolates one node, and then all nodes. An isolated node must be alive but not
-// ready, and must still serve clusters and an operator's requests.
+// ready. It must still serve an operator's requests, but must send an istiod to another node.
 func TestReadinessInPartitions(t *testing.T) {
 	s := Start(t, 3)
 	wait.Until(t, "all nodes to vote", func() error {
@@ -87,17 +86,20 @@ func TestReadinessInPartitions(t *testing.T) {
 	var want []any
 	s.Nodes[2].Get(t, "/v2/cluster-providers/edge/clusters?consistency=linearizable", &want)
 
-	var objects map[string]int
-	wait.True(t, "the xDS client gets the object", func() bool {
-		objects = s.firstResponse(t, 2)
-		return len(objects) > 0
-	})
+	running := s.XDSClient(t, 2)
+	running.waitForResponse(t)
 
 	s.Isolate(2)
 	s.waitForProbes(t, readyNode, readyNode, cutOffNode)
-	if diff := cmp.Diff(objects, s.firstResponse(t, 2)); diff != "" {
-		t.Errorf("objects from the node that is cut off (-want +got):\n%s", diff)
+	wait.True(t, "the other nodes accept a write", func() bool {
+		status, _, err := s.Nodes[0].Send(http.MethodPut, objectPath(0), object(0, 2))
+		return err == nil && status == http.StatusOK
+	})
+	name := "default/" + entryName(0)
+	if got := s.XDSClient(t, 2).waitForResponse(t)[name]; got != 2 {
+		t.Errorf("a client that dials the isolated node first receives version %d of the object, want 2", got)
 	}
+	wait.True(t, "the connected client leaves the isolated node", func() bool { return running.waitForResponse(t)[name] == 2 })
 
 	s.Isolate(1)
 	s.waitForProbes(t, cutOffNode, cutOffNode, cutOffNode)

@@ -25,15 +25,34 @@ func NewReplicated(t testing.TB) *Mesh {
 		m.nodes, m.nodeIPs = append(m.nodes, node), append(m.nodeIPs, ip)
 		raftAddrs, tlsAddrs = append(raftAddrs, node.RaftAddr()), append(tlsAddrs, node.TLSAddr())
 	}
-	for _, node := range m.nodes {
+	for i, node := range m.nodes {
 		node.AddFlags("--join", strings.Join(raftAddrs, ","), "--bootstrap-expect", "3")
-		node.Launch(t)
+		node.LaunchUnder(t, "setpriv", "--clear-groups", "--regid", m.groupOf(i))
 	}
 	for _, node := range m.nodes {
 		node.WaitReady(t)
 	}
 	m.Hub, m.agentFlags = m.nodes[0], []string{"--hub", strings.Join(tlsAddrs, ",")}
 	return m
+}
+
+// groupOf returns the group ID of a node's process, by which the firewall recognizes the node's connections.
+func (m *Mesh) groupOf(node int) string { return fmt.Sprint(60000 + 10*m.number + node) }
+
+// CutOffFirstNode drops all traffic between the other nodes and the node that has the first address of the hub's
+// names. Clusters can still reach that node. The mesh must come from [NewReplicated], and the node must not have been
+// restarted. m.Hub then is one of the other nodes.
+func (m *Mesh) CutOffFirstNode(t testing.TB) {
+	t.Helper()
+	for i, node := range m.nodes {
+		_, port, _ := strings.Cut(node.RaftAddr(), ":")
+		rule := "iptables -A OUTPUT -p tcp --dport " + port
+		if i > 0 {
+			rule += " -m owner --gid-owner " + m.groupOf(0)
+		}
+		runInRoot(t, rule+" -j DROP")
+	}
+	m.Hub = m.nodes[1]
 }
 
 // Nodes returns the nodes of a mesh from [NewReplicated], with the leader first.
