@@ -66,8 +66,9 @@ var errUnknownCA = errors.New("the configuration is signed by a CA that the agen
 // load publishes the last known good configuration. A file that can't be trusted is
 // reported, and not used.
 func (c *configuration) load() {
-	c.position, _ = c.file.readPosition() // read reports the error
-	stored, err := c.file.read(c.identity.current.Load().fileCAs(), c.cluster)
+	var positionErr error
+	c.position, positionErr = c.file.readPosition()
+	stored, err := c.file.read(c.identity.current.Load().fileCAs(), c.cluster, c.position)
 	if err == nil && stored == nil {
 		return
 	}
@@ -77,6 +78,10 @@ func (c *configuration) load() {
 			next.position = c.position.MoveTo(checkpoint.PositionOf(next.checkpoint))
 			c.publish(next)
 			c.log.Info("serving the last known good configuration until the hub sends a newer one", "revision", next.checkpoint.Revision, "resources", next.snap.Len())
+			if positionErr != nil {
+				c.log.Warn("the revision file can't be used, so the agent rewrites it from the stored configuration",
+					"error", errors.Join(positionErr, c.file.writePosition(next.position)).Error())
+			}
 			return
 		}
 	}

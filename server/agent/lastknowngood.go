@@ -4,6 +4,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"os"
 	"strings"
 	"sync"
@@ -25,7 +26,8 @@ import (
 // It may contain the cluster's Secrets, so only its owner can read it.
 //
 // A second file holds the position of the last configuration. It prevents rolling back to an older file, and
-// lets the agent evaluate updates even if the first file is damaged.
+// lets the agent evaluate updates even if the first file is damaged. If the second file is damaged instead, the
+// checkpoint provides the position.
 type lastKnownGood struct {
 	content  storedFile
 	revision storedFile
@@ -51,9 +53,10 @@ type storedConfiguration struct {
 	updates    map[resource.TypeID]snapshot.TypeUpdate // the updates that build the configuration from scratch
 }
 
-// read returns the file's content, or nil if the file does not exist. It verifies the signature, the cluster
-// and the revision. The caller must verify that the resources match the checkpoint.
-func (f *lastKnownGood) read(cas []*x509.Certificate, cluster intent.Path) (*storedConfiguration, error) {
+// read returns the file's content, or nil if the file does not exist. It verifies the signature and the
+// cluster, and that the file is not older than the position last. The caller must verify that the resources match
+// the checkpoint.
+func (f *lastKnownGood) read(cas []*x509.Certificate, cluster intent.Path, last timeline.Position) (*storedConfiguration, error) {
 	data, err := f.content.Load()
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
@@ -72,8 +75,8 @@ func (f *lastKnownGood) read(cas []*x509.Certificate, cluster intent.Path) (*sto
 	if out.checkpoint.Cluster != cluster.ClusterName() {
 		return nil, fmt.Errorf("the file belongs to cluster %s", intent.FormatClusters(out.checkpoint.Cluster))
 	}
-	if err := f.checkRevision(out.checkpoint); err != nil {
-		return nil, err
+	if isOutdated(timeline.Decide(last, checkpoint.PositionOf(out.checkpoint), timeline.Changes)) {
+		return nil, fmt.Errorf("the file has revision %d, but the agent has already seen revision %d: the file was replaced with an older copy", out.checkpoint.Revision, last.Revision)
 	}
 	for _, stored := range file.Types {
 		group, kind, _ := strings.Cut(stored.Type, "/")
@@ -125,29 +128,28 @@ func decodeLastKnownGood(data []byte) (*agentpb.LastKnownGood, error) {
 	return file, nil
 }
 
-// readPosition returns the position of the last configuration that was written. It is zero if there is none.
+// readPosition returns the position of the last configuration that was written. It returns the zero position and
+// an error if the file is missing or damaged.
 func (f *lastKnownGood) readPosition() (timeline.Position, error) {
-	text, err := f.revision.Load()
-	if errors.Is(err, os.ErrNotExist) {
-		return timeline.Position{}, nil
-	}
+	data, err := f.revision.Load()
 	if err != nil {
 		return timeline.Position{}, err
 	}
-	position, err := timeline.ParsePosition(string(text))
-	if err != nil {
-		return position, fmt.Errorf("%s is damaged", f.revision)
+	text, _, _ := strings.Cut(string(data), "\n")
+	if string(data) != withChecksum(text) {
+		return timeline.Position{}, fmt.Errorf("%s is damaged", f.revision)
 	}
-	return position, nil
+	return timeline.ParsePosition(text)
 }
 
-// checkRevision refuses a configuration that is older than the last one that was written.
-func (f *lastKnownGood) checkRevision(c *agentpb.Checkpoint) error {
-	last, err := f.readPosition()
-	if err == nil && isOutdated(timeline.Decide(last, checkpoint.PositionOf(c), timeline.Changes)) {
-		return fmt.Errorf("the file has revision %d, but the agent has already seen revision %d: the file was replaced with an older copy", c.Revision, last.Revision)
-	}
-	return err
+func (f *lastKnownGood) writePosition(p timeline.Position) error {
+	return f.revision.Store([]byte(withChecksum(p.String())))
+}
+
+// withChecksum returns the content of the revision file. Without the checksum, a damaged digit could make the
+// agent reject both its stored configuration and the hub's as outdated.
+func withChecksum(position string) string {
+	return fmt.Sprintf("%s\n%08x\n", position, crc32.ChecksumIEEE([]byte(position)))
 }
 
 // write replaces the file.
@@ -168,7 +170,7 @@ func (f *lastKnownGood) write(v *version) error {
 	}
 	// The revision is written last: after a crash it may be too low, but never too high.
 	if err = f.content.Store(data); err == nil {
-		err = f.revision.Store(fmt.Appendln(nil, v.position))
+		err = f.writePosition(v.position)
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", errNotStored, err)

@@ -25,6 +25,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/timeline"
 	"github.com/meshwright/meshwright/snapshot"
 )
 
@@ -103,6 +104,67 @@ func TestStoredConfiguration(t *testing.T) {
 				t.Errorf("%v files were refused", refused)
 			}
 		})
+	}
+}
+
+// TestDamagedAuxiliaryFiles checks that an offline agent serves its intact configuration whatever has happened
+// to the files beside it, and that it still pauses updates from a store that has lost writes.
+func TestDamagedAuxiliaryFiles(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	backup := f.store.State()
+	putRoutes(t, f, "lost", 1, 1)
+	h := f.startHub("")
+	c := f.config(fleettest.ClusterPath(1), h)
+	r := f.startInSync(c, h)
+	want := servedVersions(r)
+	mustStop(t, r)
+	h.stop()
+	content, revision := filepath.Join(c.DataDir, "edge", "c1", "last-known-good"), filepath.Join(c.DataDir, "edge", "c1", "revision")
+	goodContent, goodRevision := testfile.Read(t, content), testfile.Read(t, revision)
+	restored := f.restoreToNewStore(backup)
+
+	for name, damage := range map[string]func(*testing.T){
+		"missing":   func(t *testing.T) { testfile.Remove(t, revision) },
+		"empty":     func(t *testing.T) { testfile.Write(t, revision, "") },
+		"truncated": func(t *testing.T) { testfile.Write(t, revision, goodRevision[:len(goodRevision)/2]) },
+		"garbage":   func(t *testing.T) { testfile.Write(t, revision, "\x00\xff\n\x00") },
+		"a higher number": func(t *testing.T) {
+			testfile.Write(t, revision, strings.Replace(goodRevision, `},"revision":`, `},"revision":9`, 1))
+		},
+		"other files": func(t *testing.T) {
+			for name, text := range map[string]string{nextKeyName: "", "workloads.json": `[{"`, "mesh-roots.json": "\x00"} {
+				testfile.Write(t, filepath.Join(c.DataDir, name), text)
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			testfile.Write(t, content, goodContent)
+			testfile.Write(t, revision, goodRevision)
+			damage(t)
+			c, restored := c, *restored
+			c.Istiods.URLs, restored.t = []string{"http://" + process.FreeAddr(t)}, t // the agent then reads mesh-roots.json
+			r := startAgent(t, c)
+			if !r.mirror.IsReady() || servedVersions(r) != want {
+				t.Fatalf("the offline agent does not serve its configuration: %s", statusOf(t, r))
+			}
+			restored.startHub(h.addr)
+			restored.waitUntilPaused(r, timeline.ErrLostWrites, want)
+			mustStop(t, r)
+
+			// The agent has repaired the revision file, so it still pauses if the configuration is damaged next.
+			testfile.Write(t, content, goodContent[:len(goodContent)/2])
+			r = startAgent(t, c)
+			wait.True(t, "the agent has paused or applied the update", func() bool { return ownConfiguration(r).pausedUpdate() != nil || r.mirror.IsReady() })
+			if r.mirror.IsReady() {
+				t.Errorf("the agent serves\n%s", servedVersions(r))
+			}
+		})
+	}
+
+	testfile.Write(t, revision, "")
+	testfile.Write(t, content, goodContent[:len(goodContent)/2])
+	if r := startAgent(t, c); r.mirror.IsReady() {
+		t.Errorf("with two damaged files, the agent serves\n%s", servedVersions(r))
 	}
 }
 
@@ -194,6 +256,10 @@ func TestKill(t *testing.T) {
 		t.Fatal(err)
 	}
 	file := newLastKnownGood(directory(c.DataDir), cluster)
+	read := func() (*storedConfiguration, error) {
+		position, _ := file.readPosition() // missing until the first configuration is stored
+		return file.read(identity.current.Load().cas, cluster, position)
+	}
 	last, agent := uint64(0), process.New(t)
 	for i := range *kills {
 		cmd := exec.Command(os.Args[0])
@@ -201,13 +267,13 @@ func TestKill(t *testing.T) {
 		agent.Exec(t, cmd)
 		// Kill the agent at a random time after it has stored its first new configuration.
 		wait.True(t, "the agent has stored a newer configuration", func() bool {
-			stored, err := file.read(identity.current.Load().cas, cluster)
+			stored, err := read()
 			return err == nil && stored != nil && stored.checkpoint.Revision > last
 		})
 		time.Sleep(time.Duration(rand.IntN(20_000)) * time.Microsecond)
 		agent.Kill()
 
-		stored, err := file.read(identity.current.Load().cas, cluster)
+		stored, err := read()
 		if err != nil {
 			t.Fatalf("after kill %d: %v", i, err)
 		}
