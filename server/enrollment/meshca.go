@@ -49,7 +49,8 @@ func (s *Server) IssueMeshCA(ctx context.Context, r *agentpb.MeshCARequest) (*ag
 	if err != nil {
 		return nil, status.Errorf(codes.FailedPrecondition, "the hub can't use its issuing CA (%v): replace it with `meshwright ca rotate`", err)
 	}
-	s.config.Logger.InfoContext(ctx, "mesh CA issued to an agent", "cluster", cluster.ClusterName(), "trust_domain", constraints.TrustDomain,
+	s.meshCAs.Inc()
+	s.config.Logger.InfoContext(ctx, "mesh CA issued to an agent", "cluster", cluster.ClusterName(), "peer", peerAddress(ctx), "trust_domain", constraints.TrustDomain,
 		"serial", chain[0].SerialNumber.Text(16), "not_after", chain[0].NotAfter)
 	return &agentpb.MeshCAResponse{Chain: meshca.EncodeCertificates(chain...), Roots: meshca.Roots(spec), ChangedAt: timestamppb.New(spec.ChangedAt)}, nil
 }

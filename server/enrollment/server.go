@@ -49,6 +49,7 @@ type Server struct {
 
 	config      Config
 	enrollments *prometheus.CounterVec
+	meshCAs     prometheus.Counter
 	rejections  *lru.Cache[string, *rate.Limiter] // by the address of the peer
 }
 
@@ -79,13 +80,17 @@ func New(config Config) *Server {
 			Name: "meshwright_agent_enrollments_total",
 			Help: "Certificate requests from agents, by request (join, renew) and result: issued, waiting (for approval), refused, limited (the peer was refused too often), failed (the agent may retry).",
 		}, []string{"request", "result"}),
+		meshCAs: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "meshwright_mesh_cas_issued_total",
+			Help: "Mesh CAs that this node has issued to agents. The node's log names the cluster and the address of each agent.",
+		}),
 	}
 	for _, request := range []string{"join", "renew"} {
 		for _, result := range []string{"issued", "waiting", "refused", "limited", "failed"} {
 			s.enrollments.WithLabelValues(request, result)
 		}
 	}
-	config.Registerer.MustRegister(s.enrollments)
+	config.Registerer.MustRegister(s.enrollments, s.meshCAs)
 	return s
 }
 
@@ -100,10 +105,7 @@ type admission struct {
 
 // answer handles one request, and counts and logs the result.
 func (s *Server) answer(ctx context.Context, request string, certificateRequest []byte, admit admitFunc) (*agentpb.Credentials, error) {
-	address := "unknown"
-	if p, ok := peer.FromContext(ctx); ok {
-		address = p.Addr.String()
-	}
+	address := peerAddress(ctx)
 	credentials, err := s.admitAndIssue(ctx, address, certificateRequest, admit)
 	log := s.config.Logger.With("request", request, "peer", address)
 	var rejection rejectionError
@@ -126,6 +128,14 @@ func (s *Server) answer(ctx context.Context, request string, certificateRequest 
 	s.enrollments.WithLabelValues(request, "failed").Inc()
 	log.ErrorContext(ctx, "failed to issue a certificate to an agent", "error", err)
 	return nil, errUnavailable
+}
+
+// peerAddress returns the address of the agent that makes a call.
+func peerAddress(ctx context.Context) string {
+	if p, ok := peer.FromContext(ctx); ok {
+		return p.Addr.String()
+	}
+	return "unknown"
 }
 
 // admitAndIssue admits the agent, and issues the certificate based on the State in which the agent was

@@ -63,6 +63,7 @@ func newHub(t *testing.T) *hub {
 	h.Server = enrollment.New(enrollment.Config{
 		Store: store, Authorities: &access.CACache{}, Logger: slog.New(slog.NewTextHandler(&h.log, nil)),
 		Registerer: h.registry, Now: func() time.Time { return h.now },
+		Authenticate: func(context.Context) (intent.Path, error) { return shop, nil },
 	})
 	h.apply(intent.Op{Method: intent.Put, Path: shop, Object: &intent.Object{Metadata: intent.Metadata{Name: shop.Name()}, Spec: &intent.ClusterSpec{}}})
 	h.replaceCA()
