@@ -21,7 +21,7 @@ func (t *Tracker) Report(only []intent.Path) MemberReport {
 	report := MemberReport{}
 	for _, cluster := range only {
 		if history := t.clusters[cluster]; history != nil {
-			report[cluster] = history.status(t.member)
+			report[cluster] = history.status(t.member, t.now)
 		}
 	}
 	return report
@@ -34,6 +34,7 @@ func (t *Tracker) reportAll() MemberReport {
 	for cluster, history := range t.clusters {
 		report[cluster] = response.XDSStatus{
 			Connectivity: history.connectivity(), Since: history.since, ViaAgent: history.hasAgent(), Types: history.rejectedTypes(), Refusals: history.refusals,
+			EstablishedAgents: history.establishedAgents(t.now),
 		}
 		for c := range history.connections {
 			if c.peer.Protocol != AgentProtocol {

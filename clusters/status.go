@@ -2,6 +2,7 @@ package clusters
 
 import (
 	"slices"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -22,7 +23,7 @@ func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 		}
 	}
 	if history := t.clusters[cluster]; history != nil {
-		own := history.status(t.member)
+		own := history.status(t.member, t.now)
 		if own.Connectivity != response.NeverSeen {
 			out.Connectivity, out.Since = own.Connectivity, own.Since // more recent than the stored values
 		}
@@ -53,9 +54,24 @@ func (h *connectionHistory) hasAgent() bool {
 	return false
 }
 
+// establishedAfter is the age at which an agent's connection is known not to be left over from a restart or a
+// failover. The server's keepalive closes such a connection within a minute.
+const establishedAfter = 3 * time.Minute
+
+// establishedAgents counts the cluster's agent connections to this node that have lasted for establishedAfter.
+// Each node measures its own connections, so the nodes' clocks may differ.
+func (h *connectionHistory) establishedAgents(now func() time.Time) (count int) {
+	for c := range h.connections {
+		if c.peer.Protocol == AgentProtocol && now().Sub(c.since) >= establishedAfter {
+			count++
+		}
+	}
+	return count
+}
+
 // status returns the cluster's status as this node's connections show it. The
 // caller holds the Tracker's mu.
-func (h *connectionHistory) status(member string) response.XDSStatus {
+func (h *connectionHistory) status(member string, now func() time.Time) response.XDSStatus {
 	out := response.XDSStatus{Connectivity: h.connectivity(), Since: h.since, ViaAgent: h.hasAgent(), Connections: []response.ConnectionStatus{}, Types: []response.TypeStatus{}}
 	types := make(map[string]*response.TypeStatus, len(h.acknowledged))
 	get := func(name string) *response.TypeStatus {
@@ -77,7 +93,7 @@ func (h *connectionHistory) status(member string) response.XDSStatus {
 	}
 	slices.SortFunc(out.Connections, compareConnections)
 	setTypes(&out, types)
-	out.Refusals = h.refusals
+	out.Refusals, out.EstablishedAgents = h.refusals, h.establishedAgents(now)
 	return out
 }
 

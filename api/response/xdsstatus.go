@@ -14,6 +14,10 @@ type XDSStatus struct {
 	Connections  []ConnectionStatus `json:"connections"`        // oldest first
 	Types        []TypeStatus       `json:"types"`              // sorted by name
 	Refusals     []Refusal          `json:"refusals,omitempty"` // since the last connection; verified clients first, then newest first
+
+	// EstablishedAgents is the number of agent connections that have lasted for at least three minutes. A
+	// cluster runs one agent, so a higher number means that another machine has the agent's credential.
+	EstablishedAgents int `json:"establishedAgents,omitempty"`
 }
 
 // Refusal records the last time that the hub refused a cluster's xDS connection for a particular reason. It

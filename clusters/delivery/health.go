@@ -11,7 +11,8 @@ import (
 
 // healthOf evaluates the cluster's facts, given its xDS status.
 func (v *view) healthOf(cluster intent.Path, xds *response.XDSStatus) *health.Report {
-	return v.evaluator.Report(cluster, xds.Connectivity == response.Connected && xds.ViaAgent)
+	report := v.evaluator.Report(cluster, xds.Connectivity == response.Connected && xds.ViaAgent)
+	return report.WithAgents(xds.EstablishedAgents)
 }
 
 // Health returns the health report for cluster.

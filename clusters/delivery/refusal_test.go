@@ -10,10 +10,10 @@ import (
 	"github.com/meshwright/meshwright/clusters"
 )
 
-// refusingNode is another node of the hub.
-type refusingNode struct{ *clusters.Tracker }
+// otherNode is another node of the hub.
+type otherNode struct{ *clusters.Tracker }
 
-func (n refusingNode) Reports(_ context.Context, only []intent.Path) ([]clusters.MemberReport, []string) {
+func (n otherNode) Reports(_ context.Context, only []intent.Path) ([]clusters.MemberReport, []string) {
 	return []clusters.MemberReport{n.Report(only)}, nil
 }
 
@@ -25,7 +25,7 @@ func TestRefusalsInStatus(t *testing.T) {
 	clock := func() time.Time { return now }
 	other := clusters.NewTracker(clusters.TrackerConfig{Store: r, Member: "hub-1", Now: clock})
 	r.tracker = clusters.NewTracker(clusters.TrackerConfig{Store: r, Now: clock})
-	r.observer.Tracker, r.observer.OtherMembers = r.tracker, refusingNode{other}
+	r.observer.Tracker, r.observer.OtherMembers = r.tracker, otherNode{other}
 
 	refuse := func(reason string, verified bool) response.Refusal {
 		refusal := response.Refusal{Reason: reason, Address: "192.0.2.9:1", Verified: verified}

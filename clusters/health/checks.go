@@ -21,6 +21,7 @@ type check struct {
 // docs/tasks/troubleshooting.md explains each check.
 var (
 	checkFacts             = &check{name: "Facts", summary: "some facts about the cluster are missing"}
+	checkDuplicateAgent    = &check{name: "DuplicateAgent", summary: "more than one agent is connected for the cluster"}
 	checkRelease           = &check{name: "Release"}
 	checkDNSRefreshRate    = &check{name: "DNSRefreshRate"}
 	checkNetwork           = &check{name: "Network"}

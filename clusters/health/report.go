@@ -93,6 +93,8 @@ func (r *Report) Enforcement(p intent.Path) response.Condition {
 
 func (r *Report) condition(includes func(*finding) bool) response.Condition {
 	switch {
+	case !r.isCurrent && r.findings[0].check == checkDuplicateAgent && includes(r.findings[0]): // the hub sees this without facts
+		return response.Condition{State: response.StateDegraded, Reason: checkDuplicateAgent.name, Message: checkDuplicateAgent.summary}
 	case r.facts == nil:
 		return response.Condition{State: response.StateUnknown, Reason: checkFacts.name, Message: "no agent is reporting for the cluster"}
 	case !r.isCurrent:
@@ -117,7 +119,7 @@ func (r *Report) condition(includes func(*finding) bool) response.Condition {
 // Key returns a string that is equal for clusters on which the same intents have the same health.
 func (r *Report) Key() string {
 	if !r.isCurrent {
-		return r.Condition("").Message
+		return r.condition(func(*finding) bool { return false }).Message
 	}
 	var key strings.Builder
 	for _, f := range r.findings {

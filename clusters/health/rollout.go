@@ -32,7 +32,7 @@ func (r *Report) hash(f *finding) uint32 {
 func (r *Report) RolloutCondition(st *state.State, rollout *intent.RolloutSpec) response.Condition {
 	changesCluster := rollout.HasProject("")
 	return r.condition(func(f *finding) bool {
-		if rollout.IsKnownProblem(r.hash(f)) {
+		if rollout.IsKnownProblem(r.hash(f)) || f.check == checkDuplicateAgent {
 			return false
 		}
 		if f.isAboutApp() && !rollout.HasProject(f.workload.group.Project()) {

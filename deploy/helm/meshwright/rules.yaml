@@ -100,7 +100,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "Calls are failing or bypassing a policy in {{ $value }} clusters."
+          summary: "{{ $value }} clusters have calls that fail or bypass a policy, or have a second agent."
           description: "Run `meshwright status` to list the clusters, and `meshwright doctor` to see the causes and how to fix them."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-degraded
       - alert: MeshwrightMeshCAExpires

@@ -1,0 +1,29 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+)
+
+// WithAgents returns the report for a cluster with the given [response.XDSStatus.EstablishedAgents].
+//
+// A second agent is an error, so that it appears in the fleet's status and raises an alert. It concerns no
+// intent and no rollout, because a thief must not be able to delay a change by connecting.
+func (r *Report) WithAgents(count int) *Report {
+	if count < 2 {
+		return r
+	}
+	name := r.cluster.ShortClusterName()
+	duplicate := &finding{
+		level: response.LevelError, check: checkDuplicateAgent, intents: [][]intent.Path{},
+		message: fmt.Sprintf("%d agents have been connected as this cluster for several minutes. Each of them receives the cluster's configuration and can report its status.", count),
+		fix: fmt.Sprintf("Run `meshwright status %s` to see their addresses, and stop any agent that you started by mistake. "+
+			"If you don't recognize an agent, the credential was stolen: run `meshwright cluster quarantine %s`.", name, name),
+	}
+	out := *r
+	out.findings = slices.Concat([]*finding{duplicate}, r.findings)
+	return &out
+}
