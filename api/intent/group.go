@@ -36,6 +36,9 @@ type AppContext struct {
 	ID string `json:"id"`
 	// Active is true from when EMCO starts to install the apps until it starts to terminate the group.
 	Active bool `json:"active,omitempty"`
+	// Replaced is true once EMCO has installed this deployment's successor, or has deleted the pods that the
+	// successor doesn't take over. The remaining pods still need their policies.
+	Replaced bool `json:"replaced,omitempty"`
 }
 
 // Placement specifies the clusters on which one app runs: the listed clusters and any that match the selector.
@@ -71,6 +74,12 @@ func (p *Placement) ClusterSelector() ClusterSelector {
 
 // IsLeftToEMCO reports whether EMCO's orchestrator has placed the group's apps, or they are not placed yet.
 func (g *GroupSpec) IsLeftToEMCO() bool { return len(g.AppContexts) > 0 || len(g.Placements) == 0 }
+
+// IsReplaced reports whether EMCO has replaced all deployments of the group, which then keeps its placements
+// only for the sake of its policies.
+func (g *GroupSpec) IsReplaced() bool {
+	return len(g.AppContexts) > 0 && !slices.ContainsFunc(g.AppContexts, func(c AppContext) bool { return !c.Replaced })
+}
 
 func (g *GroupSpec) normalize() {}
 

@@ -88,6 +88,7 @@ var nothingRefused = map[string]string{
 	"Cluster /spec/planned":                                                      "a boolean",
 	"DeploymentIntentGroup /spec/sidecarScope":                                   "a boolean",
 	"DeploymentIntentGroup /spec/appContexts/*/active":                           "a boolean",
+	"DeploymentIntentGroup /spec/appContexts/*/replaced":                         "a boolean",
 	"DeploymentIntentGroup /spec/gatewayApi":                                     "a boolean",
 	"InboundIntent /spec/exactPrincipals":                                        "a boolean",
 	"InboundIntent /spec/external/clientsOnly":                                   "a boolean",

@@ -1241,6 +1241,7 @@ components:
                 properties:
                   id: { type: string, description: 'The ID of the app context, which is the record of the deployment in EMCO''s etcd.' }
                   active: { type: boolean, description: 'True from the time EMCO starts to install the apps until it starts to terminate the group.' }
+                  replaced: { type: boolean, description: 'True once EMCO has installed the successor of this deployment, or has deleted the pods that the successor doesn''t take over. Calls then go to the successor, and the policies of this deployment remain.' }
             sidecarScope:
               type: boolean
               default: false

@@ -106,7 +106,7 @@ var groupFields = []optionalField[*intent.GroupSpec]{
 	{"server by EMCO's label", 30, func(_ *FleetBuilder, s *intent.GroupSpec) {
 		s.Placements[0].Clusters = append(s.Placements[0].Clusters, intent.ClusterRef{ClusterProvider: "edge", ClusterLabel: "core"})
 		s.Placements[0].PlacementIntent = "placement/server"
-		s.AppContexts = []intent.AppContext{{ID: "1001", Active: true}}
+		s.AppContexts = []intent.AppContext{{ID: "1000", Replaced: true}, {ID: "1001", Active: true}}
 	}},
 	{"web by label", 40, func(b *FleetBuilder, s *intent.GroupSpec) { s.Placements[1].Selector = b.selector() }},
 	{"clients", 25, func(_ *FleetBuilder, s *intent.GroupSpec) {

@@ -31,10 +31,12 @@ func (s *State) AreVersions(a, b *intent.Object) bool {
 func migrationRank(o *intent.Object) int {
 	group := o.GroupSpec()
 	switch {
-	case slices.ContainsFunc(group.AppContexts, func(c intent.AppContext) bool { return c.Active }):
+	case slices.ContainsFunc(group.AppContexts, func(c intent.AppContext) bool { return c.Active && !c.Replaced }):
 		return 0
-	case len(group.Placements) > 0:
-		return 1
+	case len(group.Placements) == 0:
+		return 3
+	case group.IsReplaced():
+		return 2
 	}
-	return 2
+	return 1
 }

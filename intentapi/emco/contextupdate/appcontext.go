@@ -128,6 +128,12 @@ type rsyncEvent struct {
 	UCID   string // for UpdateDelete, the app context that replaces this one
 }
 
+// is reports whether e, which may be nil, is an event with the given name.
+func (e *rsyncEvent) is(name string) bool { return e != nil && e.Event == name }
+
+// isDone reports whether e is an event with the given name that rsync has completed on all clusters.
+func (e *rsyncEvent) isDone(name string) bool { return e.is(name) && e.Status == "Done" }
+
 // readLastEvent returns the last event in an app context's rsync queue that was not skipped. It returns nil if
 // there is no queue. The status/ key can't be used instead, because it is stale while an event waits in the
 // queue.

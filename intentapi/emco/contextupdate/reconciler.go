@@ -25,7 +25,8 @@ const (
 	abandonAfter = 5 * time.Minute
 )
 
-// A Reconciler removes the placements of the app contexts that EMCO has uninstalled or abandoned. All fields are required.
+// A Reconciler removes the placements of the app contexts that EMCO has uninstalled or abandoned, and marks the
+// app contexts that EMCO has replaced. All fields are required.
 type Reconciler struct {
 	Store  pipeline.Store
 	Now    func() time.Time
@@ -69,21 +70,23 @@ func (r *Reconciler) reconcileAll(ctx context.Context) error {
 }
 
 // reconcile removes the finished app contexts of a group, and the placements that the remaining ones don't need.
+// It also marks the remaining app contexts that are replaced.
 func (r *Reconciler) reconcile(ctx context.Context, client clientv3.KV, group *intent.Object) error {
 	reading, cancel := context.WithTimeout(ctx, etcdTimeout)
 	defer cancel()
 
 	var remaining []intent.AppContext
 	for _, c := range group.GroupSpec().AppContexts {
-		finished, err := isFinished(reading, client, c, r.Now().Sub(group.Metadata.UpdatedAt), r.isTracked)
+		stage, err := readStage(reading, client, group.Path, c, r.Now().Sub(group.Metadata.UpdatedAt), r.isTracked)
 		if err != nil {
 			return err
 		}
-		if !finished {
+		c.Replaced = c.Replaced || stage == replaced // only a rollback, which EMCO reports, restores an app context
+		if stage != finished {
 			remaining = append(remaining, c)
 		}
 	}
-	if len(remaining) == len(group.GroupSpec().AppContexts) {
+	if slices.Equal(remaining, group.GroupSpec().AppContexts) {
 		return nil
 	}
 
@@ -119,7 +122,10 @@ func (r *Reconciler) narrow(ctx context.Context, group *intent.Object, remaining
 			return rules.Command{}, errGroupChanged
 		}
 		spec := *group.GroupSpec()
-		spec.AppContexts, spec.Placements = remaining, narrowPlacements(st, spec.Placements, needed)
+		if len(remaining) < len(spec.AppContexts) {
+			spec.Placements = narrowPlacements(st, spec.Placements, needed)
+		}
+		spec.AppContexts = remaining
 		next := &intent.Object{Path: group.Path, Metadata: group.Metadata, Spec: &spec}
 		return pipeline.Transaction(intent.Op{Method: intent.Put, Path: group.Path, Object: next}), nil
 	}, pipeline.Options{Consent: pipeline.Consent{ToAll: true}, SkipLint: true})
@@ -129,47 +135,78 @@ func (r *Reconciler) narrow(ctx context.Context, group *intent.Object, remaining
 	return err
 }
 
-// isFinished reports whether no pod depends on the placements of an app context. age is the time since its group last changed.
-func isFinished(ctx context.Context, client clientv3.KV, c intent.AppContext, age time.Duration, isTracked func(*appContext) bool) (bool, error) {
+// A stage is the position of an app context in its life cycle.
+type stage int
+
+const (
+	inUse    stage = iota
+	replaced       // calls belong to its successor, but its pods may still be running
+	finished       // no pod depends on its placements
+)
+
+// readStage returns the stage of an app context of group. age is the time since the group last changed.
+func readStage(ctx context.Context, client clientv3.KV, group intent.Path, c intent.AppContext, age time.Duration, isTracked func(*appContext) bool) (stage, error) {
 	event, err := readLastEvent(ctx, client, c.ID)
-	if err != nil {
-		return false, err
-	}
-	if event != nil {
-		return isUninstalled(ctx, client, event, isTracked)
-	}
-	if c.Active { // etcd may have lost its data
-		return false, fmt.Errorf("rsync's queue for app context %s not found", c.ID)
+	switch {
+	case err != nil:
+		return inUse, err
+	case event.isDone("Terminate"):
+		return finished, nil
+	case event.is("UpdateDelete"):
+		return readStageOfUpdate(ctx, client, group, event, isTracked)
+	case event != nil:
+		return inUse, nil
+	case c.Active: // etcd may have lost its data
+		return inUse, fmt.Errorf("rsync's queue for app context %s not found", c.ID)
 	}
 
 	_, err = readAppContext(ctx, client, c.ID)
 	if errors.Is(err, errNoAppContext) {
-		return true, nil
+		return finished, nil
 	}
 	if err != nil || age < abandonAfter {
-		return false, err
+		return inUse, err
 	}
 	status, err := client.Get(ctx, "/context/"+c.ID+"/status/") // an rsync without a queue may have installed the apps
-	return err == nil && len(status.Kvs) == 0, err
+	if err != nil || len(status.Kvs) > 0 {
+		return inUse, err
+	}
+	return finished, nil
 }
 
-// isUninstalled reports whether the last event of an app context has removed all of its pods, or left them to a tracked app context.
-func isUninstalled(ctx context.Context, client clientv3.KV, event *rsyncEvent, isTracked func(*appContext) bool) (bool, error) {
-	isDone := func(name string) bool { return event != nil && event.Event == name && event.Status == "Done" }
+// readStageOfUpdate returns the stage of an app context of group whose last event is deletion, an UpdateDelete.
+//
+// rsync deletes the pods that the successor doesn't take over while it installs the successor. An offline
+// cluster can delay either task for days, so calls move to the successor as soon as one of them is done.
+func readStageOfUpdate(ctx context.Context, client clientv3.KV, group intent.Path, deletion *rsyncEvent, isTracked func(*appContext) bool) (stage, error) {
+	isDeleted := true // only pods that the successor takes over remain
 
-	// An update leaves pods to a successor, which may itself have been replaced or terminated since.
-	for seen := map[string]bool{}; isDone("UpdateDelete") && !seen[event.UCID]; {
-		seen[event.UCID] = true
-		successor, err := readAppContext(ctx, client, event.UCID)
+	// The successor may itself have been replaced or terminated since.
+	for seen := map[string]bool{}; deletion.is("UpdateDelete") && !seen[deletion.UCID]; {
+		seen[deletion.UCID] = true
+		isDeleted = isDeleted && deletion.isDone("UpdateDelete")
+		successor, err := readAppContext(ctx, client, deletion.UCID)
 		if err != nil {
-			return false, err
+			return inUse, err
 		}
-		if event, err = readLastEvent(ctx, client, successor.id); err != nil {
-			return false, err
+		event, err := readLastEvent(ctx, client, successor.id)
+		if err != nil {
+			return inUse, err
 		}
-		if isDone("Update") {
-			return isTracked(successor), nil
+
+		isInstalled := event.isDone("Update")
+		switch {
+		case isDeleted && event.isDone("Terminate"):
+			return finished, nil
+		case !event.is("Update") || !isTracked(successor):
+			deletion = event
+		case isDeleted && (isInstalled || successor.group.Path() == group): // within a group, the same policies cover the pods that still await the update
+			return finished, nil
+		case isDeleted || isInstalled:
+			return replaced, nil
+		default:
+			return inUse, nil
 		}
 	}
-	return isDone("Terminate"), nil
+	return inUse, nil
 }

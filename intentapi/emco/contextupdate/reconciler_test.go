@@ -11,11 +11,14 @@ import (
 	"github.com/meshwright/meshwright/intentapi/emco/emcotest"
 )
 
-// TestIsFinished checks whether app context 1 is considered finished. Its group also tracks app context 2, but
-// not 3.
-func TestIsFinished(t *testing.T) {
+// TestReadStage checks the stage of app context 1. Its group also tracks app context 2, but not 3. App context 4
+// is tracked by another group.
+func TestReadStage(t *testing.T) {
 	const updated, terminated = `{"event":"Update","status":"Done"}`, `{"event":"Terminate","status":"Done"}`
 	replacedBy := func(id string) string { return `{"event":"UpdateDelete","uCID":"` + id + `","status":"Done"}` }
+	const updating = `{"event":"Update","status":"Pending"}`
+	deletingFor := func(id string) string { return `{"event":"UpdateDelete","uCID":"` + id + `","status":"Pending"}` }
+	group := intent.GroupRef{Project: "shop", CompositeApp: "store", Version: "v1", Group: "prod"}.Path()
 	type queues map[string]string // by app context; "" if there is no queue
 	_, etcd := emcotest.StartEtcd(t)
 	for _, test := range []struct {
@@ -23,24 +26,34 @@ func TestIsFinished(t *testing.T) {
 		queues              queues
 		isActive, hasStatus bool
 		age                 time.Duration
-		want, wantErr       bool
+		want                stage
+		wantErr             bool
 	}{
 		{name: "installed", queues: queues{"1": updated}, age: time.Hour},
-		{name: "terminated", queues: queues{"1": terminated}, want: true},
-		{name: "terminated twice", queues: queues{"1": terminated + `,{"event":"Terminate","status":"Skip"}`}, want: true},
+		{name: "terminated", queues: queues{"1": terminated}, want: finished},
+		{name: "terminated twice", queues: queues{"1": terminated + `,{"event":"Terminate","status":"Skip"}`}, want: finished},
 		{name: "termination failed", queues: queues{"1": `{"event":"Terminate","status":"Error"}`}, age: time.Hour},
-		{name: "replaced", queues: queues{"1": replacedBy("2"), "2": updated}, want: true},
-		{name: "replaced twice", queues: queues{"1": replacedBy("3"), "3": replacedBy("2"), "2": updated}, want: true},
-		{name: "successor terminated", queues: queues{"1": replacedBy("3"), "3": terminated}, want: true},
-		{name: "successor pending", queues: queues{"1": replacedBy("2"), "2": `{"event":"Update","status":"Pending"}`}},
+		{name: "replaced", queues: queues{"1": replacedBy("2"), "2": updated}, want: finished},
+		{name: "replaced twice", queues: queues{"1": replacedBy("3"), "3": replacedBy("2"), "2": updated}, want: finished},
+		{name: "successor terminated", queues: queues{"1": replacedBy("3"), "3": terminated}, want: finished},
+		{name: "successor pending", queues: queues{"1": replacedBy("2"), "2": updating}, want: finished},
+		{name: "successor pending and not tracked", queues: queues{"1": replacedBy("3"), "3": updating}},
+		{name: "successor not queued", queues: queues{"1": replacedBy("2"), "2": ""}},
+		{name: "migrated", queues: queues{"1": replacedBy("4"), "4": updated}, want: finished},
+		{name: "migration started", queues: queues{"1": deletingFor("4"), "4": updating}},
+		{name: "migration's update pending", queues: queues{"1": replacedBy("4"), "4": updating}, want: replaced},
+		{name: "migration's update failed", queues: queues{"1": replacedBy("4"), "4": `{"event":"Update","status":"Error"}`}, want: replaced},
+		{name: "migration's deletion pending", queues: queues{"1": deletingFor("4"), "4": updated}, want: replaced},
+		{name: "deletion pending, successor terminated", queues: queues{"1": deletingFor("4"), "4": terminated}},
+		{name: "deletion pending, successor replaced", queues: queues{"1": deletingFor("3"), "3": replacedBy("2"), "2": updated}, want: replaced},
 		{name: "successor not tracked", queues: queues{"1": replacedBy("3"), "3": updated}},
-		{name: "old pods remain", queues: queues{"1": updated + `,{"event":"UpdateDelete","uCID":"2","status":"Pending"}`, "2": updated}},
+		{name: "old pods remain", queues: queues{"1": updated + `,{"event":"UpdateDelete","uCID":"2","status":"Pending"}`, "2": updated}, want: replaced},
 		{name: "rollback pending", queues: queues{"1": replacedBy("2") + `,{"event":"Update","uCID":"2","status":"Pending"}`, "2": updated}},
 		{name: "cycle", queues: queues{"1": replacedBy("2"), "2": replacedBy("1")}},
 		{name: "new", queues: queues{"1": ""}, age: time.Minute},
-		{name: "abandoned", queues: queues{"1": ""}, age: time.Hour, want: true},
+		{name: "abandoned", queues: queues{"1": ""}, age: time.Hour, want: finished},
 		{name: "status without a queue", queues: queues{"1": ""}, hasStatus: true, age: time.Hour},
-		{name: "deleted", want: true},
+		{name: "deleted", want: finished},
 		{name: "lost while active", isActive: true, age: time.Hour, wantErr: true},
 		{name: "unknown event", queues: queues{"1": `{"event":"Other","status":"Done"}`}, age: time.Hour},
 		{name: "unreadable", queues: queues{"1": "{"}, age: time.Hour, wantErr: true},
@@ -51,7 +64,11 @@ func TestIsFinished(t *testing.T) {
 			err = errors.Join(err, putErr)
 		}
 		for id, queue := range test.queues {
-			put(id+"/meta/", `{"Project":"shop","CompositeApp":"store","Version":"v1","DeploymentIntentGroup":"prod"}`)
+			version := "v1"
+			if id == "4" {
+				version = "v2"
+			}
+			put(id+"/meta/", `{"Project":"shop","CompositeApp":"store","Version":"`+version+`","DeploymentIntentGroup":"prod"}`)
 			if queue != "" {
 				put(id+"/rsync/AppContextEventQueue/", `{"AcQueue":[`+queue+`]}`)
 			}
@@ -64,9 +81,9 @@ func TestIsFinished(t *testing.T) {
 		}
 
 		isTracked := func(app *appContext) bool { return app.id != "3" }
-		got, err := isFinished(t.Context(), etcd, intent.AppContext{ID: "1", Active: test.isActive}, test.age, isTracked)
+		got, err := readStage(t.Context(), etcd, group, intent.AppContext{ID: "1", Active: test.isActive}, test.age, isTracked)
 		if got != test.want || (err != nil) != test.wantErr {
-			t.Errorf("%s: got %t and error %v, want %t", test.name, got, err, test.want)
+			t.Errorf("%s: got stage %d and error %v, want %d", test.name, got, err, test.want)
 		}
 	}
 }

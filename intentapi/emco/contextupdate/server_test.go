@@ -161,6 +161,31 @@ func (f *fleet) routedGroups(cluster string) string {
 	}), " ")
 }
 
+// calledGateways returns the addresses to which a cluster sends calls for the catalog.
+func (f *fleet) calledGateways(cluster string) []string {
+	f.t.Helper()
+	objects := f.bundle(cluster, "ServiceEntry")
+	return slices.DeleteFunc([]string{"192.0.2.10", "192.0.2.20"}, func(address string) bool { return !strings.Contains(objects, address) })
+}
+
+// protectedClusters returns the clusters that have an authorization policy for the catalog.
+func (f *fleet) protectedClusters() []string {
+	f.t.Helper()
+	return slices.DeleteFunc([]string{"shop-1", "shop-2", "shop-3"}, func(cluster string) bool {
+		return !strings.Contains(f.bundle(cluster, "AuthorizationPolicy"), `"app":"catalog"`)
+	})
+}
+
+// restart stops the node, calls meanwhile, and starts the node again. The node must have a fixed Raft address.
+func (f *fleet) restart(meanwhile func()) {
+	f.t.Helper()
+	f.must(f.node.Stop())
+	meanwhile()
+	restarted, err := node.Start(f.t.Context(), f.config)
+	f.must(err)
+	f.node = restarted
+}
+
 // bothPlacements returns the placements of the groups blue and green.
 func (f *fleet) bothPlacements() string { return f.placements("blue") + "|" + f.placements("green") }
 
@@ -238,6 +263,66 @@ func TestLifeOfAGroup(t *testing.T) {
 	}
 	if first := emco.Events[0]; !strings.Contains(first, "cluster shop-1: NeverSeen") {
 		t.Errorf("after the first installation, the orchestrator hears %q", first)
+	}
+}
+
+// TestOfflineCluster moves the catalog from shop-1 to shop-2 while rsync can't reach shop-3, which runs only the
+// frontend. Calls must go to the new pods, and no cluster that may have pods may lose its policies.
+func TestOfflineCluster(t *testing.T) {
+	t.Parallel()
+	before := map[string][]string{"catalog": {"edge+shop-1"}, "frontend": {"edge+shop-3"}}
+	after := map[string][]string{"catalog": {"edge+shop-2"}, "frontend": {"edge+shop-3"}}
+	const calledBefore, calledAfter, calledBoth = "[192.0.2.10]", "[192.0.2.20]", "[192.0.2.10 192.0.2.20]"
+	for _, test := range []struct {
+		operation, completed string // completed is the event that does not need shop-3
+		atFirst, meanwhile   string
+	}{
+		{"migrate", "UpdateDelete", calledBefore + " [shop-1 shop-2]", calledAfter + " [shop-1 shop-2]"},
+		{"migrate", "Update", calledBefore + " [shop-1 shop-2]", calledAfter + " [shop-1 shop-2]"},
+		{"update", "UpdateDelete", calledBoth + " [shop-1 shop-2]", calledAfter + " [shop-2]"},
+		{"update", "Update", calledBoth + " [shop-1 shop-2]", calledBoth + " [shop-1 shop-2]"}, // the old pods may be running
+		{"roll back", "UpdateDelete", calledBoth + " [shop-1 shop-2]", calledAfter + " [shop-2]"},
+	} {
+		t.Run(test.operation+" "+test.completed, func(t *testing.T) {
+			t.Parallel()
+			f := startFleet(t, func(c *node.Config) { c.RaftAddr = process.FreeAddr(t) })
+			ctx, emco := t.Context(), f.orchestrator(insecure.NewCredentials())
+			f.createIntents("blue")
+			f.createIntents("green")
+			check := func(when, want string) {
+				t.Helper()
+				f.awaitReconciler()
+				if got := fmt.Sprint(f.calledGateways("shop-3"), f.protectedClusters()); got != want {
+					t.Errorf("%s, the called gateways and the protected clusters are %s, want %s", when, got, want)
+				}
+			}
+
+			blue, green := newGroup("blue", before), newGroup("green", after)
+			switch test.operation {
+			case "migrate":
+				f.must(errors.Join(emco.Instantiate(ctx, blue), emco.Sync(ctx, blue), emco.Migrate(ctx, blue, green)))
+			case "update":
+				f.must(errors.Join(emco.Instantiate(ctx, blue), emco.Sync(ctx, blue)))
+				blue.Clusters = after
+				f.must(emco.Update(ctx, blue))
+			case "roll back":
+				blue.Clusters = after
+				f.must(emco.Instantiate(ctx, blue))
+				blue.Clusters = before
+				f.must(errors.Join(emco.Update(ctx, blue), emco.Sync(ctx, blue)))
+				f.awaitReconciler()
+				f.must(emco.Rollback(ctx, blue))
+			}
+			check("before rsync has completed anything", test.atFirst)
+
+			f.restart(func() { f.must(emco.SyncOnly(ctx, test.completed)) })
+			check("while shop-3 is offline", test.meanwhile)
+			f.restart(func() {})
+			check("after another restart", test.meanwhile)
+
+			f.must(emco.Sync(ctx, blue, green))
+			check("in the end", calledAfter+" [shop-2]")
+		})
 	}
 }
 
@@ -328,10 +413,7 @@ func TestSlowTermination(t *testing.T) {
 	blue := newGroup("blue", map[string][]string{"catalog": {"edge+shop-1"}, "frontend": {"edge+shop-2"}})
 	f.must(errors.Join(emco.Instantiate(t.Context(), blue), emco.Sync(t.Context(), blue), emco.Terminate(t.Context(), blue)))
 
-	f.must(f.node.Stop())
-	restarted, err := node.Start(t.Context(), f.config)
-	f.must(err)
-	f.node = restarted
+	f.restart(func() {})
 	f.awaitReconciler()
 	f.awaitPlacements("catalog[{shop-1}] frontend[{shop-2}]|")
 

@@ -32,6 +32,20 @@ func (o *Orchestrator) Sync(ctx context.Context, groups ...*Group) (err error) {
 	return err
 }
 
+// SyncOnly completes the queued events with the given name, and leaves the others pending, as rsync does if they
+// need a cluster that is offline.
+func (o *Orchestrator) SyncOnly(ctx context.Context, name string) (err error) {
+	for id, queue := range o.queues {
+		for _, e := range queue {
+			if e.Event == name {
+				e.Status = "Done"
+			}
+		}
+		err = errors.Join(err, o.writeQueue(ctx, id))
+	}
+	return err
+}
+
 func (o *Orchestrator) enqueueUpdate(ctx context.Context, from, to string) error {
 	return errors.Join(o.enqueue(ctx, to, "Update", from), o.enqueue(ctx, from, "UpdateDelete", to))
 }
