@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/snapshot/affected"
@@ -22,11 +23,16 @@ import (
 // sometimes. It also checks that no write is rejected because of the objects that it would generate.
 func TestIncrementalBuildEqualsFullBuild(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		m := fleettest.Fleet(t, 4)
+		m := randomRelatedFleet(t, rt)
 		cache, some := newWatchedCache(m), newCache(m)
 		some.config.IdleTimeout = 0
 		watches := map[intent.Path]*Watch{}
 		cache.buildAll(m.State())
+		editRelatedIntents(t, rt, m, func() {
+			cache.buildAll(m.State())
+			checkWatched(t, rt, m, cache)
+		})
+
 		some.buildAll(m.State())
 		for range rapid.IntRange(1, 15).Draw(rt, "writes") {
 			ops := randomTransaction(t, rt, m.State())
@@ -65,6 +71,22 @@ func TestIncrementalBuildEqualsFullBuild(t *testing.T) {
 		some.buildAll(m.State())
 		checkPartlyWatched(t, rt, m, some, watches)
 	})
+}
+
+// TestIncrementalBuildFollowsChainOfDependencies changes a mirror's target, on which another service depends only
+// through its second intent. The first intent generates the routes of both.
+func TestIncrementalBuildFollowsChainOfDependencies(t *testing.T) {
+	second, target := fleettest.ServicePath(0, 1), fleettest.ServicePath(0, 2)
+	m := fleettest.Fleet(t, 2)
+	m.MustApply(t, fleettest.PutOp(t, second, fleettest.ServiceSpec(0)), fleettest.PutOp(t, target, fleettest.ServiceSpec(2)),
+		fleettest.PutOp(t, second+"/routing-rules/copy", &intent.RoutingRuleSpec{Mirror: &routing.Mirror{Inbound: target.Name()}}))
+	cache := newBuiltCache(m)
+
+	for _, op := range []intent.Op{fleettest.PutOp(t, target+"/clients/c", fleettest.ClientSpec()), fleettest.RemoveOp(target + "/clients/c")} {
+		m.MustApply(t, op)
+		cache.buildAll(m.State())
+		checkWatched(t, t, m, cache)
+	}
 }
 
 // TestChangedClusterReachesItsPeers copies labels and cluster records from one cluster to another in random
@@ -128,7 +150,7 @@ func checkPartlyWatched(t *testing.T, rt *rapid.T, m *fleettest.MemoryStore, som
 }
 
 // checkWatched compares the snapshots in cache with a freshly built Cache.
-func checkWatched(t *testing.T, rt *rapid.T, m *fleettest.MemoryStore, cache *Cache) {
+func checkWatched(t *testing.T, rt rapid.TB, m *fleettest.MemoryStore, cache *Cache) {
 	fresh := newBuiltCache(m)
 	for i := range 5 {
 		got, want := cache.Snapshot(fleettest.ClusterPath(i)), fresh.Snapshot(fleettest.ClusterPath(i))

@@ -14,6 +14,81 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
+// relatedIntents is the number of service intents that [randomRelatedFleet] writes.
+const relatedIntents = 6
+
+// randomRelatedFleet returns a fleet whose service intents depend on each other in chains: they describe the same
+// service, select the same pods, share a host or a certificate, and mirror calls to each other. Independent random
+// writes rarely create more than one such dependency.
+func randomRelatedFleet(t *testing.T, rt *rapid.T) *fleettest.MemoryStore {
+	m := fleettest.Fleet(t, 4)
+	server := fleettest.ClusterSpec(0)
+	server.Istio = &intent.IstioInstall{Version: "1.31.0"}
+	server.Gateways = append(server.Gateways, intent.Gateway{Name: "in", Role: intent.Ingress})
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), server, "index", "0"))
+	for i := range 2 {
+		group := fleettest.GroupSpec("shop", 2*i, 1)
+		group.GatewayAPI, group.SidecarScope = rapid.Bool().Draw(rt, "gateway API"), rapid.Bool().Draw(rt, "sidecar scope")
+		m.MustApply(t, fleettest.GroupOps(t, i, group)...)
+	}
+
+	editRelatedIntents(t, rt, m, func() {})
+	return m
+}
+
+// editRelatedIntents writes each service, client and route of [randomRelatedFleet] in turn, and calls check after
+// each write. A larger write would hide a missed dependency, because it affects most units anyway.
+func editRelatedIntents(t *testing.T, rt *rapid.T, m *fleettest.MemoryStore, check func()) {
+	for _, write := range []func(*testing.T, *rapid.T, *state.State, int) intent.Op{randomRelatedService, toggleClient, randomMirror} {
+		for n := range relatedIntents {
+			if m.Apply(write(t, rt, m.State(), n)) == nil { // some random writes are invalid
+				check()
+			}
+		}
+	}
+}
+
+// relatedPath returns the path of the nth intent of [randomRelatedFleet]. Only the last is in the second group.
+func relatedPath(n int) intent.Path { return fleettest.ServicePath(n/(relatedIntents-1), n) }
+
+// randomRelatedService returns a service intent that draws its name, pods, host and certificate from a few values.
+func randomRelatedService(t *testing.T, rt *rapid.T, _ *state.State, n int) intent.Op {
+	spec := fleettest.ServiceSpec(rapid.IntRange(0, 2).Draw(rt, "service"))
+	if n == relatedIntents-1 {
+		spec.GlobalName = "other.example"
+	}
+	if rapid.Bool().Draw(rt, "shared pods") {
+		spec.AppLabel, spec.Port = drawOne(rt, "appLabel", "app=shared", "app=other"), 8080+n
+	}
+	if spec.ExternalName = drawOne(rt, "external name", "", "x.example", "y.example"); spec.ExternalName != "" {
+		spec.ExternalSupport, spec.External = true, &intent.External{PathPrefix: "/" + spec.ServiceName}
+		if rapid.Bool().Draw(rt, "HTTPS") {
+			spec.External.ExternalCerts = &intent.Certificates{CredentialName: "cert"}
+		}
+	}
+	return fleettest.PutOp(t, relatedPath(n), spec)
+}
+
+// toggleClient deletes an intent's client if it exists, and otherwise creates it.
+func toggleClient(t *testing.T, rt *rapid.T, st *state.State, n int) intent.Op {
+	path := relatedPath(n) + "/clients/c"
+	if st.Get(path) != nil {
+		return fleettest.RemoveOp(path)
+	}
+	spec := fleettest.ClientSpec()
+	spec.Namespaces = rapid.SampledFrom([][]string{{"shop"}, {"bank", "shop"}}).Draw(rt, "client namespaces")
+	return fleettest.PutOp(t, path, spec)
+}
+
+// randomMirror returns a route that mirrors one path's calls to another intent, if any.
+func randomMirror(t *testing.T, rt *rapid.T, _ *state.State, n int) intent.Op {
+	spec := &intent.RoutingRuleSpec{Match: []routing.Match{{Path: &routing.StringMatch{Exact: fmt.Sprint("/", n)}}}, Timeout: "1s"}
+	if other := relatedPath(rapid.IntRange(0, relatedIntents-1).Draw(rt, "mirrored")); other.Group() == relatedPath(n).Group() {
+		spec.Mirror = &routing.Mirror{Inbound: other.Name()}
+	}
+	return fleettest.PutOp(t, relatedPath(n)+"/routing-rules/copy", spec)
+}
+
 // randomTransaction returns the operations of a few random writes. There may be none.
 func randomTransaction(t *testing.T, rt *rapid.T, st *state.State) (ops []intent.Op) {
 	for range rapid.IntRange(1, 4).Draw(rt, "operations") {

@@ -9,26 +9,22 @@ import (
 )
 
 // hasDrainingRoutes reports whether any of the states contains a draining route.
-func hasDrainingRoutes(states []*state.State) bool {
+func hasDrainingRoutes(states ...*state.State) bool {
 	return slices.ContainsFunc(states, func(st *state.State) bool { return st.Len(intent.KindDrainingRoute) > 0 })
 }
 
-// addRetainedServices adds the services whose draining routes have changed, and the services whose former
-// gateway host is claimed or released by an affected unit.
-func (f *finder) addRetainedServices(states ...*state.State) {
-	if !hasDrainingRoutes(states) {
+// addRetainedServices adds the services that unit retains, if it is a draining route, and the services whose
+// former gateway host is claimed or released by unit.
+func (f *finder) addRetainedServices(st *state.State, unit *intent.Object) {
+	if !hasDrainingRoutes(st) {
 		return
 	}
-	for st, o := range f.foundIn(states) {
-		drainingRoutes := st.DrainingRoutesWithHostOf(o)
-		if o.Kind() == intent.KindDrainingRoute {
-			drainingRoutes = append(drainingRoutes, o.Path)
-		}
-		for _, route := range drainingRoutes {
-			for _, service := range st.ServicesOfPods(st.Get(route).DrainingRouteSpec().Pods) {
-				f.add(service.Path)
-			}
-		}
+	drainingRoutes := st.DrainingRoutesWithHostOf(unit)
+	if unit.Kind() == intent.KindDrainingRoute {
+		drainingRoutes = append(drainingRoutes, unit.Path)
+	}
+	for _, route := range drainingRoutes {
+		f.addObjects(slices.Values(st.ServicesOfPods(st.Get(route).DrainingRouteSpec().Pods)))
 	}
 }
 
@@ -36,7 +32,7 @@ func (f *finder) addRetainedServices(states ...*state.State) {
 // service. They can change with the service, with those clusters' records, or with an IstioResource or
 // generator result, which may be a policy that those clusters lack.
 func (f *finder) addDrainingRoutes(states ...*state.State) {
-	if !hasDrainingRoutes(states) {
+	if !hasDrainingRoutes(states...) {
 		return
 	}
 	servers, units := maps.Clone(f.touched), slices.Collect(maps.Keys(f.units))

@@ -1,38 +1,24 @@
 package affected
 
 import (
-	"maps"
 	"reflect"
-	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// addIngressNeighbors adds the services that share an ingress gateway server with an affected service. Services
-// with the same host depend on the affected service's routes. Services with the same certificate can number in
-// the thousands, but depend only on its host and clusters.
-func (f *finder) addIngressNeighbors(old, next *state.State) {
-	listed := map[*state.State]map[intent.Path]bool{old: {}, next: {}} // services whose certificate has already been handled
-	for _, unit := range slices.Collect(maps.Keys(f.units)) {
-		if unit.Kind() != intent.KindService {
-			continue
-		}
-		isChanged := !reflect.DeepEqual(serverUseOf(old, unit), serverUseOf(next, unit))
-		for _, st := range []*state.State{old, next} {
-			o := st.Get(unit)
-			if o == nil {
-				continue
-			}
-			for _, other := range st.ServicesOfHost(o) {
+// addServicesSharingCertificate adds the services that share an ingress gateway's HTTPS server with unit. They
+// can number in the thousands, but depend only on the unit's [serverUse].
+func (f *finder) addServicesSharingCertificate(old, next *state.State, unit intent.Path) {
+	if unit.Kind() != intent.KindService || reflect.DeepEqual(serverUseOf(old, unit), serverUseOf(next, unit)) {
+		return
+	}
+	for _, st := range []*state.State{old, next} {
+		if o := st.Get(unit); o != nil && !f.listed[st][unit] {
+			for other := range st.ServicesWithCertificateOf(o) {
 				f.add(other.Path)
-			}
-			if isChanged && !listed[st][unit] {
-				for other := range st.ServicesWithCertificateOf(o) {
-					f.add(other.Path)
-					listed[st][other.Path] = true
-				}
+				f.listed[st][other.Path] = true
 			}
 		}
 	}

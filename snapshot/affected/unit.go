@@ -20,13 +20,10 @@ func Units(old, next *state.State, changes []state.Change) (units []intent.Path,
 		f.add(plan.ClusterUnits(old, cluster)...)
 		f.add(plan.ClusterUnits(next, cluster)...)
 	}
-	if len(f.clusters) > 0 { // A service's policies include the clients of all services that select its pods, in any cluster.
-		f.addConflictingUnits(old, next)
-		f.addRelatedUnits(old, next)
-		f.addSidecarGroups(old, next)
-	}
-	f.addMirroringServices(old, next)
-	f.addIngressNeighbors(old, next)
+	f.addDependents(old, next)
+
+	// No service depends on the units that these steps add.
+	f.addSidecarGroups(old, next)
 	f.addWaypointGroups(old, next)
 	f.addCompetingResults(old, next)
 	f.addDrainingRoutes(old, next)
@@ -51,6 +48,8 @@ type finder struct {
 	touched  map[intent.Path]bool // clusters that were added, removed or changed
 
 	owned map[string]map[intent.Path]bool // by namespace, the clusters on which its owner has already been compared
+
+	listed map[*state.State]map[intent.Path]bool // by State, the services whose certificate's other users have been added
 }
 
 // newFinder finds the units that are directly affected by the changes between old and next. A group's
@@ -58,6 +57,7 @@ type finder struct {
 func newFinder(old, next *state.State, changes []state.Change) finder {
 	f := finder{units: map[intent.Path]bool{}, groups: map[intent.Path]bool{}, clusters: map[intent.Path]bool{}, touched: map[intent.Path]bool{}}
 	f.owned = map[string]map[intent.Path]bool{}
+	f.listed = map[*state.State]map[intent.Path]bool{old: {}, next: {}}
 	var labels []map[string]string
 	for _, c := range changes {
 		switch c.Path.Kind() {
@@ -92,12 +92,29 @@ func newFinder(old, next *state.State, changes []state.Change) finder {
 	for group := range f.groups {
 		f.addGroup(old, next, group)
 	}
-	f.addConflictingUnits(old, next)
-	f.addRoutedServices(old, next)
-	f.addRetainedServices(old, next)
-	f.addRelatedUnits(old, next)
-	f.addSidecarGroups(old, next)
 	return f
+}
+
+// addDependents adds the units that depend on an affected unit, directly or through other units. For example,
+// an intent mirrors calls to the affected service, a second intent generates the first intent's routes, and a
+// third intent shares a host with the second.
+func (f *finder) addDependents(old, next *state.State) {
+	visited := map[intent.Path]bool{}
+	for len(visited) < len(f.units) {
+		for _, unit := range slices.Collect(maps.Keys(f.units)) {
+			if visited[unit] {
+				continue
+			}
+			visited[unit] = true
+
+			for _, st := range []*state.State{old, next} {
+				if o := st.Get(unit); o != nil {
+					f.addDirectDependents(st, o)
+				}
+			}
+			f.addServicesSharingCertificate(old, next, unit)
+		}
+	}
 }
 
 func (f *finder) add(units ...intent.Path) {
@@ -105,6 +122,12 @@ func (f *finder) add(units ...intent.Path) {
 		if unit != "" {
 			f.units[unit] = true
 		}
+	}
+}
+
+func (f *finder) addObjects(units iter.Seq[*intent.Object]) {
+	for unit := range units {
+		f.units[unit.Path] = true
 	}
 }
 
@@ -258,55 +281,25 @@ func unitsByApp(st *state.State, group intent.Path) map[string][]intent.Path {
 	return units
 }
 
-// addRelatedUnits adds the units that depend on an affected unit: services with the same Kubernetes name,
-// services that select the same pods, and external services with the same host.
-func (f *finder) addRelatedUnits(states ...*state.State) {
-	for st, o := range f.foundIn(states) {
-		switch o.Kind() {
-		case intent.KindService:
-			for other := range st.ServicesWithSameName(o) {
-				f.units[other.Path] = true
-			}
-			for other := range st.ServicesWithCommonPods(o) {
-				f.units[other.Path] = true
-			}
-		case intent.KindExternalService:
-			for other := range st.ExternalServicesWithSameHost(o) {
-				f.units[other.Path] = true
-			}
-		}
+// addDirectDependents adds the units whose plans read unit.
+func (f *finder) addDirectDependents(st *state.State, unit *intent.Object) {
+	for _, c := range st.Conflicts(unit) { // the conflict may cause either unit to be omitted
+		f.add(c.Other)
 	}
-}
+	f.addRetainedServices(st, unit)
 
-// addConflictingUnits adds the units that conflict with an affected unit, because the conflict may cause them
-// to be omitted before or after the change.
-func (f *finder) addConflictingUnits(states ...*state.State) {
-	for st, o := range f.foundIn(states) {
-		for _, c := range st.Conflicts(o) {
-			f.add(c.Other)
+	switch unit.Kind() {
+	case intent.KindService:
+		f.addObjects(st.ServicesWithSameName(unit))
+		f.addObjects(st.ServicesWithCommonPods(unit)) // their policies include each other's clients
+		f.addObjects(slices.Values(st.ServicesOfHost(unit)))
+		for rule := range st.MirroredBy(unit.Path) { // the route depends on whether its callers can reach the mirror
+			f.add(rule.Service())
 		}
-	}
-}
-
-// addRoutedServices adds the services whose calls are routed by an affected IstioResource, because the
-// IstioResource overrides their own routes.
-func (f *finder) addRoutedServices(states ...*state.State) {
-	for st, o := range f.foundIn(states) {
-		if o.Kind() == intent.KindIstioResource {
-			f.add(st.ServicesRoutedBy(o)...)
-		}
-	}
-}
-
-// addMirroringServices adds the services that mirror calls to an affected service, because their routes depend
-// on whether their callers can reach the mirror.
-func (f *finder) addMirroringServices(states ...*state.State) {
-	for _, unit := range slices.Collect(maps.Keys(f.units)) {
-		for _, st := range states {
-			for rule := range st.MirroredBy(unit) {
-				f.units[rule.Service()] = true
-			}
-		}
+	case intent.KindExternalService:
+		f.addObjects(st.ExternalServicesWithSameHost(unit))
+	case intent.KindIstioResource:
+		f.add(st.ServicesRoutedBy(unit)...) // the IstioResource overrides their own routes
 	}
 }
 

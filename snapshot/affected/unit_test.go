@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -34,5 +35,23 @@ func TestUnitsOfEditedGroup(t *testing.T) {
 				t.Errorf("got %v, want %v", got, test.want)
 			}
 		})
+	}
+}
+
+// TestUnitsOfMirrorTarget checks that dependencies are followed to their end, and only in their own direction.
+func TestUnitsOfMirrorTarget(t *testing.T) {
+	service := func(i int) intent.Path { return fleettest.ServicePath(0, i) }
+	mirror := func(from, to int) intent.Op {
+		return fleettest.PutOp(t, service(from)+"/routing-rules/copy", &intent.RoutingRuleSpec{Mirror: &routing.Mirror{Inbound: service(to).Name()}})
+	}
+	store := fleettest.Fleet(t, 2)
+	for i, name := range []int{0, 0, 2, 3, 4} { // the first two intents describe the same service
+		store.MustApply(t, fleettest.PutOp(t, service(i), fleettest.ServiceSpec(name)))
+	}
+	store.MustApply(t, mirror(1, 2), mirror(2, 3))
+
+	got, _ := Units(store.MustChange(t, fleettest.PutOp(t, service(2)+"/clients/c", fleettest.ClientSpec())))
+	if want := []intent.Path{service(0), service(1), service(2)}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
