@@ -2,6 +2,7 @@ package importer
 
 import (
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -14,49 +15,34 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// reasonsToLeave lists the kinds that istiod must read from the API server, with the reason for each.
-var reasonsToLeave = map[resource.TypeID]string{
-	resource.EnvoyFilter:   "istiod would apply it twice while there are two copies: to move it, delete it from the cluster and write it as an IstioResource",
-	resource.WasmPlugin:    "istiod reads this kind only from the API server: to move it, rewrite it as a TrafficExtension",
-	resource.WorkloadGroup: "workloads can register only with WorkloadGroups in the API server",
-}
-
 // rolloutControllers are the field managers that shift traffic by editing Istio's objects.
 var rolloutControllers = []string{"rollouts-controller", "flagger"}
 
-// findWriter describes the controller that writes to o in the API server, or returns "" if there is none. Such
-// an object is not imported, because istiod would use Meshwright's copy, which has no status and would miss all
-// later edits.
-func (c *Cluster) findWriter(t *resource.Type, o *unstructured.Unstructured) string {
+// findObstacle explains why o would behave differently if istiod used Meshwright's copy, or returns "" if it
+// wouldn't. In addition to the objects that don't work over xDS, this applies to a few objects that work over xDS
+// but can't be moved there safely.
+func (c *Cluster) findObstacle(t *resource.Type, o *unstructured.Unstructured) string {
+	spec := decodeSpec(t, o.GetNamespace(), c.Spec.ClusterDomain, specOf(o))
+	entry, isEntry := spec.(*networking.ServiceEntry)
+	allocated, _, _ := unstructured.NestedSlice(o.Object, "status", "addresses")
+	// An object without a UID was written by hand, so its missing status means nothing.
+	worksWithoutAddress := isEntry && len(allocated) == 0 && o.GetUID() != ""
+	// The release doesn't matter, because the object must keep working after Istio is upgraded.
+	limitation := resource.XDSLimitation(&resource.Config{Type: t, Labels: o.GetLabels(), Annotations: o.GetAnnotations(), Spec: spec}, math.MaxInt)
+
+	isNotHTTP := func(p *networking.ServicePort) bool { return !intent.Protocol(strings.ToUpper(p.Protocol)).IsHTTP() }
 	isRolloutController := func(f metav1.ManagedFieldsEntry) bool { return slices.Contains(rolloutControllers, f.Manager) }
-	switch annotations := o.GetAnnotations(); {
-	case t.ID == resource.ServiceEntry && c.needsAllocatedAddress(t, o):
-		return "calls to it need an address that istiod allocates only in the API server: to move it, specify its addresses or replace it with an external service"
-	case t.ID == resource.WorkloadEntry && (annotations["proxy.istio.io/health-checks-enabled"] != "" || annotations["istio.io/autoRegistrationGroup"] != ""):
-		return "istiod records its workload's health and connection only in the API server"
+	switch {
+	case limitation != "" && !worksWithoutAddress:
+		return limitation
+	case isEntry && !worksWithoutAddress && resource.ReceivesAddress(entry, o.GetLabels()) && slices.ContainsFunc(entry.Ports, isNotHTTP):
+		return "it would lose the address that istiod has allocated, and calls without a TLS server name would no longer match it: to move it, set addresses"
+	case t.ID == resource.EnvoyFilter:
+		return "istiod would apply it twice while there are two copies: to move it, delete it from the cluster and write it as an IstioResource"
 	case slices.ContainsFunc(o.GetManagedFields(), isRolloutController):
 		return "a rollout controller edits it in the API server"
 	}
 	return ""
-}
-
-// needsAllocatedAddress reports whether calls would change if a ServiceEntry lost the addresses in its
-// status. They don't if DNS resolves its hosts, and proxies route all of its ports by the Host header.
-func (c *Cluster) needsAllocatedAddress(t *resource.Type, o *unstructured.Unstructured) bool {
-	entry, _ := decodeSpec(t, o.GetNamespace(), c.Spec.ClusterDomain, specOf(o)).(*networking.ServiceEntry)
-	if entry == nil || len(entry.Addresses) > 0 || entry.Resolution == networking.ServiceEntry_NONE ||
-		strings.EqualFold(o.GetLabels()["networking.istio.io/enable-autoallocate-ip"], "false") {
-		return false
-	}
-	// An object without a UID was written by hand, so its missing status means nothing. istiod allocates
-	// addresses by default.
-	if allocated, _, _ := unstructured.NestedSlice(o.Object, "status", "addresses"); len(allocated) == 0 && o.GetUID() != "" {
-		return false
-	}
-	isResolved := len(entry.Endpoints) == 0 && (entry.Resolution == networking.ServiceEntry_DNS || entry.Resolution == networking.ServiceEntry_DNS_ROUND_ROBIN)
-	return !isResolved || slices.ContainsFunc(entry.Ports, func(p *networking.ServicePort) bool {
-		return !intent.Protocol(strings.ToUpper(p.Protocol)).IsHTTP()
-	})
 }
 
 // findReader describes the component that reads o from the API server, or returns "" if there is none. Such an

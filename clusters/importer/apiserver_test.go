@@ -23,14 +23,17 @@ func TestObjectsNeededInAPIServer(t *testing.T) {
 		change  func(*Cluster)
 		want    string // the decision, "stays" or "goes", and the start of the reason
 	}{
-		"an allocated address":     {entry + ", uid: u" + tcp + allocated, nil, "leave stays calls to it need an address"},
+		"an allocated address":     {entry + ", uid: u" + tcp + allocated, nil, "leave stays istiod allocates addresses only"},
 		"no allocation":            {entry + ", uid: u" + tcp + "}}", nil, "take goes"},
-		"an unknown status":        {entry + tcp + "}}", nil, "leave stays calls to it need an address"},
+		"an unknown status":        {entry + tcp + "}}", nil, "leave stays istiod allocates addresses only"},
 		"allocation turned off":    {entry + ", labels: {networking.istio.io/enable-autoallocate-ip: 'false'}" + tcp + "}}", nil, "take goes"},
 		"an address of its own":    {entry + tcp + ", addresses: [192.0.2.1]}}", nil, "take goes"},
 		"HTTP by DNS":              {entry + ", uid: u" + http + allocated, nil, "take goes"},
-		"HTTP to endpoints":        {entry + ", uid: u" + http + ", endpoints: [{address: 192.0.2.1}]" + allocated, nil, "leave stays calls to it need an address"},
-		"a hidden address":         {entry + ", uid: u" + tcp + allocated, func(c *Cluster) { c.Bundle = parseObjects(t, entry+tcp+"}}") }, "refuse stays calls to it need an address"},
+		"HTTP to endpoints":        {entry + ", uid: u" + http + ", endpoints: [{address: 192.0.2.1}]" + allocated, nil, "leave stays istiod allocates addresses only"},
+		"TLS by DNS":               {entry + ", uid: u" + strings.Replace(http, "HTTP", "TLS", 1) + allocated, nil, "leave stays it would lose the address"},
+		"TLS without allocation":   {entry + ", uid: u" + strings.Replace(http, "HTTP", "TLS", 1) + "}}", nil, "take goes"},
+		"a WasmPlugin before 1.30": {"{apiVersion: extensions.istio.io/v1alpha1, kind: WasmPlugin, metadata: {name: a, namespace: shop}}", func(c *Cluster) { c.Spec.Istio = &intent.IstioInstall{Version: "1.29"} }, "leave stays istiod reads WasmPlugins"},
+		"a hidden address":         {entry + ", uid: u" + tcp + allocated, func(c *Cluster) { c.Bundle = parseObjects(t, entry+tcp+"}}") }, "refuse stays istiod allocates addresses only"},
 		"health checks":            {"{apiVersion: networking.istio.io/v1, kind: WorkloadEntry, metadata: {name: a, namespace: shop, annotations: {proxy.istio.io/health-checks-enabled: 'true'}}}", nil, "leave stays istiod records"},
 		"Argo Rollouts":            {route + ", managedFields: [{manager: rollouts-controller}]}}", nil, "leave stays a rollout controller"},
 		"a policy for sidecars":    {strict, nil, "take goes"},

@@ -18,5 +18,7 @@
 //   - A copy from a config source has no status, so a ServiceEntry loses its allocated addresses.
 //   - ztunnel is configured only from the API server.
 //
+// [resource.XDSLimitation] lists the objects that don't work over xDS, for both imports and writes.
+//
 // Istio releases before 1.30 lose a service when one of two copies of its ServiceEntry is deleted.
 package importer

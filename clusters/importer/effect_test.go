@@ -23,7 +23,7 @@ func TestEffect(t *testing.T) {
 		"gateway without":            {`{apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: a, namespace: shop}, spec: {selector: {app: gate}, servers: []}}`, noPod},
 		"service":                    {`{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: a, namespace: shop}, spec: {hosts: [web], http: [{route: [{destination: {host: web}}]}]}}`, ""},
 		"no service":                 {`{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: a, namespace: shop}, spec: {hosts: [web], http: [{route: [{destination: {host: wbe}}]}]}}`, `IST0101: Referenced host not found: "wbe"`},
-		"objects that stay are left": {`{apiVersion: networking.istio.io/v1, kind: WorkloadGroup, metadata: {name: a, namespace: shop}, spec: {selector: {matchLabels: {app: x}}}}`, "workloads can register only with WorkloadGroups in the API server"},
+		"objects that stay are left": {`{apiVersion: networking.istio.io/v1, kind: WorkloadGroup, metadata: {name: a, namespace: shop}, spec: {selector: {matchLabels: {app: x}}}}`, "workloads can register only with WorkloadGroups in the API server: manage the WorkloadGroup there"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			objects := parseObjects(t, c.object)

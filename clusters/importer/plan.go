@@ -136,12 +136,10 @@ func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
 		item.Reason = fmt.Sprintf("it is owned by %s %s, which would recreate it", owners[0].Kind, owners[0].Name)
 		return item
 	}
-	if reason := reasonsToLeave[t.ID]; reason != "" {
-		item.Reason = reason
-		return item
-	}
-	if item.Reason = c.findWriter(t, o); item.Reason != "" {
-		if delivered != nil {
+	if item.Reason = c.findObstacle(t, o); item.Reason != "" {
+		// Objects of these kinds are always left, whatever the bundle contains.
+		isAlwaysLeft := slices.Contains([]resource.TypeID{resource.EnvoyFilter, resource.WasmPlugin, resource.WorkloadGroup}, t.ID)
+		if delivered != nil && !isAlwaysLeft {
 			item.Decision = Refuse
 			item.addRemark(fmt.Sprintf("delete %s, whose copy shadows this object", document.Name(originOf(delivered))))
 		}

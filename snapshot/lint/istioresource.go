@@ -1,7 +1,7 @@
 package lint
 
 import (
-	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -84,35 +84,17 @@ func shareNamespace(a, b []string) bool {
 	return slices.Contains(b, "*") || slices.ContainsFunc(a, func(namespace string) bool { return namespace == "*" || slices.Contains(b, namespace) })
 }
 
-// firstWithoutWasmPlugins is the first minor version of Istio 1.x in which istiod converts WasmPlugins to
-// TrafficExtensions. It converts only the WasmPlugins that it reads from the API server.
-const firstWithoutWasmPlugins = 30
-
-// wasmPluginWarnings warns about a WasmPlugin that istiod receives over xDS and ignores.
-func wasmPluginWarnings(_ *state.State, unit *intent.Object) clusterWarner {
-	spec := unit.IstioResourceSpec()
-	if spec.Resource.Kind != resource.Types[resource.WasmPlugin].Kind {
+// xdsWarnings warns about an object that doesn't work on the clusters that receive it over xDS.
+func xdsWarnings(st *state.State, unit *intent.Object) clusterWarner {
+	r, violation := generate.Decode(plan.IstioResource(st, unit))
+	if violation != nil || resource.XDSLimitation(r, math.MaxInt) == "" {
 		return nil
 	}
-	return warnWhere("istiod uses a WasmPlugin only if it is in the API server: write a TrafficExtension, or install it with `meshwright install --channel all`", func(cluster *intent.Object) bool {
-		return cluster.ClusterSpec().Delivery != intent.DeliverBundle && plan.ReleaseOf(cluster) >= firstWithoutWasmPlugins
-	})
-}
-
-// addresslessEntryWarnings warns about a ServiceEntry that would capture the calls to one port of every host.
-// istiod allocates addresses for ServiceEntries from the API server, but not for those from a config source.
-func addresslessEntryWarnings(st *state.State, unit *intent.Object) clusterWarner {
-	entry, _ := serviceEntryOf(st, unit)
-	if entry == nil || len(entry.Addresses) > 0 || entry.Resolution == networking.ServiceEntry_NONE {
-		return nil
-	}
-	for _, port := range entry.Ports {
-		if p := intent.Protocol(strings.ToUpper(port.Protocol)); !p.IsHTTP() && !p.IsTLS() && p != "UDP" {
-			message := fmt.Sprintf("this ServiceEntry captures the calls to port %d of every host, because istiod allocates no address for a ServiceEntry from Meshwright: set addresses, or use an external service instead", port.Number)
-			return warnWhere(message, func(cluster *intent.Object) bool {
-				return cluster.ClusterSpec().Delivery != intent.DeliverBundle
-			})
+	return func(cluster *intent.Object) []string {
+		limitation := resource.XDSLimitation(r, plan.ReleaseOf(cluster))
+		if limitation == "" || cluster.ClusterSpec().Delivery == intent.DeliverBundle {
+			return nil
 		}
+		return []string{limitation}
 	}
-	return nil
 }

@@ -75,7 +75,7 @@ var clusterWarners = map[intent.Kind][]func(st *state.State, unit *intent.Object
 	intent.KindService:         {enforcementWarnings, waypointRouteWarnings},
 	intent.KindExternalService: {ambientNeighborWarnings},
 	intent.KindGroup:           {sidecarScopeWarnings},
-	intent.KindIstioResource:   {wasmPluginWarnings, addresslessEntryWarnings, limitationWarnings, ownPolicyWarnings},
+	intent.KindIstioResource:   {xdsWarnings, limitationWarnings, ownPolicyWarnings},
 }
 
 // UnitWarnings returns the warnings about unit, sorted by intent. It is pure, like [plan.Build].

@@ -62,7 +62,7 @@ spec: {rules: [{to: [{operation: {methods: [GET]}}]}]}`)
 		return a.Run(t, meshwright.Binary(t)+" "+args+" --server http://127.0.0.1:9051 --kubeconfig kubeconfig")
 	}
 	before := readProxyConfig(t, web)
-	if plan := run("import edge/a"); strings.Count(plan, "calls to it need an address") != len(databases) {
+	if plan := run("import edge/a"); strings.Count(plan, "istiod allocates addresses only for ServiceEntries in the API server") != len(databases) {
 		t.Errorf("the plan does not leave both ServiceEntries:\n%s", plan)
 	}
 	run("import hand-over edge/a --istiod http://127.0.0.1:15014 --backup backup.yaml")
