@@ -79,6 +79,19 @@ func (i *IstioInstall) MinorRelease() (minor int, isStated bool) {
 	return minor, true
 }
 
+// OldestIstioRelease is the oldest minor release of Istio whose API Meshwright knows.
+const OldestIstioRelease = 29
+
+// Supports reports whether Meshwright may generate a field that was added in Istio 1.minor. Without a version,
+// the cluster may run any supported release, and Istio's CRDs reject unknown fields.
+func (i *IstioInstall) Supports(minor int) bool {
+	release, isStated := i.MinorRelease()
+	if !isStated {
+		release = OldestIstioRelease
+	}
+	return release >= minor
+}
+
 // DecodeAndMergeSlashes is the path normalization that waypoints require to enforce path rules.
 const DecodeAndMergeSlashes = "DECODE_AND_MERGE_SLASHES"
 

@@ -1023,7 +1023,8 @@ components:
           type: string
           description: >-
             The Istio release that the cluster runs, such as 1.29.6. An intent that requires a field from a newer
-            release is rejected. If omitted, the cluster is assumed to run the newest release.
+            release is rejected. If omitted, Meshwright generates only fields that Istio 1.29 supports, and accepts
+            any field in an IstioResource.
         revision:
           type: string
           description: >-

@@ -73,9 +73,7 @@ func listenerOwner(x *plan.Ingress, l *plan.Listener) intent.Path {
 // generated. TLSRoute requires 1.30 and TCPRoute requires 1.31. The HTTP routes work in every release that
 // supports the Gateway API.
 func supportsRoute(install *intent.IstioInstall, id resource.TypeID) bool {
-	since := map[resource.TypeID]int{resource.TLSRoute: 30, resource.TCPRoute: 31}[id]
-	release, isStated := install.MinorRelease()
-	return since == 0 || isStated && release >= since
+	return install.Supports(map[resource.TypeID]int{resource.TLSRoute: 30, resource.TCPRoute: 31}[id])
 }
 
 // addGatewayAPIIngress adds a Kubernetes Gateway API Gateway and routes for each ingress gateway, and the

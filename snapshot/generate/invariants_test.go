@@ -17,6 +17,7 @@ import (
 
 // checkFleet checks the invariants that hold for every fleet:
 //   - Istio accepts each object.
+//   - A cluster without an Istio version receives only generated fields that the oldest supported release has.
 //   - No two objects in a cluster have the same name.
 //   - No namespace has two DestinationRules for the same host.
 //   - The same State always generates the same bytes.
@@ -29,6 +30,7 @@ func checkFleet(t testing.TB, st *state.State) {
 	f := newGeneratedFleet(st)
 	for cluster := range st.List(intent.KindCluster, "") {
 		f.checkObjects(t, cluster)
+		f.checkOldestRelease(t, cluster)
 		f.checkOneRulePerHost(t, cluster)
 		f.checkSNIs(t, cluster)
 		f.checkScopes(t, cluster)
@@ -84,6 +86,20 @@ func specsOf[S any](f *generatedFleet, cluster intent.Path) iter.Seq2[*resource.
 			if ok && r.Origins[0].Kind() != intent.KindIstioResource && !yield(r, spec) {
 				return
 			}
+		}
+	}
+}
+
+// checkOldestRelease checks the generated objects of a cluster whose record specifies no Istio version.
+func (f *generatedFleet) checkOldestRelease(t testing.TB, cluster *intent.Object) {
+	t.Helper()
+	if _, isStated := cluster.ClusterSpec().Istio.MinorRelease(); isStated {
+		return
+	}
+	oldest := &intent.Object{Spec: &intent.ClusterSpec{Istio: &intent.IstioInstall{Version: fmt.Sprint("1.", intent.OldestIstioRelease)}}}
+	for r := range specsOf[any](f, cluster.Path) {
+		if err := check.ValidateRelease(r.Type, r.Spec, oldest); err != nil {
+			t.Errorf("%s on %s: %v", nameOf(r), cluster.Path, err)
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
@@ -49,6 +50,29 @@ func TestLeftOutServiceHasNoWaypoint(t *testing.T) {
 		t.Fatal("the second service must need a waypoint and be left out")
 	}
 	checkFleet(t, st)
+}
+
+// TestWaypointRoutesFitRelease checks that a waypoint receives an HTTPRoute only if the cluster's release is known
+// to support the route's fields.
+func TestWaypointRoutesFitRelease(t *testing.T) {
+	for _, test := range []struct {
+		version string
+		status  int
+		want    bool
+	}{{"", 302, true}, {"", 307, false}, {"1.29.6", 307, false}, {"1.30.0", 307, true}} {
+		m := fleettest.NewMemoryStore()
+		record, group, service := fleettest.ClusterSpec(0), fleettest.GroupSpec("shop", 0, 0), fleettest.ServiceSpec(0)
+		record.Istio, group.DataPlane, service.TargetPort = &intent.IstioInstall{Version: test.version}, intent.Ambient, 8080
+		path := fleettest.ServicePath(0, 0)
+		m.MustApply(t, append(fleettest.GroupOps(t, 0, group), fleettest.PutOp(t, fleettest.ClusterPath(0), record), fleettest.PutOp(t, path, service),
+			fleettest.PutOp(t, path+"/routing-rules/r", &intent.RoutingRuleSpec{Timeout: "1s", Match: []routing.Match{{Methods: []string{"GET"}}}}),
+			fleettest.PutOp(t, path+"/routing-rules/moved", &intent.RoutingRuleSpec{Redirect: &routing.Redirect{Scheme: "https", Status: test.status}}))...)
+
+		st := m.State()
+		if got := generate.HasHTTPRoutes(plan.Build(st, st.Get(path), st.Get(fleettest.ClusterPath(0)))); got != test.want {
+			t.Errorf("version %q, status %d: has HTTPRoutes: %v, want %v", test.version, test.status, got, test.want)
+		}
+	}
 }
 
 // checkAmbient checks that every policy is attached to a component that enforces it, and that a waypoint exists

@@ -47,15 +47,11 @@ type Translation struct {
 // require marks the translation as lossy if ok is false.
 func (t *Translation) require(ok bool) { t.Lossy = t.Lossy || !ok }
 
-// requireIstio marks the translation as lossy if the Istio release is older than 1.minor or unknown. For a
-// waypoint, an unknown release is assumed to be recent enough.
+// requireIstio marks the translation as lossy unless the cluster supports Istio 1.minor. An ingress gateway also
+// requires the cluster record to state the release, because its fallback to Istio's objects loses nothing.
 func (t *Translation) requireIstio(minor int) {
-	release, isStated := t.Istio.MinorRelease()
-	if isStated {
-		t.require(release >= minor)
-	} else {
-		t.require(t.IsForWaypoint)
-	}
+	_, isStated := t.Istio.MinorRelease()
+	t.require(t.Istio.Supports(minor) && (isStated || t.IsForWaypoint))
 }
 
 // These limits are safe in every release of the API. Later releases allow more.

@@ -45,7 +45,8 @@ func waypointRouteWarnings(st *state.State, service *intent.Object) clusterWarne
 		return nil
 	}
 	const message = "an HTTPRoute can't express the service's routes, so its waypoint is configured with a VirtualService with subsets, which is alpha in Istio: " +
-		"avoid retries, faults, CORS, prefix rewrites and TCP splits, and assign a higher priority to more specific matches"
+		"avoid retries, faults, CORS, prefix rewrites and TCP splits, and assign a higher priority to more specific matches. " +
+		"Redirects with status 303, 307 or 308 require an istio.version of 1.30 or later in the cluster record"
 	return warnWhere(message, func(cluster *intent.Object) bool {
 		return st.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, cluster) &&
 			plan.ServedPlane(st, service, cluster) == intent.Ambient && !generate.HasHTTPRoutes(diff.Generate(st, services[0], cluster).Plan)

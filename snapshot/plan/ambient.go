@@ -10,8 +10,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// firstAmbientRelease is the first Istio minor release (1.x) that has the features that ambient mode needs.
-const firstAmbientRelease = 24
+// FirstAmbientRelease is the first Istio minor release (1.x) that has the features that ambient mode needs.
+const FirstAmbientRelease = 24
 
 // AmbientNeedsTargetPort is the message for a service that has ambient pods or clients but lacks a targetPort.
 const AmbientNeedsTargetPort = "calls go directly to the service's pods when it has ambient pods or clients: set each port's targetPort to match the Kubernetes Service"
@@ -76,8 +76,8 @@ func ValidateAmbient(st *state.State, unit, cluster *intent.Object) error {
 		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods with delivery xds, but istiod reads ztunnel's policies only from the API server: set the cluster's delivery to both or bundle", name)
 	case cluster.ClusterSpec().MeshCA == intent.CAFromHub:
 		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods, but %s", name, intent.ZtunnelRejectsHubCA)
-	case ReleaseOf(cluster) < firstAmbientRelease:
-		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods, which require Istio 1.%d or later: upgrade Istio and update the cluster's istio.version", name, firstAmbientRelease)
+	case ReleaseOf(cluster) < FirstAmbientRelease:
+		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods, which require Istio 1.%d or later: upgrade Istio and update the cluster's istio.version", name, FirstAmbientRelease)
 	}
 	return nil
 }

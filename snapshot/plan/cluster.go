@@ -22,7 +22,8 @@ func (c *Cluster) ServiceDomain(namespace string) string {
 }
 
 // ReleaseOf returns the minor Istio release (the x in 1.x) that a cluster runs. If the cluster record specifies
-// no release, the newest is assumed.
+// no release, the newest is assumed, so that users may write any field. To decide which fields to generate, use
+// [intent.IstioInstall.Supports] instead.
 func ReleaseOf(cluster *intent.Object) int {
 	if minor, isStated := cluster.ClusterSpec().Istio.MinorRelease(); isStated {
 		return minor

@@ -180,7 +180,7 @@ func describeService(st *state.State, svc, cluster *intent.Object) *service {
 		Source: sourceOf(svc), Name: spec.ServiceName, Namespace: st.Namespace(svc.Path), Host: st.Host(svc), GatewayHost: st.GatewayHost(svc),
 		Ports: spec.AllPorts(), IPFamilies: clusterIPFamilies(cluster), TLSMode: spec.TLSMode(),
 		IsLocal: p.runsOn(cluster.Path), IsInMesh: spec.IsInMesh(), IsHeadless: spec.Headless, IsHTTP: spec.IsHTTP(),
-		HasHTTP2Keepalive: ReleaseOf(cluster) >= 31,
+		HasHTTP2Keepalive: p.clusterSpec.Istio.Supports(31),
 	}
 	p.IsAudited = !slices.ContainsFunc(services, func(in *intent.Object) bool { return !in.ServiceSpec().IsAudited() })
 	p.KubernetesHost = p.Name + "." + p.Namespace + ".svc." + p.clusterSpec.ClusterDomain

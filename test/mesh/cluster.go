@@ -41,7 +41,7 @@ type ClusterConfig struct {
 
 // standardClusters are the clusters that [Mesh.Cluster] can start by name.
 var standardClusters = map[string]ClusterConfig{
-	"a": {Name: "a", Region: "north", Zone: "north-1"},
+	"a": {Name: "a", Region: "north", Zone: "north-1", Fields: "istio: {version: 1.31.0}"}, // receives the newest generated fields
 	"b": {Name: "b", Region: "north", Zone: "north-2"},
 	"c": {Name: "c", Region: "south", Zone: "south-1", TrustDomain: "c.example"},
 }

@@ -10,6 +10,7 @@ spec:
 ---
 anchor: /v2/cluster-providers/edge/clusters/b
 spec:
+  istio: {version: 1.31.0} # the first release with http2KeepAlive
   network: net-b
   region: us
   zone: us-1

@@ -118,10 +118,6 @@ spec:
           mode: ISTIO_MUTUAL
           sni: outbound_.9080_.version-v1-on-remote--e3yauiaz_.reviews.shop.svc.cluster.local
       - connectionPool:
-          http:
-            http2KeepAlive:
-              interval: 15s
-              timeout: 15s
           tcp:
             connectTimeout: 2s
             maxConnectionDuration: 30s
@@ -203,10 +199,6 @@ spec:
           mode: ISTIO_MUTUAL
           sni: outbound_.9080_.version-v2-on-remote--owzjl3sd_.reviews.shop.svc.cluster.local
       - connectionPool:
-          http:
-            http2KeepAlive:
-              interval: 15s
-              timeout: 15s
           tcp:
             connectTimeout: 2s
             maxConnectionDuration: 30s
@@ -301,10 +293,6 @@ spec:
         mode: ISTIO_MUTUAL
         sni: outbound_.9080_.remote_.reviews.shop.svc.cluster.local
     - connectionPool:
-        http:
-          http2KeepAlive:
-            interval: 15s
-            timeout: 15s
         tcp:
           connectTimeout: 2s
           maxConnectionDuration: 30s

@@ -83,10 +83,6 @@ spec:
     trafficPolicy:
       portLevelSettings:
       - connectionPool:
-          http:
-            http2KeepAlive:
-              interval: 15s
-              timeout: 15s
           tcp:
             connectTimeout: 2s
             maxConnectionDuration: 30s
@@ -110,10 +106,6 @@ spec:
     trafficPolicy:
       portLevelSettings:
       - connectionPool:
-          http:
-            http2KeepAlive:
-              interval: 15s
-              timeout: 15s
           tcp:
             connectTimeout: 2s
             maxConnectionDuration: 30s
@@ -150,10 +142,6 @@ spec:
       splitExternalLocalOriginErrors: true
     portLevelSettings:
     - connectionPool:
-        http:
-          http2KeepAlive:
-            interval: 15s
-            timeout: 15s
         tcp:
           connectTimeout: 2s
           maxConnectionDuration: 30s

@@ -106,10 +106,6 @@ spec:
       splitExternalLocalOriginErrors: true
     portLevelSettings:
     - connectionPool:
-        http:
-          http2KeepAlive:
-            interval: 15s
-            timeout: 15s
         tcp:
           connectTimeout: 2s
           maxConnectionDuration: 30s
