@@ -25,6 +25,8 @@ or mixed, pass the same values to the istio-cni and ztunnel charts.
 With --gateway, the command prints the values for Istio's gateway chart instead. They set the gateway's name, labels
 and ports from the cluster record. Install the chart in the namespace that the record specifies for the gateway.
 
+The command warns if the values can't work for the cluster record, for example because the hub would refuse istiod.
+
 For a cluster with "delivery: bundle", the values include a configuration source only if you specify one with a flag.`
 
 func newValues(conn *cli.Connection) *cobra.Command {
@@ -60,8 +62,12 @@ func newValues(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("cluster %s: %w", cluster.ShortClusterName(), err)
 			}
-			if gateway == "" && source == (configSource{}) && record.Delivery != intent.DeliverBundle {
-				cli.PrintWarnings(cmd.ErrOrStderr(), []string{"istiod will connect without TLS; specify --config-source-ca unless you trust the network"})
+			if gateway == "" {
+				status, err := c.ClusterStatus(cmd.Context(), cluster)
+				if err != nil {
+					return err
+				}
+				cli.PrintWarnings(cmd.ErrOrStderr(), istiodWarnings(record, source, status.Agent != nil))
 			}
 			return cli.PrintValue(cmd.OutOrStdout(), cli.FormatYAML, values, nil)
 		},

@@ -1,0 +1,68 @@
+package clustercmd
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// firstTLSRelease is the first minor release of Istio in which istiod reads a configuration source's tlsSettings.
+const firstTLSRelease = 26
+
+// istiodWarnings returns the reasons why the values for the istiod chart may not work for a cluster.
+func istiodWarnings(record *intent.ClusterSpec, source configSource, hasAgent bool) (warnings []string) {
+	if record.DataPlane.HasZtunnel() && !record.Istio.Supports(plan.FirstAmbientRelease) {
+		warnings = append(warnings, fmt.Sprintf("ambient mode requires Istio 1.%d or later, but the cluster record specifies %s; upgrade Istio, and update istio.version",
+			plan.FirstAmbientRelease, record.Istio.Version))
+	}
+	if source.caFile != "" && !record.Istio.Supports(firstTLSRelease) {
+		warnings = append(warnings, fmt.Sprintf("istiod %s ignores the TLS settings and connects in plaintext; upgrade to Istio 1.%d or later, or connect istiod to an agent without TLS",
+			record.Istio.Version, firstTLSRelease))
+	}
+	if source == (configSource{}) && record.Delivery == intent.DeliverBundle {
+		return warnings
+	}
+
+	host, _, _ := net.SplitHostPort(source.address) // istiodValues has validated the address
+	host = field.NormalizeAuthority(host)
+	switch {
+	case source.address == "" || slices.Contains(record.Authorities, host):
+		return append(warnings, directIstiodWarnings(record, source, hasAgent)...)
+	case !hasAgent && !isClusterLocal(host):
+		return append(warnings, fmt.Sprintf("if %s is the hub, it will refuse istiod, because the name is not among the cluster record's authorities; add the name there", host))
+	}
+	return warnings
+}
+
+// directIstiodWarnings returns the warnings for an istiod that connects to the hub.
+func directIstiodWarnings(record *intent.ClusterSpec, source configSource, hasAgent bool) (warnings []string) {
+	if hasAgent {
+		return []string{"the hub will refuse istiod, because the cluster has an agent; specify the agent's address with --config-source"}
+	}
+	if source.caFile == "" {
+		warnings = append(warnings, "istiod will connect without TLS; specify --config-source-ca unless you trust the network")
+	}
+	if !record.AllowUnauthenticated {
+		warnings = append(warnings, "a hub that requires credentials will refuse istiod; set allowUnauthenticated in the cluster record, or specify an agent with --config-source")
+	}
+	if record.MeshCA == intent.CAFromHub {
+		warnings = append(warnings, `istiod will not receive a mesh CA, because only an agent can obtain one from the hub; set "meshCA: cluster" in the cluster record, or specify an agent with --config-source`)
+	}
+	return warnings
+}
+
+// isClusterLocal reports whether host is a loopback address or looks like the name of a Kubernetes Service, as an
+// agent's address does.
+func isClusterLocal(host string) bool {
+	if ip, err := netip.ParseAddr(host); err == nil {
+		return ip.IsLoopback()
+	}
+	labels := strings.Split(host, ".")
+	return len(labels) == 1 || slices.Contains(labels, "svc")
+}
