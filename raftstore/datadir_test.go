@@ -62,7 +62,7 @@ func TestNodeID(t *testing.T) {
 	for _, e := range entries {
 		files = append(files, e.Name())
 	}
-	if diff := cmp.Diff([]string{"lock", "raft.db", "reserve", "snapshots"}, files); diff != "" {
+	if diff := cmp.Diff([]string{"lock", "raft.db", "raft.db.sum", "reserve", "snapshots"}, files); diff != "" {
 		t.Errorf("data directory (-want +got):\n%s", diff)
 	}
 	if err := logstore.Replace(c.Dir, func(*logstore.BoltStore) error { return nil }); err != nil {

@@ -43,6 +43,7 @@ type BoltStore struct {
 	bolt *raftboltdb.BoltStore
 	path string
 	lock *flock.Flock // locks the data directory
+	sums *sumFile     // nil while Replace fills the store
 
 	broken atomic.Pointer[error] // if set, why bolt must not be called again
 }
@@ -74,34 +75,50 @@ func (s *BoltStore) open(dir string) error {
 			return err
 		}
 	}
-	if err := checkFile(s.path); err != nil {
+	tx, err := checkFile(s.path)
+	if err != nil {
 		return s.damaged(err)
 	}
-	if err := s.openBolt(false); err != nil {
+	checksums, err := s.readChecksums()
+	if err != nil {
 		return err
+	}
+	if s.sums, err = openSumFile(dir, tx, checksums); errors.Is(err, errOtherEntries) {
+		return s.damaged(err)
+	} else if err != nil {
+		return err
+	}
+	return s.commit(nil, func() error { return s.openBolt(bbolt.Options{}) }) // raft-boltdb commits its buckets
+}
+
+// readChecksums verifies all entries, and returns their checksums by index. It does not write to the file,
+// because after another transaction the sum file would no longer apply to a damaged log.
+func (s *BoltStore) readChecksums() (checksums map[uint64]uint32, err error) {
+	if err := s.call(func() error { return s.openBolt(bbolt.Options{ReadOnly: true}) }); err != nil {
+		return nil, err
 	}
 	first, err1 := s.FirstIndex()
 	last, err2 := s.LastIndex()
-	if err := errors.Join(err1, err2); err != nil || last == 0 {
-		return err
+	if err := errors.Join(err1, err2); err != nil {
+		return nil, err
 	}
-	for i := first; i <= last; i++ {
-		if err := s.GetLog(i, new(raft.Log)); errors.Is(err, raft.ErrLogNotFound) {
-			return s.damaged(fmt.Errorf("entry %d is missing", i))
+	checksums = map[uint64]uint32{}
+	for i := first; i <= last && last > 0; i++ {
+		var l raft.Log
+		if err := s.GetLog(i, &l); errors.Is(err, raft.ErrLogNotFound) {
+			return nil, s.damaged(fmt.Errorf("entry %d is missing", i))
 		} else if err != nil {
-			return err
+			return nil, err
 		}
+		checksums[i] = checksum(l.Data, entryContext(&l))
 	}
-	return nil
+	return checksums, s.call(s.bolt.Close)
 }
 
-func (s *BoltStore) openBolt(noSync bool) error {
-	return s.call(func() (err error) {
-		s.bolt, err = raftboltdb.New(raftboltdb.Options{Path: s.path, NoSync: noSync, BoltOptions: &bbolt.Options{
-			Timeout: lockTimeout, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType,
-		}})
-		return err
-	})
+func (s *BoltStore) openBolt(options bbolt.Options) (err error) {
+	options.Timeout, options.NoFreelistSync, options.FreelistType = lockTimeout, true, bbolt.FreelistMapType
+	s.bolt, err = raftboltdb.New(raftboltdb.Options{Path: s.path, NoSync: options.NoSync, BoltOptions: &options})
+	return err
 }
 
 // Replace writes a new log file for the data directory dir. The new file replaces the old file once fill has
@@ -112,10 +129,13 @@ func Replace(dir string, fill func(*BoltStore) error) error {
 	s := &BoltStore{path: path + ".tmp"}
 	err := os.RemoveAll(s.path) // left by a crash
 	if err == nil {
-		err = s.openBolt(true)
+		err = s.openBolt(bbolt.Options{NoSync: true})
 	}
 	if err == nil {
 		err = errors.Join(fill(s), s.bolt.Sync(), s.Close())
+	}
+	if err == nil { // the old file's sum must not be applied to the new file, even after a power failure
+		err = errors.Join(os.RemoveAll(filepath.Join(dir, sumFileName)), atomicfile.SyncDir(dir))
 	}
 	if err == nil {
 		err = atomicfile.Rename(s.path, path)
@@ -156,6 +176,9 @@ func (s *BoltStore) Close() (err error) {
 	if s.bolt != nil {
 		err = s.call(s.bolt.Close)
 	}
+	if s.sums != nil {
+		err = errors.Join(err, s.sums.close())
+	}
 	if s.lock != nil {
 		err = errors.Join(err, s.lock.Close())
 	}
@@ -188,6 +211,14 @@ func (s *BoltStore) call(f func() error) (err error) {
 		}
 	}()
 	return f()
+}
+
+// commit is like call, for a function that commits one transaction. See [sumFile.commit] for changed.
+func (s *BoltStore) commit(changed map[uint64]uint32, f func() error) error {
+	if s.sums == nil {
+		return s.call(f)
+	}
+	return s.call(func() error { return s.sums.commit(changed, f) })
 }
 
 // FirstIndex returns the index of the oldest entry, 0 when there is none.
@@ -237,7 +268,7 @@ func (s *BoltStore) StoreLogs(logs []*raft.Log) error {
 	if err != nil {
 		return err
 	}
-	stored := make([]*raft.Log, len(logs))
+	stored, changed := make([]*raft.Log, len(logs)), make(map[uint64]uint32, len(logs))
 	for i, l := range logs {
 		entry := *l // copy, because Raft continues to use the original
 		if s.Cipher != nil {
@@ -246,9 +277,9 @@ func (s *BoltStore) StoreLogs(logs []*raft.Log) error {
 			}
 		}
 		entry.Data = appendChecksum(entry.Data, entryContext(l))
-		stored[i] = &entry
+		stored[i], changed[l.Index] = &entry, binary.BigEndian.Uint32(entry.Data[len(entry.Data)-4:])
 	}
-	return s.call(func() error { return s.bolt.StoreLogs(stored) })
+	return s.commit(changed, func() error { return s.bolt.StoreLogs(stored) })
 }
 
 // DeleteRange deletes the entries from lo to hi in batches. When deleting the newest entries, it starts at the
@@ -269,7 +300,11 @@ func (s *BoltStore) DeleteRange(lo, hi uint64) error {
 		} else {
 			lo += n
 		}
-		if err := s.call(func() error { return s.bolt.DeleteRange(from, from+n-1) }); err != nil {
+		deleted := make(map[uint64]uint32, n)
+		for i := range n {
+			deleted[from+i] = 0
+		}
+		if err := s.commit(deleted, func() error { return s.bolt.DeleteRange(from, from+n-1) }); err != nil {
 			return err
 		}
 	}
@@ -281,7 +316,7 @@ var ErrNotFound = raftboltdb.ErrKeyNotFound
 
 // Set stores a value, such as raft's vote.
 func (s *BoltStore) Set(name, value []byte) error {
-	return s.call(func() error { return s.bolt.Set(name, appendChecksum(value, name)) })
+	return s.commit(nil, func() error { return s.bolt.Set(name, appendChecksum(value, name)) })
 }
 
 // Get reads a value that Set stored.

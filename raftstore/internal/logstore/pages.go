@@ -34,20 +34,21 @@ type pageChecker struct {
 	last   []byte          // the previous key in the same bucket
 }
 
-// checkFile verifies the page structure of a log file that is not in use. It does not verify the entries.
-func checkFile(path string) error {
+// checkFile verifies the page structure of a log file that is not in use, and returns the ID of its newest
+// transaction. It does not verify the entries.
+func checkFile(path string) (tx uint64, err error) {
 	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	defer file.Close()
 	first, err := readMeta(file, 0)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	second, err := readMeta(file, int64(first.PageSize))
 	if err != nil {
-		return err
+		return 0, err
 	}
 	if first.Tx > second.Tx {
 		second = first
@@ -55,10 +56,10 @@ func checkFile(path string) error {
 	// The process that wrote these pages may have been killed before it synced them. Or it may have exited
 	// because the sync failed, in which case the OS does not retry.
 	if err := file.Sync(); err != nil {
-		return err
+		return 0, err
 	}
 	c := pageChecker{file: file, newest: second, seen: map[uint64]bool{}}
-	return c.checkPage(second.Root, "")
+	return second.Tx, c.checkPage(second.Root, "")
 }
 
 // readMeta reads a meta page, and rewrites it so that the next sync includes it. A wrong checksum is an error.
