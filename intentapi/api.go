@@ -52,12 +52,14 @@ type Config struct {
 	// store. It may be nil.
 	HasSuccessor func() bool
 
+	// IsStoreEncrypted reports whether all members of the store encrypt their files and backups.
+	IsStoreEncrypted func() bool
+
 	// SigningKey signs bundles. If it is nil, bundles are not signed.
 	SigningKey ed25519.PrivateKey
 
 	HasPrometheus       bool // rollouts can use metrics
-	IsStoreEncrypted    bool // the store encrypts its files and backups
-	WarnUnencryptedKeys bool // warn that the store is unencrypted when a private key is written
+	WarnUnencryptedKeys bool // warn when a private key is written, unless the store is encrypted
 
 	MaxBackup         int64         // maximum size of a backup to restore, in bytes
 	MaxPage           int           // maximum number of items on one page of a list
@@ -71,6 +73,7 @@ func DefaultConfig() Config {
 	return Config{
 		Config:            rest.DefaultConfig(),
 		LogLevel:          new(slog.LevelVar),
+		IsStoreEncrypted:  func() bool { return false },
 		MaxBackup:         4 << 30,
 		MaxPage:           1000,
 		HoldTimeout:       55 * time.Second,
@@ -102,7 +105,8 @@ func New(config Config) (*API, error) {
 		return nil, err
 	}
 	a := &API{Config: config, server: rest.New(config.Config, doc), decoder: codec.Decoder{Document: doc}, repositories: repositories}
-	a.writes = &pipeline.Pipeline{Store: config.Store, Now: config.Now, HasSuccessor: config.HasSuccessor, WarnUnencryptedKeys: config.WarnUnencryptedKeys}
+	warnUnencrypted := func() bool { return config.WarnUnencryptedKeys && !config.IsStoreEncrypted() }
+	a.writes = &pipeline.Pipeline{Store: config.Store, Now: config.Now, HasSuccessor: config.HasSuccessor, WarnUnencryptedKeys: warnUnencrypted}
 	a.engine = a.newEngine()
 	return a, nil
 }

@@ -134,6 +134,9 @@ func (r *request) readBackup() (*state.State, error) {
 	if err != nil {
 		return nil, problem.New(http.StatusBadRequest, fmt.Sprintf("cannot read the backup: %v", err))
 	}
+	if backup.MeshCA() != nil && !r.IsStoreEncrypted() {
+		return nil, errStoreNotEncrypted
+	}
 	return backup, nil
 }
 

@@ -11,7 +11,7 @@ import (
 // Members manages the store's membership. Its methods return a *[intent.Error] for a rejection, or an error
 // from [Store.Propose].
 type Members interface {
-	// Members returns the members in this node's view of the Raft configuration.
+	// Members returns the members in this node's view of the Raft configuration, and the refused nodes.
 	Members(context.Context) []intent.Member
 	// InviteMember adds the node at an address, which must be waiting to join.
 	InviteMember(ctx context.Context, address string) (intent.Member, error)

@@ -103,14 +103,16 @@ func (r *request) advanceRotation(otherwise string, isNext func(*intent.MeshCASp
 	})
 }
 
+var errStoreNotEncrypted = intent.Errorf(intent.Conflict, "the hub stores an issuing CA only in an encrypted store, because its key can forge any identity in the mesh; start all nodes with --encryption-key-file")
+
 // readIssuingCA returns the validated CA in the request's body, without any other PEM blocks.
 func (r *request) readIssuingCA() (intent.IssuingCA, error) {
 	body, err := r.ReadForm("IssuingCA")
 	if err != nil {
 		return intent.IssuingCA{}, err
 	}
-	if !r.IsStoreEncrypted {
-		return intent.IssuingCA{}, intent.Errorf(intent.Conflict, "the hub stores an issuing CA only in an encrypted store, because its key can forge any identity in the mesh; start all nodes with --encryption-key-file")
+	if !r.IsStoreEncrypted() {
+		return intent.IssuingCA{}, errStoreNotEncrypted
 	}
 	ca, err := meshca.Parse(body["chain"].(string), body["privateKey"].(string))
 	if err == nil {

@@ -194,7 +194,9 @@ func TestFingerprintKeepsKey(t *testing.T) {
 // TestUnencryptedKeyWarning checks that writing a private key returns a warning if the store does not encrypt
 // it.
 func TestUnencryptedKeyWarning(t *testing.T) {
-	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.WarnUnencryptedKeys = true })
+	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) {
+		c.WarnUnencryptedKeys, c.IsStoreEncrypted = true, func() bool { return false }
+	})
 	s.fleet()
 	certificate, key, _ := keyPair(t)
 	withKey := exposed(certificate, key)

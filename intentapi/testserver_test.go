@@ -142,7 +142,7 @@ func startWithSource(t testing.TB, wrap func(snapshot.Source) snapshot.Source, c
 	logs := &process.Log{}
 	logger := slog.New(logging.WithTraceID(slog.NewJSONHandler(logs, &slog.HandlerOptions{Level: slog.LevelDebug})))
 	config, storeConfig := intentapi.DefaultConfig(), raftstore.DefaultConfig()
-	config.IsStoreEncrypted = true
+	config.IsStoreEncrypted = func() bool { return true }
 	storeConfig.Dir, config.AgentHubs = t.TempDir(), []string{"hub.example:15012"}
 	config.RateLimit = 0 // tenants must not be rate limited just because the machine is busy
 	for _, f := range configure {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/hashicorp/raft"
 
@@ -61,9 +62,14 @@ func (s *Store) findStore(ctx context.Context, nodes map[raft.ServerID]nodeStatu
 	return errors.Join(append([]error{err}, unreachable...)...)
 }
 
+var errMixedKeys = errors.New("only some of the nodes listed in --join have an encryption key: start all of them with --encryption-key-file")
+
 // bootstrapWith asks the other candidates to promise to join this node, and then makes this node the first
 // member of a new store. Only the node with the lowest ID bootstraps.
 func (s *Store) bootstrapWith(ctx context.Context, candidates []nodeStatus) error {
+	if slices.ContainsFunc(candidates, func(n nodeStatus) bool { return (n.KeyID == "") != (len(s.keys) == 0) }) {
+		return errMixedKeys
+	}
 	self := string(s.transport.NodeID)
 	for _, n := range candidates {
 		if n.ID < s.transport.NodeID {

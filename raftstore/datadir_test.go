@@ -202,7 +202,7 @@ func TestEncryptedDirectory(t *testing.T) {
 	}
 }
 
-// TestMembersWithDifferentKeys connects members that have different encryption keys, or no key.
+// TestMembersWithDifferentKeys connects members that have different encryption keys.
 func TestMembersWithDifferentKeys(t *testing.T) {
 	config := peerConfig(t)
 	config.EncryptionKeyFile = accesstest.KeyringFile(t, accesstest.NewEncryptionKey())
@@ -214,7 +214,7 @@ func TestMembersWithDifferentKeys(t *testing.T) {
 		t.Fatal(err)
 	}
 	snapshotNow(t, a)
-	for _, key := range []string{"", accesstest.KeyringFile(t, accesstest.NewEncryptionKey())} {
+	for _, key := range []string{config.EncryptionKeyFile, accesstest.KeyringFile(t, accesstest.NewEncryptionKey())} {
 		config := peerConfig(t, a)
 		config.EncryptionKeyFile = key
 		b := mustBeReady(t, config)

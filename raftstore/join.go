@@ -77,7 +77,7 @@ func (s *Store) wantsVote() bool { return !s.config.ReadReplica && s.Ready() == 
 func (s *Store) requestJoin(ctx context.Context) error {
 	request := memberChange{
 		ID: s.transport.NodeID, Address: s.transport.Address, Voter: s.wantsVote(),
-		Member: s.isMember.Load(), Format: s.config.newestFormat, Replace: s.config.Replace,
+		Member: s.isMember.Load(), Format: s.config.newestFormat, Replace: s.config.Replace, LacksKey: len(s.keys) == 0,
 	}
 	if _, id := s.raft.LeaderWithID(); id == request.ID {
 		return s.changeMember(ctx, request)

@@ -38,7 +38,8 @@ func (s *Store) callLeader(ctx context.Context, c memberChange) error {
 }
 
 // Members lists the nodes of the store: their entries in raft's configuration,
-// with the status that each one reports.
+// with the status that each one reports. They are followed by the nodes that the leader
+// refuses because they have no encryption key.
 func (s *Store) Members(ctx context.Context) []intent.Member {
 	servers, statuses := s.queryStatuses(ctx)
 	_, leader := s.raft.LeaderWithID()
@@ -48,12 +49,13 @@ func (s *Store) Members(ctx context.Context) []intent.Member {
 		members[i] = intent.Member{
 			ID: string(m.ID), Address: addressOf(m), Role: roleOf(m), Leader: m.ID == leader,
 			Reachable: isReachable, NotReady: status.NotReady, Revision: status.Revision, Format: status.Format,
+			EncryptionKey: status.KeyID,
 		}
 		if last := statuses[leader].LastIndex; isReachable && status.LastIndex < last {
 			members[i].Lag = last - status.LastIndex
 		}
 	}
-	return members
+	return append(members, statuses[leader].Refused...)
 }
 
 func roleOf(m raft.Server) intent.MemberRole {
@@ -72,7 +74,7 @@ func addressOf(m raft.Server) string {
 // findMember returns the member with the given id.
 func (s *Store) findMember(ctx context.Context, id string) (intent.Member, error) {
 	for _, m := range s.Members(ctx) {
-		if m.ID == id {
+		if m.ID == id && m.Role != intent.RefusedNode {
 			return m, nil
 		}
 	}
@@ -91,6 +93,7 @@ func (s *Store) removeMember(ctx context.Context, id raft.ServerID) error {
 	voters, reachable := 0, 0 // among the remaining members
 	for i, m := range members {
 		switch {
+		case m.Role == intent.RefusedNode:
 		case m.ID == string(id):
 			target = &members[i]
 		case m.Role == intent.Voter:
@@ -199,13 +202,14 @@ func (s *Store) raftMembers() []raft.Server {
 // memberChange asks the leader to add a node to the members, to change its entry, or to
 // remove it.
 type memberChange struct {
-	ID      raft.ServerID      `json:"id"`
-	Remove  bool               `json:"remove"`  // if true, the fields below are ignored
-	Address raft.ServerAddress `json:"address"` // the node's current address
-	Voter   bool               `json:"voter"`   // the node has caught up and wants to vote
-	Member  bool               `json:"member"`  // the node was a member before
-	Format  intent.Format      `json:"format"`  // the newest format that the node can read
-	Replace bool               `json:"replace"` // the node replaces the member that has its address
+	ID       raft.ServerID      `json:"id"`
+	Remove   bool               `json:"remove"`   // if true, the fields below are ignored
+	Address  raft.ServerAddress `json:"address"`  // the node's current address
+	Voter    bool               `json:"voter"`    // the node has caught up and wants to vote
+	Member   bool               `json:"member"`   // the node was a member before
+	Format   intent.Format      `json:"format"`   // the newest format that the node can read
+	Replace  bool               `json:"replace"`  // the node replaces the member that has its address
+	LacksKey bool               `json:"lacksKey"` // the node reports that it has no encryption key
 }
 
 // changeMember carries out a memberChange. This node must be the leader.
@@ -241,6 +245,8 @@ func (s *Store) addMember(ctx context.Context, c memberChange) error {
 		return fmt.Errorf("%w: the store uses format %d, but this node's release only supports formats up to %d", transport.ErrReleaseTooOld, format, c.Format)
 	case current.ID == "" && c.Member:
 		return transport.ErrRemoved
+	case current.ID != "" && c.LacksKey && s.IsEncrypted():
+		return errNoKey
 	case current.Address == c.Address && (current.Suffrage == raft.Voter || !c.Voter):
 		return nil
 	case s.isRunningElsewhere(ctx, current, c):
@@ -254,8 +260,14 @@ func (s *Store) addMember(ctx context.Context, c memberChange) error {
 			return fmt.Errorf("%w: the leader is not ready: %w", intent.ErrUnavailable, err)
 		}
 		s.transport.RememberAddress(c.Address)
-		if _, err := s.queryStatus(ctx, c.Address); err != nil { // otherwise an unreachable address could replace a member
+		node, err := s.queryStatus(ctx, c.Address)
+		if err != nil { // otherwise an unreachable address could replace a member
 			return fmt.Errorf("%w: the leader can't reach node %s at its advertised address %s: %w", intent.ErrUnavailable, c.ID, address, err)
+		}
+		if current.ID == "" {
+			if err := s.checkKey(node); err != nil {
+				return err
+			}
 		}
 	}
 	if holder.ID != "" {

@@ -57,6 +57,9 @@ func (s *Store) catchUp(ctx context.Context) error {
 		return err
 	}
 	s.compareClocks(ctx) // once ready, this node may become a voter and then the leader
+	if err := s.detectEncryption(ctx); err != nil {
+		return err
+	}
 	if s.isOnlyMember() {
 		if err := s.upgradeFormat(ctx); err != nil {
 			return err

@@ -65,7 +65,7 @@ func TestRecover(t *testing.T) {
 	back := configs[0]
 	back.Join = []string{c.Address()}
 	old := mustOpen(t, back)
-	d := mustBeReady(t, peerConfig(t, c))
+	d := mustBeReady(t, withKey(peerConfig(t, c), configs[2].EncryptionKeyFile))
 	mustPropose(t, d, cluster("d"))
 	mustCatchUp(t, c) // Propose waits only for the node that it is called on.
 	checkClusters(t, c, "a", "c", "d")

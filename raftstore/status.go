@@ -28,6 +28,10 @@ type nodeStatus struct {
 	WaitsForBootstrap bool               `json:"waitsForBootstrap"` // the node does not bootstrap a store itself
 	Replace           bool               `json:"replace"`           // the node may replace the member that has its address
 
+	KeyID       string          `json:"keyId"`             // the key that encrypts the node's disk; "" if there is none
+	RequiresKey bool            `json:"requiresKey"`       // the node knows that all members have a key
+	Refused     []intent.Member `json:"refused,omitempty"` // the nodes that this node has recently refused
+
 	at time.Time // when the node was queried, by this node's monotonic clock
 }
 
@@ -37,6 +41,7 @@ func (s *Store) status() nodeStatus {
 		ID: s.transport.NodeID, Address: s.transport.Address, Store: s.transport.StoreID(), Joined: s.hasJoined(), Leader: leader,
 		Revision: s.State().Revision(), LastIndex: s.raft.LastIndex(), Format: s.config.newestFormat, Time: s.clock.localTime(time.Now()),
 		DiskFull: s.logs.Reserve.IsFull(), WaitsForBootstrap: s.waitsForBootstrap(), Replace: s.config.Replace, Digest: s.digest.Load(),
+		KeyID: s.keys.CurrentKeyID(), RequiresKey: s.IsEncrypted(), Refused: s.refusedNodes(),
 	}
 	if err := s.Available(); err != nil {
 		status.NotReady = err.Error()

@@ -62,6 +62,7 @@ type Store struct {
 
 	membershipLock chan struct{} // a semaphore that is held during a membership change
 	isMember       atomic.Bool   // this node is, or once was, a member
+	refusals       sync.Map      // the latest refusal for each host:port
 
 	// The store that a new node has promised to join: see bootstrap.go.
 	promiseMutex sync.Mutex                         // guards changes of the promise
@@ -98,6 +99,7 @@ func Open(c Config) (*Store, error) {
 	s.background.Go(func() { s.barriers.serve(s.running, s.commitBarrier) })
 	for _, run := range []func(context.Context){
 		s.becomeReady, s.handleFullDisk, s.maintainMembership, s.upgradeFormats, s.watchLeader, s.watchClocks, s.watchOtherStores, s.watchDigests,
+		s.watchEncryption,
 	} {
 		s.background.Go(func() { run(s.running) })
 	}
@@ -180,12 +182,19 @@ func (s *Store) listen() (storeID string, err error) {
 		storeID = string(nodeID)
 	}
 	s.isMember.Store(isMember)
+	encrypted, err := getValue(s.bolt, logstore.EncryptedStoreKey)
+	if err != nil {
+		return "", err
+	}
 	s.transport, err = transport.Listen(transport.Config{
 		NodeID: nodeID, StoreID: storeID, ListenAddr: s.config.Addr, AdvertiseAddr: s.config.Advertise,
-		TLS: s.config.TLS, Rejection: s.config.StayAlone, Network: s.config.Network, Logger: s.log,
+		TLS: s.config.TLS, Rejection: s.config.StayAlone, HasKey: len(s.keys) > 0, Network: s.config.Network, Logger: s.log,
 	})
 	if err != nil {
 		return "", err
+	}
+	if encrypted != "" {
+		s.transport.RequireKey()
 	}
 	s.raftTransport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream: s.transport, MaxPool: 3, Timeout: 10 * time.Second, Logger: logging.NewRaftLogger(s.log),

@@ -17,6 +17,9 @@ type Member struct {
 	Revision  Revision `json:"revision"`          // the last revision that the member applied
 	Lag       uint64   `json:"lag"`               // number of log entries that the member is behind the leader
 	Format    Format   `json:"format"`            // the newest format that the member supports
+
+	// EncryptionKey is the ID of the key that encrypts the member's data, or "" if the member has no key.
+	EncryptionKey string `json:"encryptionKey,omitempty"`
 }
 
 // MemberRole specifies whether a member votes.
@@ -26,4 +29,5 @@ type MemberRole string
 const (
 	Voter       MemberRole = "voter"        // votes, and may become the leader
 	ReadReplica MemberRole = "read-replica" // does not vote; a new member has this role until it has caught up
+	RefusedNode MemberRole = "refused"      // is not a member: it asks to join an encrypted store without a key
 )

@@ -7,9 +7,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/raftstore/archive"
 )
 
 // TestMeshCAKeyIsNeverShown checks that the issuing CA's key is absent from every response that could contain
@@ -35,4 +41,46 @@ func TestMeshCAKeyIsNeverShown(t *testing.T) {
 			t.Errorf("GET %s: %v, %v", path, r, err)
 		}
 	}
+}
+
+// TestMeshCANeedsKeyOnAllMembers sends an issuing CA to a node that has an encryption key, while another member
+// has none.
+func TestMeshCANeedsKeyOnAllMembers(t *testing.T) {
+	t.Parallel()
+	dir, keyFile := t.TempDir(), accesstest.KeyringFile(t, accesstest.NewEncryptionKey())
+	keys, err := archive.ReadKeyring(keyFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	backup := filepath.Join(dir, "with-ca.backup")
+	other := &testHub{t: t, node: mustStart(t, func(c *node.Config) { c.EncryptionKeyFile = keyFile })}
+	other.mustRun("", "ca", "init", "--root", filepath.Join(dir, "other.pem"))
+	other.mustRun("", "backup", "-o", backup)
+
+	keylessAddr, addr := process.FreeAddr(t), process.FreeAddr(t)
+	mustStart(t, func(c *node.Config) { c.RaftAddr = keylessAddr })
+	h := &testHub{t: t, node: mustStart(t, func(c *node.Config) { c.RaftAddr, c.Join, c.EncryptionKeyFile = addr, keylessAddr, keyFile })}
+	wait.True(t, "both nodes vote", func() bool { return strings.Count(h.mustRun("", "members"), " voter ") == 2 })
+
+	shown := map[string]string{}
+	for line := range strings.Lines(h.mustRun("", "members")) {
+		columns := strings.Fields(line)
+		shown[columns[0]] = columns[len(columns)-1]
+	}
+	if diff := cmp.Diff(map[string]string{"ADDRESS": "KEY", keylessAddr: "none", addr: keys.CurrentKeyID()}, shown); diff != "" {
+		t.Errorf("the first and last column of the members (-want +got):\n%s", diff)
+	}
+
+	commands := [][]string{{"restore", "--dry-run", backup}, {"ca", "init", "--root", filepath.Join(dir, "refused.pem")}}
+	for _, args := range commands {
+		if got := meshwright("", cli.Environment{"MESHWRIGHT_SERVER": h.url()}, args...); !strings.Contains(got.Stderr, "start all nodes with --encryption-key-file") {
+			t.Errorf("%v: %+v, want the advice to encrypt all nodes", args, got)
+		}
+	}
+
+	h.mustRun("", "members", "remove", keylessAddr)
+	wait.True(t, "the backup is accepted", func() bool {
+		return meshwright("", cli.Environment{"MESHWRIGHT_SERVER": h.url()}, commands[0]...).Code == cli.ExitOK
+	})
+	h.mustRun("", "ca", "init", "--root", filepath.Join(dir, "root.pem"))
 }

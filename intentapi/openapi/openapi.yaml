@@ -2570,14 +2570,15 @@ components:
         address: { type: string, description: 'The address at which the other members reach this member.' }
         role:
           type: string
-          enum: [voter, read-replica]
-          description: 'The member''s role. A new member is a read replica until it has caught up.'
+          enum: [voter, read-replica, refused]
+          description: 'The member''s role. A new member is a read replica until it has caught up. A refused node is not a member: it asks to join an encrypted store without a key.'
         leader: { type: boolean }
         reachable: { type: boolean, description: 'Whether the member responded. If it did not, the remaining fields are omitted.' }
         missing: { type: string, description: 'Why the member can''t serve requests.' }
         revision: { type: integer, description: 'The last revision that the member has applied.' }
         lag: { type: integer, description: 'The number of log entries that the member has not applied yet.' }
         format: { type: integer, description: 'The newest log format that the member''s release can read.' }
+        encryptionKey: { type: string, description: 'The ID of the key that encrypts the member''s data. It is omitted if the member has no key.' }
     Lease:
       type: object
       required: [holder, duration]

@@ -98,8 +98,8 @@ type Pipeline struct {
 	// store. It may be nil.
 	HasSuccessor func() bool
 
-	// WarnUnencryptedKeys is true if the store does not encrypt private keys on disk.
-	WarnUnencryptedKeys bool
+	// WarnUnencryptedKeys reports whether a member may store private keys unencrypted. It may be nil.
+	WarnUnencryptedKeys func() bool
 }
 
 // Store is the state that a Pipeline writes.

@@ -119,7 +119,7 @@ func warnOfGrants(_ context.Context, w *write) ([]string, error) {
 // warnOfUnencryptedKeys returns a warning for each private key that the write stores without encryption.
 func warnOfUnencryptedKeys(_ context.Context, w *write) (out []string, _ error) {
 	for _, op := range w.command.Ops {
-		if w.WarnUnencryptedKeys && codec.HasPrivateKey(op.Object) {
+		if w.WarnUnencryptedKeys != nil && w.WarnUnencryptedKeys() && codec.HasPrivateKey(op.Object) {
 			out = append(out, document.Name(op.Path)+": its private key is stored unencrypted in the data directory and in backups; start the nodes with --encryption-key-file")
 		}
 	}

@@ -1,6 +1,7 @@
 package nodecmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -17,7 +18,10 @@ import (
 const membersLong = `List the store's members, and show which member is the leader and which members are voters, unreachable or behind.
 
 A node that is started with --join becomes a member automatically. It keeps its identity as long as it keeps its data
-directory.`
+directory.
+
+If any member encrypts its data, the list shows the ID of each member's key. A node that asks to join an encrypted
+store without a key has the role "refused".`
 
 func newMembers(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable
@@ -69,18 +73,23 @@ func newMemberChange(conn *cli.Connection, name string, change func(*client.Clie
 }
 
 func writeMembers(w io.Writer, members []intent.Member) {
-	slices.SortFunc(members, func(a, b intent.Member) int { return strings.Compare(a.Address, b.Address) })
-	cli.WriteRow(w, "ADDRESS", "ROLE", "STATE", "REVISION", "LAG", "ID")
+	slices.SortStableFunc(members, func(a, b intent.Member) int { return strings.Compare(a.Address, b.Address) })
+	header := []any{"ADDRESS", "ROLE", "STATE", "REVISION", "LAG", "ID"}
+	if slices.ContainsFunc(members, func(m intent.Member) bool { return m.EncryptionKey != "" }) {
+		header = append(header, "ENCRYPTION KEY")
+	}
+	cli.WriteRow(w, header...)
 	for _, m := range members {
-		state := "ready"
+		state, key := "ready", cmp.Or(m.EncryptionKey, "none")
 		switch {
 		case !m.Reachable:
-			state = "unreachable"
+			state, key = "unreachable", "unknown"
 		case m.NotReady != "":
 			state = m.NotReady
 		case m.Leader:
 			state = "leader"
 		}
-		cli.WriteRow(w, m.Address, m.Role, state, m.Revision, m.Lag, m.ID)
+		row := []any{m.Address, m.Role, state, m.Revision, m.Lag, m.ID, key}
+		cli.WriteRow(w, row[:len(header)]...)
 	}
 }

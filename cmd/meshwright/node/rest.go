@@ -119,8 +119,7 @@ func (n *Node) newAPI() (*intentapi.API, error) {
 	} else {
 		c.LocalHostOnly = !n.config.accepts(anyHost)
 	}
-	c.IsStoreEncrypted = n.config.EncryptionKeyFile != ""
-	c.WarnUnencryptedKeys = !c.IsStoreEncrypted && !n.config.isLocal()
+	c.IsStoreEncrypted, c.WarnUnencryptedKeys = n.store.IsEncrypted, !n.config.isLocal()
 	if file := n.config.SigningKeyFile; file != "" {
 		var err error
 		if c.SigningKey, err = readSigningKey(file); err != nil {

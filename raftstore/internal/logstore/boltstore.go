@@ -148,7 +148,7 @@ func Replace(dir string, fill func(*BoltStore) error) error {
 
 // Copy copies all values and entries into an empty store.
 func Copy(to, from Store) error {
-	for _, name := range []string{TermKey, "LastVoteTerm", "LastVoteCand", FormatKey, NodeIDKey, StoreIDKey, PromisedStoreIDKey} {
+	for _, name := range []string{TermKey, "LastVoteTerm", "LastVoteCand", FormatKey, NodeIDKey, StoreIDKey, PromisedStoreIDKey, EncryptedStoreKey} {
 		value, err := from.Get([]byte(name))
 		if err == nil {
 			err = to.Set([]byte(name), value)
@@ -358,4 +358,5 @@ const (
 	NodeIDKey          = "NodeID"
 	StoreIDKey         = "StoreID"         // the store that the node is a member of
 	PromisedStoreIDKey = "PromisedStoreID" // the store that the node has promised to join
+	EncryptedStoreKey  = "EncryptedStore"  // set once all members encrypt their data
 )

@@ -26,6 +26,7 @@ func (t *Transport) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn
 	if err != nil {
 		return nil, err
 	}
+	r.Header.Set(encryptionHeader, t.encryption())
 	conn, err := t.dial(ctx, r.URL.Host, "http/1.1")
 	if err != nil {
 		t.ForgetAddress(to)
@@ -72,6 +73,10 @@ func (t *Transport) dialSelf() (net.Conn, error) {
 func (t *Transport) upgradeToStream(w http.ResponseWriter, r *http.Request) {
 	if r.Header.Get("Upgrade") != streamProtocol {
 		http.Error(w, "this path requires the header Upgrade: "+streamProtocol, http.StatusBadRequest)
+		return
+	}
+	if lacksRequiredKey(t.encryption(), r.Header.Get(encryptionHeader)) {
+		t.refuse(w, r, http.StatusForbidden, "%s", NoKeyReason)
 		return
 	}
 	conn, _, err := http.NewResponseController(w).Hijack()

@@ -32,8 +32,10 @@ type Config struct {
 	TLS func() *tls.Config
 	// Rejection, if not empty, makes the Transport refuse every request with this message.
 	Rejection string
-	Network   network.Network
-	Logger    *slog.Logger
+	// HasKey is true if the node encrypts its disk.
+	HasKey  bool
+	Network network.Network
+	Logger  *slog.Logger
 }
 
 // Transport connects one node to the other nodes. A single listener accepts both HTTP/2 requests and Raft
@@ -49,6 +51,9 @@ type Transport struct {
 	storeID   atomic.Pointer[string]
 	serveTLS  *tls.Config        // nil: plaintext
 	dialTLS   func() *tls.Config // nil: plaintext
+
+	hasKey      bool
+	requiresKey atomic.Bool
 
 	listener net.Listener
 	handlers *http.ServeMux
@@ -69,7 +74,7 @@ type Transport struct {
 func Listen(c Config) (*Transport, error) {
 	t := &Transport{
 		NodeID: c.NodeID, network: c.Network, rejection: c.Rejection, log: c.Logger, limiter: logging.NewLimiter(time.Minute, 1000),
-		incoming: make(chan net.Conn), handlers: http.NewServeMux(),
+		incoming: make(chan net.Conn), handlers: http.NewServeMux(), hasKey: c.HasKey,
 	}
 	t.SetStoreID(c.StoreID)
 	var err error
