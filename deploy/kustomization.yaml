@@ -12,3 +12,6 @@ helmCharts:
   - name: meshwright
     releaseName: meshwright
     namespace: meshwright
+    valuesInline:
+      # Create this claim with the access mode ReadWriteMany. The pods don't start without it.
+      backups: { volume: { persistentVolumeClaim: { claimName: backups } } }

@@ -3,6 +3,7 @@ package raftstore
 import (
 	"context"
 	"io"
+	"time"
 
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore/archive"
@@ -11,7 +12,11 @@ import (
 // WriteBackup writes st to w as a backup. The backup is written from memory and does not block writes. It is
 // encrypted if the data directory is encrypted. Its content is defined in internal/state/record.go.
 func (s *Store) WriteBackup(ctx context.Context, w io.Writer, st *state.State) error {
-	return s.keys.WriteBackup(ctx, w, st.ForBackup())
+	if err := s.keys.WriteBackup(ctx, w, st.ForBackup()); err != nil {
+		return err
+	}
+	s.recordBackup(time.Now())
+	return nil
 }
 
 // ReadBackup reads and verifies a whole backup.

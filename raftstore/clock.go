@@ -98,10 +98,13 @@ func (s *Store) watchClocks(ctx context.Context) {
 }
 
 // compareClocks queries the other members for their time. It keeps the last reading for members that don't
-// respond.
+// respond. The same poll updates the number of unreachable members and the time of the newest backup.
 func (s *Store) compareClocks(ctx context.Context) {
 	members, statuses := s.queryStatuses(ctx)
 	s.metrics.unreachable.Set(float64(countUnreachable(members, statuses)))
+	for _, status := range statuses {
+		s.recordBackup(time.Unix(status.LastBackup, 0))
+	}
 	s.clock.mu.Lock()
 	defer s.clock.mu.Unlock()
 	readings := map[raft.ServerID]clockReading{}

@@ -56,7 +56,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		diverged:        gauge("diverged_members", "Members whose state differed from this node's state at the same log entry. Members compare digests every 10 minutes."),
 		snapshotBytes:   gauge("snapshot_bytes", "Size of the last snapshot that this node wrote."),
 		snapshotSeconds: histogram("snapshot_seconds", "Time to write a snapshot.", prometheus.ExponentialBuckets(0.001, 2, 16)),
-		backupTime:      gauge("backup_timestamp_seconds", "Time of the newest scheduled backup that this node made or found, in Unix time."),
+		backupTime:      gauge("backup_timestamp_seconds", "Time of the store's newest backup, whether scheduled or downloaded, in Unix time. 0 if there has been none."),
 		backupBytes:     gauge("backup_bytes", "Size of the last scheduled backup that this node made."),
 		backupFailures:  factory.NewCounter(prometheus.CounterOpts{Name: "backup_failures_total", Help: "Scheduled backups that failed."}),
 	}

@@ -83,7 +83,7 @@ func (s *Store) backupIfDue(ctx context.Context, schedule BackupSchedule) (time.
 	if names := s.listBackups(schedule.Dir); len(names) > 0 {
 		newest := strings.TrimPrefix(names[len(names)-1], s.backupPrefix())
 		last, _ := time.Parse(backupTimeFormat+backupSuffix, newest) // on error, the zero time makes a backup due
-		s.metrics.backupTime.Set(float64(last.Unix()))
+		s.recordBackup(last)
 		if wait := time.Until(last.Add(schedule.Interval)); wait > 0 && wait <= schedule.Interval { // a longer wait means that the clock was set back
 			return wait, nil
 		}
@@ -162,7 +162,7 @@ func (s *Store) saveBackup(ctx context.Context, dir, suffix string, st *state.St
 	if err != nil {
 		return err
 	}
-	s.metrics.backupTime.Set(float64(at.Unix()))
+	s.recordBackup(at)
 	s.metrics.backupBytes.Set(float64(size))
 	s.log.Info("backup created", "file", path, "revision", uint64(st.Revision()), "bytes", size)
 	return nil
@@ -171,7 +171,7 @@ func (s *Store) saveBackup(ctx context.Context, dir, suffix string, st *state.St
 // writeBackupFile writes a backup to a file, verifies the file, and returns
 // its size.
 func (s *Store) writeBackupFile(ctx context.Context, f *os.File, st *state.State) (size int64, err error) {
-	if err := errors.Join(s.WriteBackup(ctx, f, st), f.Sync()); err != nil {
+	if err := errors.Join(s.keys.WriteBackup(ctx, f, st.ForBackup()), f.Sync()); err != nil {
 		return 0, err
 	}
 	if size, err = f.Seek(0, io.SeekCurrent); err != nil {

@@ -15,15 +15,16 @@ import (
 type nodeStatus struct {
 	ID                raft.ServerID      `json:"id"`
 	Address           raft.ServerAddress `json:"address"`
-	Store             string             `json:"store"`     // the store that the node belongs to, or has promised to join
-	Joined            bool               `json:"joined"`    // the node has part of that store's log
-	Leader            raft.ServerAddress `json:"leader"`    // "" if no leader is known
-	NotReady          string             `json:"notReady"`  // why the node is not ready; "" if it is ready
-	Revision          intent.Revision    `json:"revision"`  // the last applied revision
-	LastIndex         uint64             `json:"lastIndex"` // the index of the last log entry
-	Format            intent.Format      `json:"format"`    // the newest format that the node can read
-	Time              time.Time          `json:"time"`      // the time on the node's clock
-	DiskFull          bool               `json:"diskFull"`  // if true, the node does not accept writes
+	Store             string             `json:"store"`      // the store that the node belongs to, or has promised to join
+	Joined            bool               `json:"joined"`     // the node has part of that store's log
+	Leader            raft.ServerAddress `json:"leader"`     // "" if no leader is known
+	NotReady          string             `json:"notReady"`   // why the node is not ready; "" if it is ready
+	Revision          intent.Revision    `json:"revision"`   // the last applied revision
+	LastIndex         uint64             `json:"lastIndex"`  // the index of the last log entry
+	Format            intent.Format      `json:"format"`     // the newest format that the node can read
+	Time              time.Time          `json:"time"`       // the time on the node's clock
+	DiskFull          bool               `json:"diskFull"`   // if true, the node does not accept writes
+	LastBackup        int64              `json:"lastBackup"` // the newest backup that the node knows of, in Unix time
 	Digest            *stateDigest       `json:"digest,omitempty"`
 	WaitsForBootstrap bool               `json:"waitsForBootstrap"` // the node does not bootstrap a store itself
 	Replace           bool               `json:"replace"`           // the node may replace the member that has its address
@@ -41,7 +42,7 @@ func (s *Store) status() nodeStatus {
 		ID: s.transport.NodeID, Address: s.transport.Address, Store: s.transport.StoreID(), Joined: s.hasJoined(), Leader: leader,
 		Revision: s.State().Revision(), LastIndex: s.raft.LastIndex(), Format: s.config.newestFormat, Time: s.clock.localTime(time.Now()),
 		DiskFull: s.logs.Reserve.IsFull(), WaitsForBootstrap: s.waitsForBootstrap(), Replace: s.config.Replace, Digest: s.digest.Load(),
-		KeyID: s.keys.CurrentKeyID(), RequiresKey: s.IsEncrypted(), Refused: s.refusedNodes(),
+		KeyID: s.keys.CurrentKeyID(), RequiresKey: s.IsEncrypted(), Refused: s.refusedNodes(), LastBackup: s.lastBackup.seconds.Load(),
 	}
 	if err := s.Available(); err != nil {
 		status.NotReady = err.Error()

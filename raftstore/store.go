@@ -37,6 +37,7 @@ type Store struct {
 	fsm         *fsm
 	writer      *state.Writer
 	digest      atomic.Pointer[stateDigest] // this node's latest digest
+	lastBackup  lastBackup
 	raft        *raft.Raft
 	groupCommit *groupCommit // wraps raft
 
@@ -118,6 +119,7 @@ func (s *Store) start() (err error) {
 		return err
 	}
 	undo = append(undo, s.bolt.Close)
+	s.loadLastBackup()
 	s.logs, err = logstore.Watch(s.config.disk.wrapLog(s.bolt), logstore.Config{
 		Dir: s.config.Dir, Patience: s.config.DiskTimeout, FreeSpace: s.config.disk.freeSpace, Fail: s.fail, Registerer: s.config.Registerer,
 	})

@@ -31,6 +31,9 @@ const (
 	agentChart = "../../deploy/helm/meshwright-agent"
 )
 
+// withBackups is the only value that the hub's chart requires.
+const withBackups = "backups: { volume: { persistentVolumeClaim: { claimName: backups } } }\n"
+
 // runHelm runs Helm with values for the chart, and returns its output.
 func runHelm(t *testing.T, values string, args ...string) (string, error) {
 	t.Helper()
@@ -100,15 +103,15 @@ func (r release) configuration(t *testing.T) node.Config {
 // to are mounted.
 func TestChart(t *testing.T) {
 	for name, values := range map[string]string{
-		"default": "{}",
+		"default": "",
 		"one node with given Secrets": `
 replicas: 1
 tls: { certManager: false, members: members, server: server, clients: clients }
 encryptionKeys: keys
 xds: { plaintext: true }
-settings: { admin: alice, backup-dir: /backup, log-level: debug }
-volumes: [{ name: backup, persistentVolumeClaim: { claimName: backup } }]
-volumeMounts: [{ name: backup, mountPath: /backup }]`,
+settings: { admin: alice, signing-key-file: /signing/key, log-level: debug }
+volumes: [{ name: signing, secret: { secretName: signing } }]
+volumeMounts: [{ name: signing, mountPath: /signing }]`,
 		"tokens alone": `
 tls: { certManager: false, members: members, server: server }
 settings: { oidc-issuer: https://login.example, oidc-audience: meshwright }`,
@@ -117,7 +120,7 @@ tls: { hosts: [shop-1.edge.example] }
 serviceMonitor: { enabled: true }`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := renderChart(t, chart, values)
+			r := renderChart(t, chart, withBackups+values)
 			config := r.configuration(t)
 			if err := config.Validate(); err != nil {
 				t.Errorf("the server refuses its settings: %v\n%s", err, r.configMap.Data["server.yaml"])
@@ -134,6 +137,32 @@ serviceMonitor: { enabled: true }`,
 				}
 			}
 		})
+	}
+}
+
+// TestChartBackups checks that the chart requires a decision about backups, and follows that decision.
+func TestChartBackups(t *testing.T) {
+	for _, values := range []string{"{}", "backups: null", "backups: { enabled: null }", "settings: { backup-dir: /unmounted }"} {
+		if out, err := runHelm(t, values, "template", "meshwright", chart); err == nil || !strings.Contains(out, "backups") {
+			t.Errorf("%s: helm prints %q, want an error about backups", values, out)
+		}
+	}
+
+	claim := core.VolumeSource{PersistentVolumeClaim: &core.PersistentVolumeClaimVolumeSource{ClaimName: "backups"}}
+	for values, want := range map[string][]any{
+		withBackups:                   {"/var/backups/meshwright", core.Volume{Name: "backups", VolumeSource: claim}},
+		"backups: { enabled: false }": {""},
+	} {
+		r := renderChart(t, chart, values)
+		got := []any{r.configuration(t).BackupDir}
+		for _, volume := range r.statefulSet.Spec.Template.Spec.Volumes {
+			if volume.Name == "backups" {
+				got = append(got, volume)
+			}
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", values, diff)
+		}
 	}
 }
 
@@ -205,7 +234,7 @@ func TestChartRejections(t *testing.T) {
 		"tls: { certManager: false, members: a, server: b }": "callers need credentials",
 		"xds: { requireCredentials: false }":                 "requireCredentials",
 	} {
-		if out, err := runHelm(t, values, "template", "meshwright", chart); err == nil || !strings.Contains(out, want) {
+		if out, err := runHelm(t, withBackups+values, "template", "meshwright", chart); err == nil || !strings.Contains(out, want) {
 			t.Errorf("%s: helm prints %q, want %q", values, out, want)
 		}
 	}
@@ -225,7 +254,7 @@ podSecurityContext: { runAsUser: null, fsGroup: 1000 }
 securityContext: { readOnlyRootFilesystem: false }
 serviceAccount: { create: false, name: own }
 `
-	for folder, required := range map[string]string{chart: "", agentChart: "hubs: ['hub.example:15012']"} {
+	for folder, required := range map[string]string{chart: withBackups, agentChart: "hubs: ['hub.example:15012']"} {
 		r := renderChart(t, folder, common+required)
 		pod := r.deployment.Spec.Template
 		if folder == chart {

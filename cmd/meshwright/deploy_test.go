@@ -35,6 +35,9 @@ func TestSystemdUnits(t *testing.T) {
 	if server.DataDir != directory {
 		t.Errorf("the server's data-dir is %s, and systemd makes %s", server.DataDir, directory)
 	}
+	if server.BackupDir == "" || !strings.Contains(deployFile(t, "systemd/meshwright.service"), "\nReadWritePaths="+server.BackupDir+"\n") {
+		t.Errorf("the server's backup-dir is %q, want a directory that the unit requires and can write to", server.BackupDir)
+	}
 	args, directory = readUnit(t, "meshwright-agent", "agent")
 	agent, err := configureAgent(args, nil)
 	if err = errors.Join(err, agent.Validate()); err != nil {

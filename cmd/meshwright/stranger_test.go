@@ -29,7 +29,7 @@ import (
 )
 
 func TestChartResistsStranger(t *testing.T) {
-	attackXDS(t, renderChart(t, chart, "replicas: 1").configuration(t))
+	attackXDS(t, renderChart(t, chart, withBackups+"replicas: 1").configuration(t))
 }
 
 func TestSystemdUnitResistsStranger(t *testing.T) {
@@ -45,6 +45,7 @@ func TestSystemdUnitResistsStranger(t *testing.T) {
 // loopback, and uses certificates from authority instead of the files that the settings name.
 func startDeployed(t *testing.T, c node.Config, authority *accesstest.CA) *node.Node {
 	t.Helper()
+	c.BackupDir = t.TempDir()
 	cert, key := authority.ServerFiles("shop-1.edge.example")
 	for file, settings := range map[string][]*string{
 		cert: {&c.RESTCert, &c.XDSCert, &c.RaftCert}, key: {&c.RESTKey, &c.XDSKey, &c.RaftKey}, authority.CAFile: {&c.RESTClientCA, &c.XDSClientCA, &c.RaftCA},

@@ -114,6 +114,7 @@ var symptoms = []symptom{
 	{section: "A node's clock is wrong", provokedBy: "raftstore TestLeaderWithWrongClock"},
 	{section: "An orchestrator has not received a node's event", provoke: provokeUnreachableOrchestrator},
 	{section: "A disk is full or slow", provokedBy: "test/faults TestFullDisk"},
+	{section: "The hub has no backup", provokedBy: "raftstore TestLastBackupOutlastsNodes"},
 	{section: "Backups fail", provoke: provokeFailingBackup},
 	{section: "A certificate is about to expire", provoke: provokeCertificateRenewal},
 	{section: "REST requests fail with 5xx", provokedBy: "intentapi TestPanic"},

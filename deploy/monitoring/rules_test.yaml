@@ -15,7 +15,7 @@ tests:
       - { series: 'meshwright_raftstore_clock_offset_seconds{job="meshwright", instance="a"}', values: -0.2x60 }
       - { series: 'meshwright_orchestrator_pending_reports{job="meshwright", instance="a"}', values: 1x5 0x55 }
       - { series: 'meshwright_raftstore_disk_full{job="meshwright", instance="a"}', values: 0x60 }
-      - { series: 'meshwright_raftstore_backup_timestamp_seconds{job="meshwright", instance="a"}', values: 0x60 } # scheduled backups are disabled
+      - { series: 'meshwright_raftstore_backup_timestamp_seconds{job="meshwright", instance="a"}', values: 0x5 300x55 }
       - { series: 'meshwright_raftstore_backup_failures_total{job="meshwright", instance="a"}', values: 3x60 }
       - { series: 'meshwright_fleet_clusters{job="meshwright", instance="a", connectivity="Connected"}', values: 95x60 }
       - { series: 'meshwright_fleet_clusters{job="meshwright", instance="a", connectivity="Disconnected"}', values: 5x60 }
@@ -176,3 +176,21 @@ tests:
         eval_time: 50h
         exp_samples:
           - { labels: 'ALERTS{alertname="MeshwrightBackupOld", alertstate="firing", severity="warning"}', value: 1 }
+
+  - name: a hub has clusters and no backup
+    interval: 1m
+    input_series:
+      # The leader changes after 20 minutes, and the first backup is downloaded from node b after 45 minutes.
+      - { series: 'meshwright_fleet_clusters{job="used", instance="a", connectivity="NeverSeen"}', values: 1x19 stale }
+      - { series: 'meshwright_fleet_clusters{job="used", instance="b", connectivity="NeverSeen"}', values: _x22 1x40 }
+      - { series: 'meshwright_raftstore_backup_timestamp_seconds{job="used", instance="a"}', values: 0x60 }
+      - { series: 'meshwright_raftstore_backup_timestamp_seconds{job="used", instance="b"}', values: 0x44 2700x15 }
+      - { series: 'meshwright_fleet_clusters{job="empty", instance="c", connectivity="NeverSeen"}', values: 0x60 }
+      - { series: 'meshwright_raftstore_backup_timestamp_seconds{job="empty", instance="c"}', values: 0x60 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="MeshwrightNoBackup", alertstate="firing"}', eval_time: 29m, exp_samples: [] }
+      - expr: ALERTS{alertname="MeshwrightNoBackup"}
+        eval_time: 31m
+        exp_samples:
+          - { labels: 'ALERTS{alertname="MeshwrightNoBackup", alertstate="firing", job="used", severity="warning"}', value: 1 }
+      - { expr: 'ALERTS{alertname="MeshwrightNoBackup"}', eval_time: 46m, exp_samples: [] }

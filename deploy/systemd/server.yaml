@@ -2,6 +2,10 @@
 # between them.
 data-dir: /var/lib/meshwright
 
+# The leader writes a daily backup here. Mount shared storage, or copy the files to another machine. If you
+# set encryption-key-file, keep a copy of that file too, because a restore needs it.
+backup-dir: /var/backups/meshwright
+
 raft-addr: :9019
 advertise-addr: hub-1.example:9019
 join: [hub-1.example:9019, hub-2.example:9019, hub-3.example:9019]

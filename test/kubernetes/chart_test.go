@@ -24,7 +24,7 @@ var chartCRDs = []CRDs{
 // must then create. The first entry is installed, and each later entry is an upgrade.
 var chartInstallations = map[string][]struct{ values, want string }{
 	"meshwright": {
-		{"{}", `Certificate/meshwright-admin Certificate/meshwright-ca Certificate/meshwright-members Certificate/meshwright-members-ca
+		{"backups: { volume: { persistentVolumeClaim: { claimName: backups } } }", `Certificate/meshwright-admin Certificate/meshwright-ca Certificate/meshwright-members Certificate/meshwright-members-ca
 			Certificate/meshwright-metrics Certificate/meshwright-server ConfigMap/meshwright Issuer/meshwright-ca Issuer/meshwright-members-ca
 			Issuer/meshwright-selfsigned NetworkPolicy/meshwright PodDisruptionBudget/meshwright Service/meshwright Service/meshwright-members
 			Service/meshwright-xds ServiceAccount/meshwright StatefulSet/meshwright`},
@@ -45,11 +45,12 @@ nodeSelector: { disk: fast }
 tolerations: [{ key: dedicated, operator: Exists }]
 affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [{ key: disk, operator: Exists }] }] } } }
 priorityClassName: high
-volumes: [{ name: backup, emptyDir: {} }]
-volumeMounts: [{ name: backup, mountPath: /backup }]`, `ConfigMap/meshwright NetworkPolicy/meshwright PodDisruptionBudget/meshwright PrometheusRule/meshwright
+backups: { volume: { nfs: { server: nfs.example, path: /backups } } }
+volumes: [{ name: scratch, emptyDir: {} }]
+volumeMounts: [{ name: scratch, mountPath: /scratch }]`, `ConfigMap/meshwright NetworkPolicy/meshwright PodDisruptionBudget/meshwright PrometheusRule/meshwright
 			Service/meshwright Service/meshwright-members Service/meshwright-xds ServiceAccount/meshwright ServiceMonitor/meshwright StatefulSet/meshwright`},
 		{
-			"{ replicas: 1, networkPolicy: { enabled: false }, tls: { certManager: false, members: a, server: b, clients: c }, settings: { admin: alice } }",
+			"{ replicas: 1, backups: { enabled: false }, networkPolicy: { enabled: false }, tls: { certManager: false, members: a, server: b, clients: c }, settings: { admin: alice } }",
 			"ConfigMap/meshwright Service/meshwright Service/meshwright-members Service/meshwright-xds ServiceAccount/meshwright StatefulSet/meshwright",
 		},
 	},

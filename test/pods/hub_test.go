@@ -23,6 +23,11 @@ type hub struct {
 func installHub(t *testing.T, s *cluster) *hub {
 	h := &hub{cluster: s}
 	h.follow(t, "create secret tls server")
+	// All pods run on one machine, so they can share a ReadWriteOnce volume.
+	h.Apply(t, `apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: backups, namespace: meshwright }
+spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }`)
 	h.shell.Save(t, "values.yaml", h.block(t, "# values.yaml").Content())
 	h.follow(t, "helm install meshwright ")
 	h.assignAddresses(t)
@@ -34,6 +39,7 @@ func installHub(t *testing.T, s *cluster) *hub {
 	port := h.Run(t, "kubectl -n meshwright get service meshwright -o jsonpath='{.spec.ports[0].nodePort}'")
 	h.shell.Exec(t, "openssl s_client -verify_return_error -CAfile ca.crt -verify_hostname meshwright.example -connect "+nodeIP+":"+port)
 	// Backup and restore must work with the read-only root file system.
+	h.await(t, "for i in 0 1 2; do kubectl -n meshwright logs meshwright-$i; done", "backup created")
 	h.shell.Exec(t, "meshwright backup -o first.backup && meshwright restore --dry-run first.backup")
 	return h
 }
@@ -162,7 +168,7 @@ metadata: { name: data-meshwright-0 }
 spec: { storageClassName: late, accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
 EOF`)
 	h.shell.Exec(t, `helm install meshwright deploy/helm/meshwright --namespace meshwright --values values.yaml \
-		--set image.repository=registry.example/meshwright,image.tag=1,replicas=1`)
+		--set image.repository=registry.example/meshwright,image.tag=1,replicas=1,backups.enabled=false`)
 	h.assignAddresses(t)
 	h.Run(t, "kubectl -n meshwright scale statefulset meshwright --replicas=3")
 	for _, pod := range []string{"meshwright-1", "meshwright-2"} {

@@ -26,7 +26,7 @@ const (
 	serviceRange = "10.96.0.0/16"
 
 	// volumeCount is the number of volumes in the default storage class. Volumes are not reused.
-	volumeCount = 16
+	volumeCount = 17
 	// patience is the timeout for each wait. It is long because the machine may be busy.
 	patience = 4 * time.Minute
 )

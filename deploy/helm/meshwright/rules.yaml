@@ -221,6 +221,16 @@ groups:
           summary: "Disk writes on {{ $labels.instance }} are taking {{ $value | humanizeDuration }}."
           description: "Every change waits until a majority of nodes have written it to disk. A node exits if its disk stalls for 10 seconds."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-disk-is-full-or-slow
+      - alert: MeshwrightNoBackup
+        expr: |
+          max without (instance, pod) (meshwright_raftstore_backup_timestamp_seconds) == 0
+            and sum without (instance, pod, connectivity) (max_over_time(meshwright_fleet_clusters[5m])) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The hub has clusters, but has never had a backup."
+          description: "If the nodes lose their disks, the cluster records, credentials and CAs are lost."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#the-hub-has-no-backup
       - alert: MeshwrightBackupFails
         expr: sum without (instance, pod) (increase(meshwright_raftstore_backup_failures_total[15m])) > 3
         labels: { severity: warning }
@@ -234,7 +244,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The newest backup is {{ $value | humanizeDuration }} old."
-          description: "Change the threshold of this rule if --backup-interval is longer than a day."
+          description: "Change the threshold of this rule if you take backups less often than once a day."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#backups-fail
       - alert: MeshwrightCertificateExpires
         expr: meshwright_certificate_expiration_timestamp_seconds - time() < 7 * 86400

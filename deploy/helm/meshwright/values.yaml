@@ -36,6 +36,15 @@ tls:
 # The name of a Secret whose `keys` key contains the keys for encryption at rest.
 encryptionKeys: ""
 
+# Scheduled backups. You must either specify a volume or disable them. The settings backup-interval and
+# backup-keep change the schedule. To restore a backup, you also need the keys in encryptionKeys, so keep a
+# copy of them outside the cluster.
+backups:
+  enabled: true
+  # A volume that all pods can write to at the same time, in the format of a pod's volume without its name.
+  volume: {}
+  #  persistentVolumeClaim: { claimName: backups }
+
 rest:
   # Set the type to LoadBalancer or NodePort to expose the REST API outside the cluster. The nodes terminate
   # TLS themselves, because they need to read client certificates.
@@ -118,6 +127,6 @@ recovery:
   pod: ""
   confirm: false # if false, the command changes nothing
 
-# Additional volumes and mounts for each pod, for example for the `backup-dir` setting.
+# Additional volumes and mounts for each pod, for example for the `signing-key-file` setting.
 volumes: []
 volumeMounts: []

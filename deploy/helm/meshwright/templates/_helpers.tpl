@@ -53,6 +53,12 @@ clients: {{ $tls.clients | quote }}
 {{- end }}
 {{- if and .Values.tls.certManager (not .Values.tls.clients) }}{{ $_ := set $s "admin" "admin" }}{{ end }}
 {{- if .Values.encryptionKeys }}{{ $_ := set $s "encryption-key-file" "/etc/meshwright/encryption/keys" }}{{ end }}
+{{- if .Values.backups.enabled }}
+{{- if not .Values.backups.volume }}
+{{- fail "the hub needs backups: specify a volume that all pods can write to, for example with --set backups.volume.persistentVolumeClaim.claimName=NAME, or set backups.enabled=false to run without scheduled backups" }}
+{{- end }}
+{{- $_ := set $s "backup-dir" "/var/backups/meshwright" }}
+{{- end }}
 {{- if .Values.xds.plaintext }}
 {{- $_ := set $s "insecure" "plaintext-xds" }}
 {{- $_ := set $s "xds-addr" ":15010" }}

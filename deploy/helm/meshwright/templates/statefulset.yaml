@@ -74,6 +74,9 @@ spec:
             {{- if .Values.encryptionKeys }}
             - { name: encryption, mountPath: /etc/meshwright/encryption, readOnly: true }
             {{- end }}
+            {{- if .Values.backups.enabled }}
+            - { name: backups, mountPath: /var/backups/meshwright }
+            {{- end }}
             {{- with .Values.volumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - name: settings
@@ -95,6 +98,10 @@ spec:
             secretName: {{ .Values.encryptionKeys }}
             defaultMode: 0440
             items: [{ key: keys, path: keys }]
+        {{- end }}
+        {{- if .Values.backups.enabled }}
+        - name: backups
+          {{- toYaml .Values.backups.volume | nindent 10 }}
         {{- end }}
         {{- with .Values.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
       topologySpreadConstraints:
