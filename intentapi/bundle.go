@@ -27,7 +27,7 @@ import (
 
 // bundleQuery reads which objects of a bundle are requested, and in which format.
 func (r *request) bundleQuery() (bundle.Query, error) {
-	q := bundle.Query{Format: bundle.Formats[0], Channel: intent.Delivery(r.Gin.Query("channel"))}
+	q := bundle.Query{Format: bundle.Formats[0]}
 	if accept := strings.Join(r.Gin.Request.Header.Values("Accept"), ","); accept != "" {
 		if q.Format = goautoneg.Negotiate(accept, bundle.Formats); q.Format == "" {
 			return q, problem.New(http.StatusNotAcceptable, "a bundle is available only as "+strings.Join(bundle.Formats, ", "))
@@ -41,11 +41,7 @@ func (r *request) bundleQuery() (bundle.Query, error) {
 			return q, rest.InvalidParameter("kinds", fmt.Sprintf("unknown kind %.60q for a bundle", k))
 		}
 	}
-	switch q.Channel {
-	case "", intent.DeliverXDS, intent.DeliverBundle, bundle.WithoutXDS:
-		return q, nil
-	}
-	return q, rest.InvalidParameter("channel", "must be xds, bundle or bundle-only")
+	return q, nil
 }
 
 // getBundle returns a cluster's bundle at the current or an earlier revision.
@@ -174,7 +170,7 @@ func postBundle(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	resp.Warnings = pipeline.IgnoredFieldWarnings(r.Store.State(), p)
+	resp.Warnings = append(pipeline.IgnoredFieldWarnings(r.Store.State(), p), resp.Warnings...)
 	if done.Effects[0] == intent.Created {
 		resp.Status, resp.Location = http.StatusCreated, string(p)
 	}
@@ -209,6 +205,7 @@ func (r *request) buildBundle(p intent.Path, q bundle.Query, known []string) (*r
 	if err != nil {
 		return nil, err
 	}
+	q.WarnOfDuplicates(snap, snap.Delivery)
 	return r.bundleResponse(snap, q, known, revision)
 }
 
@@ -258,7 +255,7 @@ func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known 
 	if err != nil {
 		return nil, err
 	}
-	raw, err := bundle.Encode(q.Format, snap.Cluster, objects)
+	raw, err := bundle.Encode(q.Format, snap.Cluster, objects, q.Warnings...)
 	if err != nil {
 		return nil, fmt.Errorf("write the bundle of cluster %s: %w", snap.Cluster.ShortClusterName(), err)
 	}
@@ -269,5 +266,5 @@ func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known 
 		r.Gin.Header("Meshwright-Signature", signature)
 		r.Gin.Header("Meshwright-Delivery-Signature", sign(access.DeliveryText(snap.Cluster.ClusterName(), position.String(), shown.String(), signature)))
 	}
-	return &rest.Response{Status: http.StatusOK, Raw: raw, ContentType: q.Format, ETag: etag, Revision: revision}, nil
+	return &rest.Response{Status: http.StatusOK, Raw: raw, ContentType: q.Format, ETag: etag, Revision: revision, Warnings: q.Warnings}, nil
 }

@@ -11,12 +11,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"text/template"
 	"time"
 
 	kubeyaml "k8s.io/apimachinery/pkg/util/yaml"
+	"oras.land/oras-go/v2/registry/remote/auth"
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/intentapi"
@@ -122,7 +124,7 @@ func TestBundleWatchOfDeletedCluster(t *testing.T) {
 	diff(t, "status", 404, (<-held).status)
 }
 
-func TestBundleKindsAndChannels(t *testing.T) {
+func TestBundleKinds(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	all := kinds(t, s.must(200, "GET", edge1+"/bundle", ""))
@@ -137,15 +139,89 @@ func TestBundleKindsAndChannels(t *testing.T) {
 	diff(t, "both", one, kinds(t, s.must(200, "GET", edge1+"/bundle?kinds=-Namespace,Gateway", "")))
 	s.must(400, "GET", edge1+"/bundle?kinds=Gatewaay", "")
 	s.must(400, "GET", edge1+"/bundle?kinds=-Gatewaay", "")
-	s.must(400, "GET", edge1+"/bundle?channel=post", "")
-	// The Namespace is delivered in the bundle, regardless of the cluster's delivery setting.
-	for delivery, want := range map[string][2]int{"both": {len(all) - 1, len(all)}, "xds": {len(all) - 1, 1}, "bundle": {len(all) - 1, len(all)}} {
-		s.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"`+delivery+`","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
-		xds, bundle := s.must(200, "GET", edge1+"/bundle?channel=xds", ""), s.must(200, "GET", edge1+"/bundle?channel=bundle", "")
-		diff(t, delivery, want, [2]int{len(kinds(t, xds)), len(kinds(t, bundle))})
-		diff(t, "without a channel", len(all), len(kinds(t, s.must(200, "GET", edge1+"/bundle", ""))))
+	diff(t, "no objects", "# no objects\n", s.must(200, "GET", edge1+"/bundle?kinds=Sidecar", "", "Accept: application/yaml").body)
+}
+
+const duplicateWarning = "this bundle contains Istio objects that the cluster also receives over xDS. If you apply it, istiod keeps using " +
+	"those copies after the hub deletes the objects, so a revoked client can keep its access: set delivery in the cluster record to xds, " +
+	"or to bundle if istiod does not connect to Meshwright; see docs/integrations/gitops.md#choose-what-the-bundle-contains"
+
+// headerWarnings returns the texts of a response's Warning headers.
+func headerWarnings(t testing.TB, r reply) (texts []string) {
+	t.Helper()
+	for _, header := range r.header.Values("Warning") {
+		text, err := strconv.Unquote(strings.TrimPrefix(header, "299 - "))
+		if err != nil {
+			t.Fatalf("the Warning header %s: %v", header, err)
+		}
+		texts = append(texts, text)
 	}
-	diff(t, "no objects", "# no objects\n", s.must(200, "GET", edge1+"/bundle?channel=xds&kinds=Sidecar", "", "Accept: application/yaml").body)
+	return texts
+}
+
+// patchSpec changes fields of a cluster record, and confirms the change.
+func (s *server) patchSpec(cluster, fields string) reply {
+	s.t.Helper()
+	return s.must(200, "PATCH", shortPath("documents", cluster)+"?confirm=true", `{"spec":{`+fields+`}}`, mergePatchHeader)
+}
+
+// TestRecordDecidesBundle downloads a bundle in every way, for each value of delivery.
+func TestRecordDecidesBundle(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	all := kinds(t, s.must(200, "GET", edge1+"/bundle", ""))
+	repo := s.repository("acme/edge-1", auth.EmptyCredential)
+	chartTags := map[string]bool{}
+	for _, test := range []struct {
+		delivery        string
+		kinds, warnings []string
+	}{
+		{"both", all, []string{duplicateWarning}},
+		{"bundle", all, nil},
+		{"xds", []string{"Namespace"}, nil},
+	} {
+		s.patchSpec(edge1, `"delivery":"`+test.delivery+`"`)
+		list := s.must(200, "GET", edge1+"/bundle", "")
+		diff(t, test.delivery+": kinds", test.kinds, kinds(t, list))
+		posted := s.must(200, "POST", edge1+"/bundle", `{"spec":{"network":"n1","delivery":"`+test.delivery+`",`+edge1Gateways+`}}`)
+		diff(t, test.delivery+": the response to a POST", list.body, posted.body)
+
+		documents := s.must(200, "GET", edge1+"/bundle", "", "Accept: application/yaml")
+		_, _, layer := pull(t, repo, "manifests")
+		diff(t, test.delivery+": the registry's manifests", documents.body, unpack(t, layer)["bundle.yaml"])
+
+		chart := s.must(200, "GET", edge1+"/bundle", "", "Accept: application/gzip")
+		_, _, layer = pull(t, repo, "latest")
+		files := unpack(t, chart.body)
+		diff(t, test.delivery+": the registry's chart", files, unpack(t, layer))
+		diff(t, test.delivery+": the chart's files", 1+len(test.kinds)+len(test.warnings), len(files))
+		diff(t, test.delivery+": the chart's notes", strings.Join(test.warnings, ""), strings.TrimSpace(strings.TrimPrefix(files["edge-1/templates/NOTES.txt"], "WARNING: ")))
+		chartTags[chart.header.Get("ETag")] = true
+
+		manifest := s.must(200, "GET", "/v2/bundles/acme/edge-1/manifests/manifests", "")
+		for name, r := range map[string]reply{"JSON": list, "POST": posted, "YAML": documents, "chart": chart, "registry": manifest} {
+			diff(t, test.delivery+": the warnings for "+name, test.warnings, headerWarnings(t, r))
+		}
+	}
+	diff(t, "the charts' different ETags", 3, len(chartTags))
+	s.must(400, "GET", edge1+"/bundle?channel=xds", "")
+}
+
+// TestPartialBundleWarnings checks that the warning depends on the objects in the response, and on the channels
+// that the cluster uses now.
+func TestPartialBundleWarnings(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	warnings := func(query string) []string { return headerWarnings(t, s.must(200, "GET", edge1+"/bundle?"+query, "")) }
+	diff(t, "only Namespaces", []string(nil), warnings("kinds=Namespace"))
+	diff(t, "only policies", []string{duplicateWarning}, warnings("kinds=AuthorizationPolicy"))
+	diff(t, "a project's objects", []string(nil), warnings("project=shop"))
+
+	s.patchSpec(edge1, `"delivery":"bundle"`)
+	earlier := "revision=" + s.store.State().Revision().String()
+	diff(t, "an earlier bundle", []string(nil), warnings(earlier))
+	s.patchSpec(edge1, `"delivery":"xds"`)
+	diff(t, "an earlier bundle after the move to xDS", []string{duplicateWarning}, warnings(earlier))
 }
 
 func TestPostBundle(t *testing.T) {
@@ -289,6 +365,7 @@ func TestChart(t *testing.T) {
 	diff(t, "Chart.yaml", parse(t, `{"apiVersion":"v2","name":"edge-1","type":"application","version":"`+metadata.Version+`","appVersion":"`+metadata.AppVersion+`",
 		"description":"The Istio and Kubernetes objects that Meshwright makes for cluster acme/edge-1"}`), parseYAML(t, files["edge-1/Chart.yaml"]))
 	delete(files, "edge-1/Chart.yaml")
+	delete(files, "edge-1/templates/NOTES.txt")
 	got := map[string]any{}
 	for name, text := range files {
 		parsed, err := template.New(name).Parse(text)
@@ -369,14 +446,20 @@ func TestBundleWithoutMesh(t *testing.T) {
 	bare := []string{"NetworkPolicy", "Service", "EndpointSlice"}
 	for _, delivery := range []string{"both", "xds", "bundle"} {
 		s.must(200, "PUT", edge2+"?confirm=true", `{"metadata":{"name":"edge-2"},"spec":{"network":"n2","delivery":"`+delivery+`"}}`)
-		share := func(cluster, channel string) []string {
-			return slices.DeleteFunc(kinds(t, s.must(200, "GET", cluster+"/bundle?channel="+channel, "")), func(k string) bool {
-				return !slices.Contains(bare, k)
-			})
+		share := func(cluster string) []string {
+			return slices.DeleteFunc(kinds(t, s.must(200, "GET", cluster+"/bundle", "")), func(k string) bool { return !slices.Contains(bare, k) })
 		}
-		diff(t, "serving, by bundle", []string{"Service", "NetworkPolicy"}, share(edge1, "bundle"))
-		diff(t, "calling, by bundle, delivery "+delivery, []string{"Service", "EndpointSlice"}, share(edge2, "bundle"))
-		diff(t, "serving, by xDS", []string{}, append([]string{}, share(edge1, "xds")...))
-		diff(t, "calling, by xDS, delivery "+delivery, []string{}, append([]string{}, share(edge2, "xds")...))
+		diff(t, "serving", []string{"Service", "NetworkPolicy"}, share(edge1))
+		diff(t, "calling, delivery "+delivery, []string{"Service", "EndpointSlice"}, share(edge2))
 	}
+}
+
+// TestTenantRevokesBesideBundle checks that a tenant is warned about stale copies, without the cluster's name.
+func TestTenantRevokesBesideBundle(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	s.withToken(issuer.Token("root")).patchSpec(edge1, `"authorities":["edge-1.example"],"allowUnauthenticated":true`)
+	warnings := headerWarnings(t, s.withToken(issuer.Token("editor")).must(204, "DELETE", clientPath+"?cascade=true", ""))
+	diff(t, "warnings", []string{"on some clusters: if a bundle was applied, its copies keep allowing the access that this change revokes, and the status may not show that: " +
+		"set delivery: xds in the cluster record, and delete the copies; see docs/integrations/istiod.md#remove-copies-from-the-api-server"},
+		slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, "bundle") }))
 }

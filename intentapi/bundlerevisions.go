@@ -1,6 +1,7 @@
 package intentapi
 
 import (
+	"cmp"
 	"net/http"
 	"strconv"
 
@@ -8,15 +9,17 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/bundle"
 )
 
 // maxRevisionsPerPage limits the number of revisions for which one request builds a bundle.
 const maxRevisionsPerPage = 500
 
-// getBundleRevisions lists the revisions at which a cluster's bundle changed, newest first. It walks back
-// through the history and rebuilds the objects that each change affected, so the store needs no extra data. A
-// page may contain fewer revisions than the limit, or none, and still have a next page.
+// getBundleRevisions lists the revisions at which a cluster's bundle, or the objects that only xDS delivers,
+// changed, newest first. It walks back through the history and rebuilds the objects that each change affected,
+// so the store needs no extra data. A page may contain fewer revisions than the limit, or none, and still have
+// a next page.
 func getBundleRevisions(r *request) (*rest.Response, error) {
 	p, err := r.Path()
 	if err != nil {
@@ -51,7 +54,8 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 		}
 		earlier, changes := st.AsOf(last.Revision - 1)
 		before := r.Snapshots.Rebuild(snap, st, earlier, changes)
-		if hash := q.Version(snap); before == nil || q.Version(before) != hash {
+		hash := q.Version(snap)
+		if before == nil || q.Version(before) != hash || before.Summary().Version(q.IncludesKind) != snap.Summary().Version(q.IncludesKind) {
 			page = append(page, response.BundleRevision{Revision: last.Revision, At: last.At, Hash: hash, Objects: q.Count(snap)})
 		}
 		if before == nil { // the cluster was registered at this revision
@@ -76,22 +80,33 @@ func (r *request) continuedState(cluster intent.Path) (*state.State, error) {
 	return r.earlierState(cluster, intent.Revision(revision))
 }
 
+// earlierSnapshot returns the State at revision, and the cluster's snapshot in that State.
+func (r *request) earlierSnapshot(cluster intent.Path, revision intent.Revision) (*state.State, *snapshot.Snapshot, error) {
+	st, err := r.earlierState(cluster, revision)
+	if err != nil {
+		return nil, nil, err
+	}
+	snap := r.Snapshots.Build(st, cluster)
+	if snap == nil {
+		return nil, nil, objectNotFound(cluster)
+	}
+	return st, snap, nil
+}
+
 // buildEarlierBundle returns the cluster's bundle at revision. It omits the private keys that the cluster no
 // longer receives, because the cluster may have changed hands since then.
 func (r *request) buildEarlierBundle(p intent.Path, q bundle.Query, known []string, revision intent.Revision) (*rest.Response, error) {
-	st, err := r.earlierState(p, revision)
+	st, snap, err := r.earlierSnapshot(p, revision)
 	if err != nil {
 		return nil, err
 	}
-	snap := r.Snapshots.Build(st, p)
-	if snap == nil {
-		return nil, objectNotFound(p)
-	}
-	q.WithholdOldSecrets(snap, r.Snapshots.Build(r.Store.State(), p))
+	current := r.Snapshots.Build(r.Store.State(), p)
+	q.WithholdOldSecrets(snap, current)
+	q.WarnOfDuplicates(snap, cmp.Or(current, snap).Delivery)
 	r.State = st
 	resp, err := r.bundleResponse(snap, q, known, revision)
 	if err == nil && len(q.Withheld) > 0 {
-		resp.Warnings = []string{"Secrets omitted from the bundle because the cluster no longer receives them: " + strconv.Itoa(len(q.Withheld))}
+		resp.Warnings = append(resp.Warnings, "Secrets omitted from the bundle because the cluster no longer receives them: "+strconv.Itoa(len(q.Withheld)))
 	}
 	return resp, err
 }

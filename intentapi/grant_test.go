@@ -330,7 +330,7 @@ func TestTenantLeavesRetainedHost(t *testing.T) {
 		t.Fatal(err)
 	}
 	tenant.must(200, "PUT", servicePath, serviceBody)
-	if bundle := root.must(200, "GET", edge1+"/bundle?channel=xds&minRevision="+root.store.State().Revision().String(), "").body; !strings.Contains(bundle, "cart.shop.svc.cluster.local") {
+	if bundle := root.must(200, "GET", edge1+"/bundle?minRevision="+root.store.State().Revision().String(), "").body; !strings.Contains(bundle, "cart.shop.svc.cluster.local") {
 		t.Errorf("the gateway does not retain the host:\n%s", bundle)
 	}
 }

@@ -9,17 +9,23 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// projectObjects returns the objects of a cluster that come only from one project's intents. The response
-// has no signature, ETag or position, so that no installer accepts it as a bundle.
+// projectObjects returns the objects of a cluster that come only from one project's intents, or all objects for
+// [intent.AllProjects]. It includes the objects that the cluster's bundle leaves to xDS. The response has no
+// signature, ETag or position, so that no installer accepts it as a bundle.
 func (r *request) projectObjects(cluster intent.Path, project string, q bundle.Query) (*rest.Response, error) {
-	if fault := field.CheckName(project); fault != "" {
-		return nil, rest.InvalidParameter("project", fault)
+	isAll, unsupported := project == intent.AllProjects, []string{"watch", "etag", "timeline"}
+	if !isAll {
+		if fault := field.CheckName(project); fault != "" {
+			return nil, rest.InvalidParameter("project", fault)
+		}
+		unsupported = append(unsupported, "revision")
 	}
-	for _, name := range []string{"watch", "etag", "timeline", "revision"} {
+	for _, name := range unsupported {
 		if _, isGiven := r.Gin.GetQuery(name); isGiven {
 			return nil, rest.InvalidParameter(name, "cannot be combined with project")
 		}
@@ -28,21 +34,17 @@ func (r *request) projectObjects(cluster intent.Path, project string, q bundle.Q
 		return nil, problem.New(http.StatusNotAcceptable, "a project's objects are available only as application/json")
 	}
 
-	if err := r.requireBuild(r.State.Revision()); err != nil {
-		return nil, err
-	}
-	snap, err := r.deliverableSnapshot(cluster)
+	snap, err := r.viewedSnapshot(cluster)
 	if err != nil {
 		return nil, err
 	}
 
 	out := response.ProjectObjects{Cluster: cluster.ClusterName(), Project: project, Objects: []map[string]any{}}
 	isForeign := func(origin intent.Path) bool { return !origin.IsWithin(intent.ProjectPath(project)) }
-	summary := snap.Summary()
 	for o := range snap.Objects() {
 		origins := snap.Origins(o)
-		isOwn := len(origins) > 0 && !slices.ContainsFunc(origins, isForeign)
-		if !isOwn || o.Type.ID == resource.Secret || !q.Includes(summary, o.Type) {
+		isOwn := isAll || len(origins) > 0 && !slices.ContainsFunc(origins, isForeign)
+		if !isOwn || o.Type.ID == resource.Secret || !q.IncludesKind(o.Type) {
 			continue
 		}
 		manifest, err := o.Manifest()
@@ -52,4 +54,20 @@ func (r *request) projectObjects(cluster intent.Path, project string, q bundle.Q
 		out.Objects = append(out.Objects, manifest)
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil
+}
+
+// viewedSnapshot returns the cluster's snapshot at the requested revision, or its current snapshot.
+func (r *request) viewedSnapshot(cluster intent.Path) (*snapshot.Snapshot, error) {
+	revision, isEarlier, err := r.RevisionParameter("revision")
+	if err != nil {
+		return nil, err
+	}
+	if isEarlier {
+		_, snap, err := r.earlierSnapshot(cluster, revision)
+		return snap, err
+	}
+	if err := r.requireBuild(r.State.Revision()); err != nil {
+		return nil, err
+	}
+	return r.deliverableSnapshot(cluster)
 }

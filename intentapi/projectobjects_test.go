@@ -3,6 +3,8 @@ package intentapi_test
 import (
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/raftstore"
@@ -41,4 +43,30 @@ func TestProjectObjects(t *testing.T) {
 		diff(t, query, status, viewer.status("GET", edge1+"/bundle"+query, ""))
 	}
 	viewer.must(406, "GET", view, "", "Accept: application/gzip")
+}
+
+// TestObjectsOfAllProjects reads the objects that a cluster receives over xDS, and that its bundle omits.
+func TestObjectsOfAllProjects(t *testing.T) {
+	const view = edge1 + "/bundle?project=*"
+	s, issuer := startWithAccess(t)
+	root := s.withToken(issuer.Token("root"))
+	all := root.must(200, "GET", edge1+"/bundle", "").member(t, "items")
+	root.patchSpec(edge1, `"delivery":"xds"`)
+	diff(t, "the view", map[string]any{"cluster": "acme/edge-1", "project": "*", "objects": all}, root.must(200, "GET", view, "").decoded(t))
+	diff(t, "one project's view", all, root.must(200, "GET", edge1+"/bundle?project=shop", "").member(t, "objects"))
+
+	earlier := root.store.State().Revision()
+	root.must(200, "PUT", servicePath, changedServiceBody)
+	diff(t, "an earlier view", all, root.must(200, "GET", view+"&revision="+earlier.String(), "").member(t, "objects"))
+	var revisions []response.BundleRevision
+	parseInto(t, root.must(200, "GET", edge1+"/bundle/revisions?limit=2", "").body, &revisions)
+	diff(t, "the latest revisions", []intent.Revision{earlier + 1, earlier}, []intent.Revision{revisions[0].Revision, revisions[1].Revision})
+
+	var allowed []string
+	for _, name := range callers {
+		if s.withToken(issuer.Token(name)).status("GET", view, "") != 403 {
+			allowed = append(allowed, name)
+		}
+	}
+	diff(t, "the allowed callers", []string{"viewer-everywhere", "editor-everywhere", "admin"}, allowed)
 }

@@ -188,6 +188,7 @@ func TestFormerKeysAreGone(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer"))
 	root.must(200, "PUT", edge1, edge1WithIngress)
+	root.patchSpec(edge1, `"delivery":"xds"`)
 	repo := s.repository("acme/edge-1", auth.Credential{Username: "any", Password: issuer.Token("installer")})
 	for _, change := range []func(){
 		func() {

@@ -78,7 +78,7 @@ func (r *request) blobResponse(reference string, find func(*bundle.Repository, s
 	}
 	r.AuditKeys(cluster, b.PrivateKeys)
 	r.Gin.Header("Docker-Content-Digest", b.Digest.String())
-	return &rest.Response{Status: http.StatusOK, Raw: b.Content, ContentType: b.MediaType}, nil
+	return &rest.Response{Status: http.StatusOK, Raw: b.Content, ContentType: b.MediaType, Warnings: repo.Warnings}, nil
 }
 
 // listReferrers lists the signature of a manifest, if there is one.
@@ -112,10 +112,11 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 	if err != nil {
 		return "", nil, err
 	}
-	q := bundle.Query{Channel: intent.DeliverBundle}
+	var q bundle.Query
+	q.WarnOfDuplicates(snap, snap.Delivery)
 	version := q.Version(snap)
 	old, isKept := r.repositories.Get(p)
-	if isKept && old.Version == version {
+	if isKept && old.Version == version && slices.Equal(old.Warnings, q.Warnings) {
 		return p, old, nil
 	}
 	keys, err := q.PrivateKeys(snap)
@@ -126,7 +127,7 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 	if err != nil {
 		return "", nil, err
 	}
-	repo, err := bundle.NewRepository(p, objects, keys, r.SigningKey)
+	repo, err := bundle.NewRepository(p, objects, q.Warnings, keys, r.SigningKey)
 	if err != nil {
 		return "", nil, fmt.Errorf("pack the bundle of cluster %s: %w", p.ShortClusterName(), err)
 	}

@@ -112,11 +112,6 @@ func TestRegistryAfterChange(t *testing.T) {
 		t.Error("the digest did not change with the objects")
 	}
 	s.must(200, "GET", "/v2/bundles/acme/edge-1/blobs/"+before.Layers[0].Digest.String(), "")
-
-	// With delivery over xDS, the bundle has only the objects that xDS can't deliver.
-	s.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"xds","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
-	_, _, layer := pull(t, repo, "manifests")
-	diff(t, "manifests", s.must(200, "GET", edge1+"/bundle?channel=bundle", "", "Accept: application/yaml").body, unpack(t, layer)["bundle.yaml"])
 }
 
 // TestRegistryCredentials sends tokens as passwords.

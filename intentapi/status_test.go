@@ -169,7 +169,7 @@ func TestInstallerReports(t *testing.T) {
 	}
 	report := func(objects string) {
 		t.Helper()
-		bundle := s.must(200, "GET", edge1+"/bundle?channel=bundle", "", "Accept: application/yaml")
+		bundle := s.must(200, "GET", edge1+"/bundle", "", "Accept: application/yaml")
 		s.must(204, "POST", edge1+"/reports", `{"revision":`+bundle.header.Get("Meshwright-Revision")+`,"hash":`+strconv.Quote(strings.Trim(bundle.header.Get("ETag"), `"`))+`,"objects":[`+objects+`]}`)
 	}
 	diff(t, "before any report", nil, installer())
@@ -368,7 +368,7 @@ func TestAmbientStatus(t *testing.T) {
 	}
 	diff(t, "after xDS alone", []any{"Pending", true, false}, state())
 
-	bundle := s.must(200, "GET", edge1+"/bundle?channel=bundle-only", "", "Accept: application/yaml")
+	bundle := s.must(200, "GET", edge1+"/bundle", "", "Accept: application/yaml")
 	diff(t, "the installer gets policies", true, strings.Contains(bundle.body, "kind: PeerAuthentication"))
 	s.must(204, "POST", edge1+"/reports", `{"revision":`+bundle.header.Get("Meshwright-Revision")+`,"hash":`+bundle.header.Get("ETag")+`}`)
 	diff(t, "after the installer", []any{"InSync", false, false}, state())
@@ -474,9 +474,9 @@ func withoutHashes(report map[string]any) map[string]any {
 	return report
 }
 
-// TestExternalServiceWithoutBundles checks that the status reports certificates that can't be delivered because
-// the cluster receives no bundles.
-func TestExternalServiceWithoutBundles(t *testing.T) {
+// TestSecretBesideXDS checks that a cluster with "delivery: xds" receives certificates in its bundle, and that the
+// status waits for them.
+func TestSecretBesideXDS(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	certificate, _, _ := keyPair(t)
@@ -484,10 +484,8 @@ func TestExternalServiceWithoutBundles(t *testing.T) {
 	s.must(201, "POST", externalServicesPath, `{"metadata":{"name":"pay"},"spec":{"app":"basket","appLabel":"app=basket","externalServiceName":"pay.example.com",
 		"port":443,"protocol":"HTTP","tls":{"caCertificate":"`+certificate+`"}}}`)
 	_, on := s.kinds(externalServicesPath + "/pay")
-	diff(t, "state", "Incomplete", syncOf(on)["state"])
-	if problems := on["problems"].([]any); len(problems) != 1 || !strings.Contains(problems[0].(map[string]any)["message"].(string), "uses only xDS delivery") {
-		t.Errorf("problems: %v", problems)
-	}
+	diff(t, "sync", parse(t, `{"state":"NeverSeen","message":"Secret: delivered in the cluster's bundle, but the installer has not reported"}`), on["sync"])
+	diff(t, "bundle", []string{"Namespace", "Secret"}, kinds(t, s.must(200, "GET", edge1+"/bundle", "")))
 }
 
 // syncOf returns the sync condition of a decoded status.

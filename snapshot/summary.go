@@ -93,6 +93,12 @@ func (s *Summary) NeedsBundle(t *resource.Type) bool {
 	return !t.IsXDS() || s.Delivery == intent.DeliverBundle || s.HasAmbientPods() && slices.Contains(ambientTypes, t.ID)
 }
 
+// IsInBundle reports whether the cluster's bundle contains the objects of type t. Only the cluster's
+// configuration determines this, so that every tool that downloads the bundle receives the same objects.
+func (s *Summary) IsInBundle(t *resource.Type) bool {
+	return s.Delivery != intent.DeliverXDS || s.NeedsBundle(t)
+}
+
 // HasPolicyCopies reports whether the cluster's agent writes copies of the security policies to the API server,
 // in addition to delivering them over xDS. See docs/design/channels.md.
 func (s *Summary) HasPolicyCopies() bool { return s.Delivery == intent.DeliverBoth }

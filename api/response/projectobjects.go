@@ -1,7 +1,8 @@
 package response
 
 // ProjectObjects lists the objects that one project's intents generate for a cluster, without Secrets.
-// It is deliberately not a Kubernetes List: a tool that pruned by it would delete all other objects.
+// For the project "*", it lists all objects except Secrets. It is deliberately not a Kubernetes List: a tool that
+// pruned by it would delete all other objects.
 type ProjectObjects struct {
 	Cluster string           `json:"cluster"` // provider/cluster
 	Project string           `json:"project"`

@@ -10,7 +10,6 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -106,8 +105,15 @@ func TestClusterStates(t *testing.T) {
 			r.put(c0, spec)
 			r.acknowledgeAll(r.connect(c0, "sotw"), c0)
 		}, 0, "Unverified " + unreported, "Pending"},
-		"an installer of everything":        {func(r *rig) { r.install("") }, 0, "InSync ", "InSync"},
-		"an installer that needs an istiod": {func(r *rig) { r.install(bundle.WithoutXDS) }, 0, "NeverSeen ", "Pending"},
+		"an installer of everything":        {func(r *rig) { r.install() }, 0, "InSync ", "InSync"},
+		"an installer that needs an istiod": {func(r *rig) { r.installBesideXDS() }, 0, "NeverSeen ", "Pending"},
+		"an installer that has not pruned its copies": {func(r *rig) {
+			r.install()
+			spec := fleettest.ClusterSpec(0)
+			spec.Delivery = intent.DeliverXDS
+			r.put(c0, spec)
+			r.acknowledgeAll(r.connect(c0, "sotw"), c0)
+		}, 0, "Pending ", "InSync"},
 		"a generation problem": {func(r *rig) {
 			withoutGateway(r)
 			r.acknowledgeAll(r.connect(c0, "sotw"), c0)
@@ -150,7 +156,7 @@ func TestTypeStateBehindAgent(t *testing.T) {
 // cluster's acknowledged revision.
 func TestAcknowledgedByBothChannels(t *testing.T) {
 	r := newRig(t)
-	r.install(bundle.WithoutXDS)
+	r.installBesideXDS()
 	r.MustApply(t, fleettest.RemoveOp(accessPath))
 	r.visit(c0)
 	acknowledged := r.State().Revision()
@@ -187,7 +193,7 @@ func TestIgnoredBundle(t *testing.T) {
 	spec.Delivery = intent.DeliverBundle
 	r.put(c0, spec)
 	r.acknowledgeAll(r.connect(c0, clusters.AgentProtocol), c0)
-	r.install("")
+	r.install()
 	for used, want := range map[int][]any{40: {"InSync", r.State().Revision()}, 0: {"Unverified", intent.Revision(0)}} {
 		r.agentReports(intent.AgentReport{Istiods: []intent.Istiod{{Name: "i"}}, Objects: 40, Used: used})
 		expect(t, "the intent and the acknowledged revision", want, []any{r.states(servicePath)["edge/c0"], r.observer.Acknowledged(t.Context(), r.State(), c0)[c0]})
@@ -208,7 +214,7 @@ func TestBundleBesideXDS(t *testing.T) {
 	r.confirmAll(istiod, c0)
 
 	r.allow("PUT")
-	r.install("")
+	r.install()
 	expect(t, "after the bundle alone", []string{"Pending ", "Pending"}, []string{r.clusterState(), r.states(accessPath)["edge/c0"]})
 	r.confirmAll(istiod, c0)
 	expect(t, "after both channels", []string{"InSync ", "InSync"}, []string{r.clusterState(), r.states(accessPath)["edge/c0"]})

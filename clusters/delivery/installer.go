@@ -7,7 +7,6 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
-	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -32,8 +31,10 @@ func newInstallerReport(st *state.State, summary *snapshot.Summary) *installerRe
 	if out.Error != "" { // the state of the objects is unknown
 		return out
 	}
-	if channel, isCurrent := findChannel(stored.Version, summary); isCurrent {
-		out.State, out.isCurrent, out.hasAll = response.StateInSync, true, channel == ""
+	if isBundleHash(stored.Version, summary) {
+		// An agent's hash doesn't match here if it only covers copies of the policies, which don't replace xDS.
+		hasAll := stored.Version == summary.Version(func(*resource.Type) bool { return true })
+		out.State, out.isCurrent, out.hasAll = response.StateInSync, true, hasAll
 	}
 	if out.State == response.StateInSync && out.Failed > 0 {
 		out.State = response.StateRejected
@@ -48,17 +49,6 @@ func newInstallerReport(st *state.State, summary *snapshot.Summary) *installerRe
 // waypoint.
 func (r *installerReport) isOnlyWaiting() bool {
 	return len(r.Objects) > 0 && !slices.ContainsFunc(r.Objects, func(o intent.FailedObject) bool { return !o.IsPending })
-}
-
-// findChannel returns the delivery channel whose bundle for summary matches hash. An agent's bundle counts as
-// [bundle.WithoutXDS], because its copies of the policies don't replace xDS.
-func findChannel(hash string, summary *snapshot.Summary) (channel intent.Delivery, isFound bool) {
-	for _, channel := range []intent.Delivery{"", intent.DeliverBundle, bundle.WithoutXDS} {
-		if hash == summary.Version(func(t *resource.Type) bool { return bundle.IsDeliveredBy(channel, summary, t) }) {
-			return channel, true
-		}
-	}
-	return bundle.WithoutXDS, hash == bundle.AgentVersion(summary)
 }
 
 // explainMissingInstaller explains why the state of the objects that are delivered only in the bundle is

@@ -7,7 +7,6 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -36,8 +35,8 @@ func TestUntouchedService(t *testing.T) {
 		"an offline istiod":                 {func(r *rig) { r.visit(c0) }, "InSync"},
 		"an agent":                          {func(r *rig) { agent(r) }, "InSync"},
 		"an offline agent":                  {func(r *rig) { agent(r).Close() }, "InSync"},
-		"an installer":                      {func(r *rig) { r.install("") }, "InSync"},
-		"an installer that needs an istiod": {func(r *rig) { r.install(bundle.WithoutXDS) }, "Pending"},
+		"an installer":                      {func(r *rig) { r.install() }, "InSync"},
+		"an installer that needs an istiod": {func(r *rig) { r.installBesideXDS() }, "Pending"},
 		"a new istiod that has nothing":     {func(r *rig) { r.visit(c0); r.connect(c0, "sotw") }, "Pending"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -66,7 +65,7 @@ func TestIntentOnNeverSeenCluster(t *testing.T) {
 		"connected":                            {func(r *rig) { r.connect(c0, "sotw") }, "Pending"},
 		"connected once":                       {func(r *rig) { r.visit(c0) }, "Pending"},
 		"connected once, acknowledged nothing": {func(r *rig) { r.connect(c0, "sotw").Close() }, "Pending"},
-		"only an installer reported":           {func(r *rig) { r.install("") }, "Pending"},
+		"only an installer reported":           {func(r *rig) { r.install() }, "Pending"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t)

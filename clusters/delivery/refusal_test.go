@@ -51,7 +51,7 @@ func TestRefusalsInStatus(t *testing.T) {
 	refuse("earlier", true)
 	check("an earlier cluster of this name", response.StateNeverSeen, "")
 	check("an istiod", response.StateNeverSeen, "the hub refused an unverified client that claimed to be this cluster: no credential", refuse("no credential", false))
-	r.install("")
+	r.install()
 	check("a cluster that needs no connection", response.StateInSync, "")
 
 	c := r.connect(c0, "sotw")

@@ -88,11 +88,11 @@ func TestDeletionInBundle(t *testing.T) {
 	r := newRig(t)
 	raw := r.putNetworkPolicy()
 	istiod := r.connect(c0, "sotw")
-	r.install(bundle.WithoutXDS)
+	r.installBesideXDS()
 	r.MustApply(t, fleettest.RemoveOp(raw))
 	r.confirmAll(istiod, c0)
 	expect(t, "after xDS alone", map[string]string{"edge/c0": "Pending NetworkPolicy"}, r.inEffect(raw))
-	r.install(bundle.WithoutXDS)
+	r.installBesideXDS()
 	expect(t, "after the installer", map[string]string{}, r.inEffect(raw))
 }
 

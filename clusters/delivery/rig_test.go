@@ -18,7 +18,6 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/background"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot"
-	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -122,10 +121,18 @@ func (r *rig) agentReports(report intent.AgentReport) {
 	r.store(r.tracker.TakeAcknowledgments()...)
 }
 
-// install records in the store that an installer has applied the current bundle for channel.
-func (r *rig) install(channel intent.Delivery) {
+// installBesideXDS sets "delivery: xds", and installs the bundle that this results in.
+func (r *rig) installBesideXDS() {
+	spec := fleettest.ClusterSpec(0)
+	spec.Delivery = intent.DeliverXDS
+	r.put(c0, spec)
+	r.install()
+}
+
+// install records in the store that an installer has applied the current bundle.
+func (r *rig) install() {
 	summary := r.build(c0).Summary()
-	hash := summary.Version(func(t *resource.Type) bool { return bundle.IsDeliveredBy(channel, summary, t) })
+	hash := summary.Version(summary.IsInBundle)
 	applied := intent.Acknowledgment{Version: hash, Revision: summary.Revision, At: time.Now()}
 	r.store(intent.ClusterStatus{Cluster: c0, Installer: &intent.InstallerStatus{Acknowledgment: applied}})
 }

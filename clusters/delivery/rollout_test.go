@@ -47,7 +47,7 @@ func TestRolloutState(t *testing.T) {
 	}
 	installer := func(count int, f intent.FailedObject) func(*rig) {
 		return func(r *rig) {
-			r.install("")
+			r.install()
 			status := r.State().InstallerStatus(c0)
 			status.Failed, status.Failures, status.At = count, []intent.FailedObject{f}, time.Now()
 			r.store(intent.ClusterStatus{Cluster: c0, Installer: &status})

@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/bundle"
 )
 
 // Verify returns a copy of acknowledgments that is safe to store. A report from an installer or an agent states
@@ -56,7 +57,7 @@ func (o *Observer) verifiedRevision(h *history, cluster intent.Path, report, kno
 
 func isXDSHash(hash string, summary *snapshot.Summary) bool { return hash == summary.XDSHash() }
 
+// isBundleHash reports whether hash identifies the cluster's bundle, or the objects that its agent applies.
 func isBundleHash(hash string, summary *snapshot.Summary) bool {
-	_, isKnown := findChannel(hash, summary)
-	return isKnown
+	return hash == summary.Version(summary.IsInBundle) || hash == bundle.AgentVersion(summary)
 }

@@ -23,7 +23,7 @@ import (
 type Cluster struct {
 	Path   intent.Path
 	Spec   *intent.ClusterSpec
-	Bundle []unstructured.Unstructured // its current bundle
+	Bundle []unstructured.Unstructured // the objects that it currently receives, on either channel
 
 	HasZtunnel bool // the cluster shows signs of ambient mode, regardless of its cluster record
 

@@ -93,6 +93,7 @@ var variableText = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z|\b[0-9a-f]{8,}\b
 func TestFailedStart(t *testing.T) {
 	t.Parallel()
 	h, dir := startHub(t), newStartDirectory(t)
+	h.mustRun("{anchor: /v2/cluster-providers/edge/clusters/shop-1, spec: {delivery: bundle}}", "apply", "--confirm", "-f", "-") // its bundle causes no warning
 	busy := process.Listen(t)
 	createStore(t, filepath.Join(dir, "encrypted"), func(c *node.Config) { c.EncryptionKeyFile = filepath.Join(dir, "keys") })
 	createStore(t, filepath.Join(dir, "damaged"))
@@ -158,7 +159,6 @@ func TestFailedStart(t *testing.T) {
 
 		{"install", 2, "accepts 1 arg(s), received 0\nSee `meshwright install --help`."},
 		{"install a/b/c", 2, `invalid cluster name "a/b/c": specify a name such as shop-1, or acme/shop-1 to include the provider`},
-		{"install edge/shop-1 --channel some", 2, `--channel "some": must be bundle-only or all`},
 		{"install edge/shop-1 --interval 0s", 2, "--interval must be greater than 0, got 0s"},
 		{"install edge/shop-1 --kube-context other", 2, `no Kubernetes cluster is configured; check --kubeconfig and --kube-context: context "other" does not exist`},
 		{"install edge/shop-1 --server hub.example", 2, `--server "hub.example": must be a URL such as http://127.0.0.1:9018`},

@@ -516,15 +516,9 @@ components:
       description: >-
         Return this project's ProjectObjects instead of the bundle. Requires the viewer or editor role for the project,
         or the admin role. The response is JSON, without a signature or an ETag. This parameter can't be combined with
-        watch, etag, timeline or revision.
-      schema: { $ref: '#/components/schemas/Name' }
-    channel:
-      name: channel
-      in: query
-      description: >-
-        Return only the objects that this channel delivers to the cluster. `bundle-only` means the objects that the
-        cluster does not also receive over xDS.
-      schema: { type: string, enum: [xds, bundle, bundle-only] }
+        watch, etag or timeline. The value `*` selects all of the cluster's objects except Secrets, requires the role for
+        all projects, and is the only value that can be combined with revision.
+      schema: { anyOf: [{ $ref: '#/components/schemas/Name' }, { type: string, enum: ['*'] }] }
     revision:
       name: revision
       in: query
@@ -1013,7 +1007,7 @@ components:
 
             List both families only if dual stack is enabled in the cluster's Istio (ISTIO_DUAL_STACK). Istio disables
             it by default, in which case sidecars capture only the IPv4 traffic of dual-stack pods.
-        delivery: { type: string, enum: [xds, bundle, both], default: both, description: 'How the cluster receives its objects: `xds` serves them to istiod over xDS, `bundle` delivers them as files for the API server, and `both` uses both channels. Secrets and Namespaces are delivered only in the bundle. With `both`, an agent also keeps the security policies in the API server. An istiod that connects over xDS is served regardless of this setting.' }
+        delivery: { type: string, enum: [xds, bundle, both], default: both, description: 'How the cluster receives its objects: `xds` serves them to istiod over xDS, `bundle` delivers them as files for the API server, and `both` uses both channels. With `xds`, the bundle contains only the kinds that xDS can''t deliver, such as Secrets and Namespaces. Otherwise it contains all objects. Use `xds` if istiod connects directly to the hub. With `both`, an agent also keeps the security policies in the API server. An istiod that connects over xDS is served regardless of this setting.' }
         dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'The data plane mode of the cluster''s pods: `sidecar`, `ambient`, or `mixed` if pods may use either, as during a migration. Defaults to `sidecar`. Groups and apps can override it.' }
     IstioInstall:
       type: object
@@ -1444,7 +1438,7 @@ components:
               description: >-
                 The certificate that ingress gateways use to terminate TLS. Specify either the certificate and key, or
                 the name of an existing Secret. Inline certificates are delivered in the bundle, as a Secret in each
-                ingress gateway's namespace, so a cluster with `delivery: xds` does not receive them.
+                ingress gateway's namespace.
               properties:
                 serviceCertificate: { type: string, description: 'The server certificate followed by its intermediate certificates, as base64-encoded PEM.' }
                 servicePrivateKey: { type: string, description: 'The unencrypted private key for `serviceCertificate`, as base64-encoded PEM. Responses show only its fingerprint (sha256:…).' }
@@ -3221,8 +3215,8 @@ components:
     ProjectObjects:
       type: object
       description: >-
-        The objects that are generated exclusively from one project's intents, excluding Secrets. This is not a bundle,
-        and can't be installed.
+        The objects that are generated exclusively from one project's intents, excluding Secrets. They include the objects
+        that are delivered only over xDS. This is not a bundle, and can't be installed.
       required: [cluster, project, objects]
       additionalProperties: false
       properties:
@@ -3234,7 +3228,7 @@ components:
       required: [revision, at, hash, objects]
       additionalProperties: false
       properties:
-        revision: { type: integer, description: 'The revision at which the bundle changed.' }
+        revision: { type: integer, description: 'The revision at which the bundle or another of the cluster''s objects changed.' }
         at: { type: string, format: date-time }
         hash: { type: string, description: 'The ETag of the bundle''s JSON representation from this revision on.' }
         objects: { type: integer, description: 'The number of objects in the bundle.' }

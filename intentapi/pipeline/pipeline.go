@@ -41,6 +41,8 @@ var warners = []func(context.Context, *write) ([]string, error){
 	warnOfNewTimeline,
 	warnOfRestoredClusters,
 	warnOfPausedClusters,
+	warnOfStaleCopies,
+	warnOfLeftoverCopies,
 	warnOfFacts,
 	warnOfGrants,
 	warnOfUnencryptedKeys,

@@ -50,11 +50,15 @@ func warnOfPausedClusters(ctx context.Context, w *write) ([]string, error) {
 	if err != nil || len(held) == 0 {
 		return nil, err
 	}
-	names := w.state.DescribeClusters(held)
+	return []string{"this change may not reach " + w.describeClusters(held) + ", where updates are paused until the changes that the store lost are written again; see `meshwright cluster accept --help`"}, nil
+}
+
+// describeClusters names clusters, which must be sorted by path, in a text of limited length.
+func (w *write) describeClusters(clusters []intent.Path) string {
 	if w.command.Confined { // a tenant may not be allowed to see their names
-		names = "some clusters"
+		return "some clusters"
 	}
-	return []string{"this change may not reach " + names + ", where updates are paused until the changes that the store lost are written again; see `meshwright cluster accept --help`"}, nil
+	return w.state.DescribeClusters(clusters)
 }
 
 // mayAffectPausedCluster reports whether the write may affect a cluster with paused updates. It is much cheaper

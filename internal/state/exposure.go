@@ -309,9 +309,6 @@ func (s *State) publishedZone(cluster intent.Path, host string) *intent.DNSZone 
 	if record.DNS == nil || len(record.GatewaysOf(intent.Ingress)) == 0 || !record.DNS.Contains(host) {
 		return nil
 	}
-	if record.Delivery == intent.DeliverXDS && !record.DNS.IsRFC2136() { // external-dns needs a bundle
-		return nil
-	}
 	return record.DNS
 }
 

@@ -6,7 +6,7 @@ import (
 )
 
 // AgentObjects returns the manifests that an agent applies, in the order in which they must be applied. These
-// are the objects in the [WithoutXDS] channel, plus the copies of the security policies.
+// are the objects that xDS can't deliver on its own, plus the copies of the security policies.
 func AgentObjects(snap *snapshot.Snapshot) ([]map[string]any, error) {
 	cluster := snap.Summary()
 	return manifestsOf(snap, func(o *resource.Resource) bool {

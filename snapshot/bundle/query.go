@@ -22,11 +22,11 @@ var etagSuffixes = map[string]string{"application/yaml": ".yaml", chartMediaType
 
 // Query specifies which of a bundle's objects are requested, and in which format.
 type Query struct {
-	Format  string
-	Kinds   []string // kinds to include; a leading minus sign excludes the kind
-	Channel intent.Delivery
+	Format string
+	Kinds  []string // kinds to include; a leading minus sign excludes the kind
 
 	Withheld []*resource.Resource // objects that [Query.Objects] omits
+	Warnings []string             // a chart shows them in its notes, because Helm ignores Warning headers
 }
 
 // ETag returns the entity tag of a bundle in the requested format.
@@ -39,7 +39,11 @@ func (q *Query) ETag(snap *snapshot.Snapshot) string {
 		}
 		version += fmt.Sprintf("-%.8x", sum.Sum(nil))
 	}
-	return version + etagSuffixes[q.Format]
+	suffix := etagSuffixes[q.Format]
+	if suffix == ".tgz" && len(q.Warnings) > 0 {
+		suffix = ".notes.tgz"
+	}
+	return version + suffix
 }
 
 // WithholdOldSecrets adds to q.Withheld each requested Secret in earlier that is missing from current or has
@@ -61,10 +65,7 @@ func (q *Query) WithholdOldSecrets(earlier, current *snapshot.Snapshot) {
 
 // Includes reports whether the query requests the cluster's objects of type t.
 func (q *Query) Includes(cluster *snapshot.Summary, t *resource.Type) bool {
-	if !q.includesKind(t.Kind) {
-		return false
-	}
-	return IsDeliveredBy(q.Channel, cluster, t)
+	return q.IncludesKind(t) && cluster.IsInBundle(t)
 }
 
 // Version returns the hash of the requested objects.
@@ -84,32 +85,33 @@ func (q *Query) Count(snap *snapshot.Snapshot) int {
 	return n
 }
 
-// WithoutXDS is the channel of the objects that xDS does not deliver, or that must also be in the API server.
-const WithoutXDS intent.Delivery = "bundle-only"
+// duplicateWarning is the warning for a bundle that contains copies of objects that xDS delivers.
+const duplicateWarning = "this bundle contains Istio objects that the cluster also receives over xDS. If you apply it, istiod keeps using " +
+	"those copies after the hub deletes the objects, so a revoked client can keep its access: set delivery in the cluster record to xds, " +
+	"or to bundle if istiod does not connect to Meshwright; see docs/integrations/gitops.md#choose-what-the-bundle-contains"
 
-// IsDeliveredBy reports whether channel delivers objects of type t to the cluster. An empty channel means any
-// channel. Kinds that istiod does not accept over xDS are always delivered in bundles.
-func IsDeliveredBy(channel intent.Delivery, cluster *snapshot.Summary, t *resource.Type) bool {
-	switch channel {
-	case WithoutXDS:
-		return cluster.NeedsBundle(t)
-	case intent.DeliverXDS:
-		return t.IsXDS()
-	case intent.DeliverBundle:
-		return cluster.NeedsBundle(t) || cluster.Delivery != intent.DeliverXDS
+// WarnOfDuplicates adds a warning to q if xDS also delivers some of the requested objects. current is the
+// cluster's current delivery mode, which may differ from the mode in an earlier snapshot.
+func (q *Query) WarnOfDuplicates(snap *snapshot.Snapshot, current intent.Delivery) {
+	summary := snap.Summary()
+	isDuplicated := func(t *resource.Type) bool {
+		_, objects := summary.XDSVersion(t.ID)
+		return objects > 0 && q.Includes(summary, t)
 	}
-	return true
+	if current != intent.DeliverBundle && slices.ContainsFunc(resource.XDSTypes, isDuplicated) {
+		q.Warnings = append(q.Warnings, duplicateWarning)
+	}
 }
 
-// includesKind reports whether the query requests objects of the given kind. If the query lists only
-// exclusions, all other kinds are requested.
-func (q *Query) includesKind(kind string) bool {
+// IncludesKind reports whether q.Kinds selects type t, even if the bundle doesn't contain that type. If q.Kinds
+// lists only exclusions, it selects all other kinds.
+func (q *Query) IncludesKind(t *resource.Type) bool {
 	isRequested := true
 	for _, k := range q.Kinds {
 		switch {
-		case k == kind:
+		case k == t.Kind:
 			return true
-		case k == "-"+kind:
+		case k == "-"+t.Kind:
 			return false
 		case !strings.HasPrefix(k, "-"):
 			isRequested = false

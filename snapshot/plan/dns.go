@@ -62,10 +62,6 @@ func planDNSRecords(p *service, x *Ingress, out *report) []DNSRecord {
 		dnsRecords(p, x, out) // reports the gateways that can't be published
 		return nil
 	}
-	if p.clusterSpec.Delivery == intent.DeliverXDS {
-		out.problem(p.intent.Path, "%s is not published, because this cluster uses only xDS delivery, which can't deliver a DNSEndpoint: set the cluster's delivery to both", x.Host)
-		return nil
-	}
 	return dnsRecords(p, x, out)
 }
 

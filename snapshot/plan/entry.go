@@ -181,15 +181,10 @@ func (p *service) hasSpanningIngress() bool {
 	if !isExposed {
 		return false
 	}
-	needsSecret := slices.ContainsFunc(p.intents, func(in *intent.Object) bool {
-		certs := in.ServiceSpec().Certificates()
-		return certs != nil && certs.CredentialName == ""
-	})
 	return !slices.ContainsFunc(p.servers, func(path intent.Path) bool {
 		cluster := p.state.Get(path)
 		spec := cluster.ClusterSpec()
-		canExpose := spec.Gateway(intent.Ingress) != nil && (!needsSecret || spec.Delivery != intent.DeliverXDS)
-		return !canExpose || p.Namespace == RootNamespace(spec) || ServedPlane(p.state, p.intent, cluster).HasZtunnel()
+		return spec.Gateway(intent.Ingress) == nil || p.Namespace == RootNamespace(spec) || ServedPlane(p.state, p.intent, cluster).HasZtunnel()
 	})
 }
 

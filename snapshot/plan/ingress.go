@@ -175,9 +175,6 @@ func chooseCertificates(p *service, x *Ingress, exposures []intent.Exposure, out
 	case certs.CredentialName != "":
 		x.Credential = certs.CredentialName
 		return exposures
-	case p.clusterSpec.Delivery == intent.DeliverXDS:
-		out.problem(p.intent.Path, "clients outside the mesh can't reach port %d, because this cluster uses only xDS delivery, which can't deliver the Secret for external.externalCerts: set the cluster's delivery to both, or set credentialName to a Secret that exists on the cluster", ended[0].Port.Port)
-		return others
 	}
 	x.Certificates, x.Credential = certs, naming.Object(p.intent.Path, naming.External)
 	x.IsMutual = certs.CACertificate != ""

@@ -99,7 +99,7 @@ func newExternalService(st *state.State, unit, cluster *intent.Object) *External
 // planExternalService plans how apps call a service outside the mesh: directly from their
 // sidecars, or through the cluster's egress gateway.
 func planExternalService(st *state.State, unit, cluster *intent.Object, out *report) *ExternalService {
-	e, record := newExternalService(st, unit, cluster), cluster.ClusterSpec()
+	e := newExternalService(st, unit, cluster)
 	spec := e.Own.Spec
 	e.Addresses = e.addresses(st, cluster)
 	e.HasOnlyAmbientApps = !slices.ContainsFunc(e.Outbounds, func(o Outbound) bool { return st.DataPlane(o.Path.Group(), o.Spec.App, cluster).HasSidecars() })
@@ -110,10 +110,6 @@ func planExternalService(st *state.State, unit, cluster *intent.Object, out *rep
 	}
 	if spec.EgressGateway {
 		e.Gateway, e.GatewayCallers = findEgressGateway(unit, cluster, out), e.gatewayCallers(out)
-	}
-	needsSecret := !e.IsBlocked() && spec.HasCredentials() && spec.TLS.CredentialName == ""
-	if needsSecret && record.Delivery == intent.DeliverXDS {
-		out.problem(unit.Path, "calls fail until the Secret in the cluster's bundle is applied, because this cluster uses only xDS delivery, which can't deliver certificates: set the cluster's delivery to both, or set tls.credentialName to a Secret that exists on the cluster")
 	}
 	return e
 }

@@ -27,7 +27,7 @@ func TestAmbientBundles(t *testing.T) {
 		}
 		golden.store(t, node)
 		for _, cluster := range golden.clusters {
-			args := []string{"install", "edge/" + path.Base(cluster), "--once", "--channel=all", "--accept-new-source", "--kubeconfig", s.Kubeconfig, "--namespace=default"}
+			args := []string{"install", "edge/" + path.Base(cluster), "--once", "--accept-new-source", "--kubeconfig", s.Kubeconfig, "--namespace=default"}
 			install := func() ([]byte, error) {
 				return exec.CommandContext(t.Context(), meshwright.Binary(t), append(args, "--server", node.URL())...).CombinedOutput()
 			}

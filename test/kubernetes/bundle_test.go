@@ -34,6 +34,8 @@ func TestKubectl(t *testing.T) {
 	for _, golden := range goldenCases(t) {
 		golden.store(t, node)
 		cluster := golden.clusters[0]
+		var record struct{ Spec struct{ Delivery string } }
+		node.Get(t, cluster, &record)
 		applied, objects := "", readBundle(t, node, cluster)
 		isEmpty := func() bool { return strings.HasPrefix(applied, "#") } // kubectl rejects an empty bundle
 		// If a case removes routes, its bundle changes again after istiod has acknowledged the removal.
@@ -48,7 +50,7 @@ func TestKubectl(t *testing.T) {
 				}
 				return errors.New("the bundle is new")
 			}
-			if isEmpty() || cluster != istiodCluster {
+			if isEmpty() || cluster != istiodCluster || record.Spec.Delivery == "xds" { // with xds, the bundle has no Istio objects
 				return nil
 			}
 			if diff := cmp.Diff(configurationOf(t, overXDS), configurationOf(t, fromCluster)); diff != "" {
@@ -79,7 +81,6 @@ func TestHelm(t *testing.T) {
 		c.deleteServices(t, objects)
 		chart := []string{node.URL() + cluster + "/bundle"}
 		if i%2 == 1 {
-			objects = readBundle(t, node, cluster, "channel=bundle")
 			chart = []string{"oci://" + strings.TrimPrefix(node.URL(), "http://") + "/bundles/edge/" + path.Base(cluster), "--plain-http"}
 		}
 		c.Helm(t, append([]string{"upgrade", "--install", "--take-ownership", "mesh"}, chart...)...)

@@ -88,5 +88,5 @@ func checkFlux(t *testing.T, node *meshwright.Node, installed *checker) {
 		}
 		return nil
 	})
-	installed.check(t, "Flux", readBundle(t, node, shop, "channel=bundle"))
+	installed.check(t, "Flux", readBundle(t, node, shop))
 }

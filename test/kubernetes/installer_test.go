@@ -161,6 +161,7 @@ func TestInstallerPage(t *testing.T) {
 	t.Parallel()
 	node, c := meshwright.Start(t), Start(t)
 	node.Run(t, "", "apply", "-f", deployFile(t, "example/fleet.yaml"))
+	node.Put(t, "/v2/cluster-providers/edge/clusters/shop-1", `{metadata: {name: shop-1}, spec: {delivery: xds}}`)
 	shell := node.NewSession(t, doctest.Config{Env: c.environment()})
 	for _, b := range doctest.Blocks(t, "docs/integrations/installer.md") {
 		shell.Run(t, b.Commands...)
@@ -172,7 +173,7 @@ func TestInstallOnce(t *testing.T) {
 	_, signingKey, verifyKey := accesstest.NewSigningKey(t)
 	node, c := meshwright.Start(t, "--signing-key-file", signingKey), Start(t)
 	storeShop(t, node)
-	node.Put(t, shop, `{metadata: {name: shop}}`) // without a gateway, no objects go into istio-system
+	node.Put(t, shop, `{metadata: {name: shop}, spec: {delivery: xds}}`) // without a gateway, no objects go into istio-system
 	check := func(wantCode int, want string, flags ...string) {
 		t.Helper()
 		out, code := c.install(t, node, flags...)
@@ -186,17 +187,18 @@ func TestInstallOnce(t *testing.T) {
 	check(0, "Unchanged objects: 1\n", "--once", "--verify-key", verifyKey)
 	_, _, otherKey := accesstest.NewSigningKey(t)
 	check(1, "the bundle's signature does not match the key in "+otherKey, "--once", "--verify-key", otherKey)
-	check(0, "+ PeerAuthentication shop/", "--dry-run", "--channel=all")
+	node.Put(t, shop, `{metadata: {name: shop}, spec: {delivery: bundle}}`)
+	check(0, "+ PeerAuthentication shop/", "--dry-run")
 	if n := c.count(t, "peerauthentications", "shop", ""); n != 0 {
 		t.Errorf("the dry run has created %d objects", n)
 	}
-	check(0, "created   PeerAuthentication shop/", "--once", "--channel=all")
+	check(0, "created   PeerAuthentication shop/", "--once")
 	path, body := serviceEntry(t, "bank", "bank.example")
 	node.Put(t, path, body)
-	check(0, "created   ServiceEntry shop/bank\n", "--once", "--channel=all")
+	check(0, "created   ServiceEntry shop/bank\n", "--once")
 	_, body = serviceEntry(t, "bank", "new.example")
 	node.Put(t, path, body)
-	check(0, "~ ServiceEntry shop/bank\n    spec:\n      hosts:\n      - new.example\n", "--dry-run", "--channel=all")
+	check(0, "~ ServiceEntry shop/bank\n    spec:\n      hosts:\n      - new.example\n", "--dry-run")
 
 	// kubectl finds the installer's objects by the ApplySet's id.
 	id := c.Kubectl(t, "", "get", "configmap", "meshwright-installer", `--output=jsonpath={.metadata.labels.applyset\.kubernetes\.io/id}`)
@@ -232,27 +234,27 @@ func TestInstallOnce(t *testing.T) {
 	for n := range 10 {
 		node.Put(t, shop, fmt.Sprintf(`{metadata: {name: shop}, spec: {network: n%d}}`, n))
 	}
-	check(1, "updates are paused because the update is from a different store", "--once", "--channel=all")
+	check(1, "updates are paused because the update is from a different store", "--once")
 	if n := c.count(t, "serviceentries,peerauthentications", "shop", ""); n != 2 {
 		t.Errorf("%d objects are left after the loss of the store, want 2", n)
 	}
-	check(0, "- ServiceEntry shop/bank", "--dry-run", "--channel=all", "--accept-new-source")
+	check(0, "- ServiceEntry shop/bank", "--dry-run", "--accept-new-source")
 
 	// After the backup is restored, the installer continues as before.
 	restore()
-	check(0, "Unchanged objects: ", "--once", "--channel=all")
+	check(0, "Unchanged objects: ", "--once")
 	node.Delete(t, path)
-	check(0, "deleted   ServiceEntry shop/bank", "--once", "--channel=all")
+	check(0, "deleted   ServiceEntry shop/bank", "--once")
 
 	// The backup predates that deletion. The installer does not undo the deletion without --accept-new-source.
 	loseStore()
 	restore()
-	check(1, "the store has lost writes that the cluster has", "--once", "--channel=all")
-	running := c.startInstaller(t, node, "--channel=all")
+	check(1, "the store has lost writes that the cluster has", "--once")
+	running := c.startInstaller(t, node)
 	wait.ForText(t, wait.Limit, "updates are paused because", func() string { return node.Run(t, "", "status", "edge/shop") })
 	running.Kill()
-	check(0, "created   ServiceEntry shop/bank", "--once", "--channel=all", "--accept-new-source")
-	check(0, "Unchanged objects: ", "--once", "--channel=all")
+	check(0, "created   ServiceEntry shop/bank", "--once", "--accept-new-source")
+	check(0, "Unchanged objects: ", "--once")
 
 	c.StopAPIServer()
 	check(3, "no response from the Kubernetes API server", "--once")
@@ -317,9 +319,11 @@ func TestAgentPermissions(t *testing.T) {
 	install := func(args ...string) string {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), meshwright.Binary(t), append(args, "--once", "--kubeconfig", kubeconfig)...)
-		out, err := cmd.CombinedOutput()
+		var stderr strings.Builder // most of these bundles duplicate xDS, which causes a warning
+		cmd.Stderr = &stderr
+		out, err := cmd.Output()
 		if err != nil {
-			t.Errorf("%v: %v\n%s", cmd.Args, err, out)
+			t.Errorf("%v: %v\n%s%s", cmd.Args, err, out, stderr.String())
 		}
 		return string(out)
 	}
@@ -330,11 +334,11 @@ func TestAgentPermissions(t *testing.T) {
 		objects := readBundle(t, node, cluster)
 		c.createNamespaces(t, objects)
 		name := strings.Replace(strings.TrimPrefix(cluster, "/v2/cluster-providers/"), "/clusters/", "/", 1)
-		install("install", name, "--server", node.URL(), "--channel=all", "--accept-new-source")
+		install("install", name, "--server", node.URL(), "--accept-new-source")
 		installed.check(t, golden.name, objects)
 		// The defaults and addresses that the API server adds to these kinds must not trigger a repair.
 		if slices.ContainsFunc(objects, func(o object) bool { return o["kind"] == "Service" || o["kind"] == "HTTPRoute" }) {
-			if out := install("install", name, "--server", node.URL(), "--channel=all"); out != fmt.Sprintf("Unchanged objects: %d\n", len(objects)) {
+			if out := install("install", name, "--server", node.URL()); out != fmt.Sprintf("Unchanged objects: %d\n", len(objects)) {
 				t.Errorf("%s: the second installation prints:\n%s", golden.name, out)
 			}
 		}

@@ -20,10 +20,10 @@ import (
 type object map[string]any
 
 // readBundle returns the objects of a cluster's bundle.
-func readBundle(t *testing.T, node *meshwright.Node, cluster string, query ...string) []object {
+func readBundle(t *testing.T, node *meshwright.Node, cluster string) []object {
 	t.Helper()
 	var list struct{ Items []object }
-	node.Get(t, cluster+"/bundle?"+strings.Join(query, "&"), &list)
+	node.Get(t, cluster+"/bundle", &list)
 	return list.Items
 }
 

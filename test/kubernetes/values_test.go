@@ -46,8 +46,16 @@ func TestPrepareCluster(t *testing.T) {
 	certificate := testfile.Read(t, authority.CAFile)
 	testfile.Write(t, filepath.Join(shell.Dir, "ca.crt"), testfile.Read(t, key)+certificate)
 	shell.Exec(t, "mkdir shop-1 && touch shop-1/{ca-cert,ca-key,root-cert,cert-chain}.pem") // no istiod runs here
-	for _, block := range doctest.Blocks(t, "docs/integrations/istiod.md") {
+	// This test leaves the record at "delivery: both", so the page's last command has copies to delete.
+	policies := func() int { return c.count(t, "authorizationpolicies,peerauthentications,virtualservices", "shop", "") }
+	blocks := doctest.Blocks(t, "docs/integrations/istiod.md")
+	for _, block := range blocks[:len(blocks)-1] {
 		shell.Run(t, block.Commands...)
+	}
+	copies := policies()
+	shell.Run(t, blocks[len(blocks)-1].Commands...)
+	if left := policies(); copies == 0 || left != 0 {
+		t.Errorf("%d of the bundle's %d copies are left, want 0 of at least 1", left, copies)
 	}
 	shell.Exec(t, `set -o pipefail
 		meshwright cluster values edge/depot --config-source agent.istio-system.svc:15010 |

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -133,11 +134,11 @@ func (o Object) ID() string {
 func (node *Node) Bundle(t testing.TB, cluster string) []Object {
 	t.Helper()
 	var list struct {
-		Items []Object `json:"items"`
+		Objects []Object `json:"objects"`
 	}
 	provider, name, _ := strings.Cut(cluster, "/")
-	node.Get(t, "/v2/cluster-providers/"+provider+"/clusters/"+name+"/bundle?channel=xds", &list)
-	return list.Items
+	node.Get(t, "/v2/cluster-providers/"+provider+"/clusters/"+name+"/bundle?project=*", &list)
+	return slices.DeleteFunc(list.Objects, func(o Object) bool { return !strings.Contains(o.APIVersion, ".istio.io/") })
 }
 
 // Raw returns the name and body of an IstioResource that places manifest on one cluster.

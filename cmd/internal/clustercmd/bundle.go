@@ -19,13 +19,18 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const bundleLong = `Print a cluster's bundle, which contains every object that the cluster should have.
+const bundleLong = `Print a cluster's bundle, which contains the objects to apply to the cluster's API server.
+
+The field delivery in the cluster record determines which objects these are. With "delivery: xds", the bundle contains
+only the kinds that xDS can't deliver. Otherwise it contains all of the cluster's objects. With the default, "both",
+the command warns you, because an applied copy of a policy stays in effect after the hub has deleted the policy.
 
 The output is YAML for ` + "`kubectl apply -f -`" + `, a JSON List, or a table of names. A cluster that is behind still runs
 an older bundle. To print that bundle, pass the acknowledged revision from the cluster's status to --revision.
 
 With --project, only the objects generated from that project's intents are printed, without Secrets. The project's
 viewers and editors are allowed to do this. This output is only for reading: it is unsigned, and kubectl can't apply it.
+It includes the objects that are delivered only over xDS. To read the objects of all projects, use --project '*'.
 
 With --out, the objects are written to a directory, for example in a Git repository. The directory contains one file
 per object and a kustomization.yaml that lists them. Later runs rewrite only the files that changed, and delete the
@@ -98,7 +103,7 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format.")
-	cmd.Flags().StringVarP(&project, "project", "p", "", "Print only this `project`'s objects, without Secrets.")
+	cmd.Flags().StringVarP(&project, "project", "p", "", "Print only this `project`'s objects, without Secrets. Use * for all projects.")
 	cmd.Flags().StringVar(&kinds, "kinds", "", "Print only objects of these `kinds`, such as ServiceEntry. Prefix a kind with a minus sign to exclude it, as in -Namespace.")
 	cmd.Flags().Uint64Var(&revision, "revision", 0, "Print the bundle as it was at this store `revision`. Secrets that the cluster no longer receives are omitted.")
 	cmd.Flags().StringVar(&out, "out", "", "Write the objects to files in this `directory`, with a kustomization.yaml.")

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"net/url"
 	"os"
@@ -31,12 +30,11 @@ import (
 // bundleSource fetches a cluster's bundles from the hub.
 type bundleSource struct {
 	config        client.Config
-	path          string // the cluster's REST path
-	query         url.Values
+	path          string       // the cluster's REST path
 	configuration string       // the file with the cluster record, or ""
 	verifyKey     string       // the file with the public key that verifies bundles, or ""
 	confirm       bool         // send the record even if it leaves pods without an authorization policy
-	warn          func(string) // called with each warning about the record
+	warn          func(string) // called with each warning about the record or the bundle
 
 	client   atomic.Pointer[client.Client] // nil before the first request and after a failure
 	sent     string                        // the record that was last sent to the hub
@@ -55,7 +53,7 @@ func newBundleSource(conn *cli.Connection, cluster string, o installOptions) (*b
 		return nil, err
 	}
 	provider, name, _ := strings.Cut(cluster, "/")
-	s := &bundleSource{config: config, path: string(intent.ClusterPath(provider, name)), query: url.Values{}, verifyKey: o.verifyKey, confirm: o.confirm}
+	s := &bundleSource{config: config, path: string(intent.ClusterPath(provider, name)), verifyKey: o.verifyKey, confirm: o.confirm}
 	if s.verifyKey != "" {
 		if _, err := readVerifyKey(s.verifyKey); err != nil {
 			return nil, cli.Usagef("%w", err)
@@ -64,9 +62,6 @@ func newBundleSource(conn *cli.Connection, cluster string, o installOptions) (*b
 	s.config.Timeout += holdTime
 	if !o.once {
 		s.config.OnWrite = nil // A continuously running installer must log only JSON lines.
-	}
-	if o.channel != "all" {
-		s.query.Set("channel", o.channel)
 	}
 	if !o.dryRun {
 		s.configuration = o.configuration
@@ -110,7 +105,7 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 	if err != nil {
 		return nil, err
 	}
-	r := client.Request{Method: http.MethodGet, Path: s.path + "/bundle", Query: maps.Clone(s.query)}
+	r := client.Request{Method: http.MethodGet, Path: s.path + "/bundle", Query: url.Values{}}
 	switch {
 	case configuration != s.sent:
 		r.Method, r.Body = http.MethodPost, []byte(configuration)

@@ -2,10 +2,12 @@ package clustercmd
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -79,7 +81,7 @@ type importCommand struct {
 	plan    importer.Plan
 }
 
-// open fetches the cluster's record and bundle, and computes the import plan.
+// open fetches the cluster's record and objects, and computes the import plan.
 func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster string) error {
 	c, path, err := openCluster(conn, cluster)
 	if err != nil {
@@ -90,15 +92,16 @@ func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster s
 	if err != nil {
 		return err
 	}
-	var bundle unstructured.UnstructuredList
-	body, err := i.client.Do(cmd.Context(), client.Request{Method: http.MethodGet, Path: string(path) + "/bundle"})
+	var view struct{ Objects []unstructured.Unstructured } // unlike the bundle, it includes the objects that only xDS delivers
+	request := client.Request{Method: http.MethodGet, Path: string(path) + "/bundle", Query: url.Values{"project": {intent.AllProjects}}}
+	body, err := i.client.Do(cmd.Context(), request)
 	if err == nil {
-		err = bundle.UnmarshalJSON(body)
+		err = json.Unmarshal(body, &view)
 	}
 	if err != nil {
 		return err
 	}
-	i.cluster.Path, i.cluster.Spec, i.cluster.Bundle = path, record.Spec.(*intent.ClusterSpec), bundle.Items
+	i.cluster.Path, i.cluster.Spec, i.cluster.Bundle = path, record.Spec.(*intent.ClusterSpec), view.Objects
 	i.plan = importer.NewPlan(i.objects, i.cluster)
 	return nil
 }

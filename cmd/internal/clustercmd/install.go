@@ -27,6 +27,8 @@ import (
 
 const installLong = `Apply a cluster's bundle to its API server, and keep it reconciled.
 
+The field delivery in the cluster record determines which objects the bundle contains.
+
 The command watches for changes and reports the state of each object to the hub. To see the latest report, run
 ` + "`meshwright status CLUSTER`" + `.
 
@@ -35,7 +37,6 @@ fields that it set, instead of deleting the object. It changes nothing in a clus
 
 // installOptions holds the flags of the install command.
 type installOptions struct {
-	channel       string
 	configuration string // file
 	verifyKey     string // file
 	kubeconfig    string // file
@@ -82,7 +83,7 @@ func newInstall(conn *cli.Connection) *cobra.Command {
 				return o.installOnce(cmd, config)
 			}
 			config.Logger = slog.New(logging.NewJSONHandler(cmd.OutOrStdout(), slog.LevelInfo)).With("component", "installer", "cluster", config.Cluster)
-			source.warn = func(text string) { config.Logger.Warn("cluster record differs from the file", "reason", text) }
+			source.warn = func(text string) { config.Logger.Warn("the hub returned a warning", "warning", text) }
 			return o.run(cmd.Context(), config)
 		},
 	}
@@ -95,7 +96,6 @@ func newInstall(conn *cli.Connection) *cobra.Command {
 func (o *installOptions) flags() *pflag.FlagSet {
 	flags := pflag.NewFlagSet("install", pflag.ContinueOnError)
 	flags.SortFlags = false
-	flags.StringVar(&o.channel, "channel", "bundle-only", "Which objects to install: `bundle-only|all`. bundle-only omits the objects that istiod receives over xDS.")
 	flags.StringVar(&o.configuration, "cluster-configuration", "", "YAML `file` with the cluster record. The cluster is registered or updated at startup and whenever the file changes. Fields that the role binding does not make writable are ignored. A dry run does not send the record.")
 	flags.StringVar(&o.verifyKey, "verify-key", "", "PEM `file` with the hub's public signing key. Only bundles with a valid signature are installed.")
 	flags.StringVar(&o.kubeconfig, "kubeconfig", "", "The kubeconfig `file` for the Kubernetes API server. Defaults to kubectl's configuration, or to the service account in a pod.")
@@ -119,9 +119,6 @@ func (o *installOptions) installerConfig(cluster string) (installer.Config, erro
 	path, err := cli.ParseCluster(cluster)
 	if err != nil {
 		return installer.Config{}, err
-	}
-	if o.channel != "bundle-only" && o.channel != "all" {
-		return installer.Config{}, fmt.Errorf("--channel %q: must be bundle-only or all", o.channel)
 	}
 	if o.interval <= 0 {
 		return installer.Config{}, fmt.Errorf("--interval must be greater than 0, got %s", o.interval)

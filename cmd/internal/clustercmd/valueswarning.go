@@ -54,6 +54,10 @@ func directIstiodWarnings(record *intent.ClusterSpec, source configSource, hasAg
 	if record.MeshCA == intent.CAFromHub {
 		warnings = append(warnings, `istiod will not receive a mesh CA, because only an agent can obtain one from the hub; set "meshCA: cluster" in the cluster record, or specify an agent with --config-source`)
 	}
+	if record.Delivery == intent.DeliverBoth && !record.DataPlane.HasZtunnel() { // ambient pods need the copies
+		warnings = append(warnings, "the cluster's bundle duplicates the objects that istiod receives from the hub, "+
+			"and an applied copy of a policy stays in effect after a revocation: set delivery: xds in the cluster record; see docs/integrations/istiod.md")
+	}
 	return warnings
 }
 

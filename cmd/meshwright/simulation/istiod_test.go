@@ -165,6 +165,15 @@ type bundle struct {
 	objects objects
 }
 
+// xdsKinds returns the kinds that xDS delivers, separated by commas.
+func xdsKinds() string {
+	var kinds []string
+	for _, t := range resource.XDSTypes {
+		kinds = append(kinds, t.Kind)
+	}
+	return strings.Join(kinds, ",")
+}
+
 func decodeBundle(a answer) bundle {
 	var list struct {
 		Items []struct {

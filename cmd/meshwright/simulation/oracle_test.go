@@ -84,7 +84,7 @@ func (w *world) observe() []status {
 			if statuses[i].State != response.StateInSync {
 				continue
 			}
-			if a := h.send("GET", e.path()+"/bundle?channel=xds", nil, "If-None-Match", e.bundle.etag); a.status != http.StatusNotModified {
+			if a := h.send("GET", e.path()+"/bundle?kinds="+xdsKinds(), nil, "If-None-Match", e.bundle.etag); a.status != http.StatusNotModified {
 				e.bundle = decodeBundle(a)
 			}
 		}

@@ -189,11 +189,17 @@ export async function render({ main, rest, signal }) {
   };
   search.addEventListener('input', showObjects);
 
+  // With `delivery: xds`, the bundle omits the Istio objects, so read the objects of all projects instead.
+  const objectsURL = (query = {}) => {
+    const text = String(new URLSearchParams(status.delivery === 'xds' ? { ...query, project: '*' } : query));
+    return `${path}/bundle${text && '?'}${text}`;
+  };
   const loadBundle = async () => {
     try {
-      const { body, headers } = await request(`${path}/bundle`, { signal, headers: { Accept: 'application/json' } });
-      if (headers.get('ETag') === bundle.etag) return;
-      bundle = { items: body.items, etag: headers.get('ETag') };
+      const { body, headers } = await request(objectsURL(), { signal, headers: { Accept: 'application/json' } });
+      const etag = headers.get('ETag') ?? headers.get('Meshwright-Revision');
+      if (etag === bundle.etag) return;
+      bundle = { items: body.items ?? body.objects, etag };
     } catch (error) {
       if (signal.aborted) return;
       bundle = { items: [], error: `The objects can't be shown: ${error.message}.` };
@@ -203,8 +209,8 @@ export async function render({ main, rest, signal }) {
   const loadAcknowledged = async () => {
     const revision = earlierRevision(status);
     if (!revision || revision === acknowledged.revision) return;
-    acknowledged = await get(`${path}/bundle?revision=${revision}`, signal)
-      .then(({ items }) => ({ items, revision }), (error) => ({ error: `The objects can't be shown: ${error.message}.` }));
+    acknowledged = await get(objectsURL({ revision }), signal)
+      .then((body) => ({ items: body.items ?? body.objects, revision }), (error) => ({ error: `The objects can't be shown: ${error.message}.` }));
   };
   const loadHistory = async () => {
     const list = changes.lastElementChild;

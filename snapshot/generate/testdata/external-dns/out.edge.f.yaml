@@ -117,3 +117,23 @@ spec:
   selector:
     matchLabels:
       app: web
+---
+apiVersion: externaldns.k8s.io/v1alpha1
+kind: DNSEndpoint
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-web-external-hbwf547aipruudoh
+  namespace: shop
+spec:
+  endpoints:
+  - dnsName: web.example.com
+    providerSpecific:
+    - name: aws/weight
+      value: "100"
+    recordType: A
+    setIdentifier: edge/f
+    targets:
+    - 203.0.113.60

@@ -11,6 +11,20 @@ metadata:
   name: shop
 spec: {}
 ---
+apiVersion: v1
+data:
+  tls.crt: LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0tCk1JSUJORENCNTZBREFnRUNBaFIxU0tsY29VR09QdSs3MmYvVGUwRlJhaUxPZURBRkJnTXJaWEF3RHpFTk1Bc0cKQTFVRUF3d0VkR1Z6ZERBZ0Z3MHlOakV4TWpFeU1qQXhNak5hR0E4eU1USTJNVEF5T0RJeU1ERXlNMW93RHpFTgpNQXNHQTFVRUF3d0VkR1Z6ZERBcU1BVUdBeXRsY0FNaEFHNnJyTWZtbWJmeUZURGxPNzJTai80WmErK2xlQ1dmClRsYWdIcUpWaVdFMG8xTXdVVEFkQmdOVkhRNEVGZ1FVRUdNTmxxd1A3Nlo3UEgwa3czcDNWZmZFQVNNd0h3WUQKVlIwakJCZ3dGb0FVRUdNTmxxd1A3Nlo3UEgwa3czcDNWZmZFQVNNd0R3WURWUjBUQVFIL0JBVXdBd0VCL3pBRgpCZ01yWlhBRFFRRGFOUDBicW9OYjMrVHZ2Z1lONVNYclFSeTMrcXk4SHZkbnZqcXNRVmN1NStUOEwrT3FISTRUCkttM0oyTGZTUytlek5oQmVXbEVYQ3IwM2d5VDNmc1lJCi0tLS0tRU5EIENFUlRJRklDQVRFLS0tLS0K
+  tls.key: LS0tLS1CRUdJTiBQUklWQVRFIEtFWS0tLS0tCk1DNENBUUF3QlFZREsyVndCQ0lFSVBiVEFtWHdNOStMdDZDYU0rZzFyRU91bktxOUZDb0czTlZhZDhIbEQwQ24KLS0tLS1FTkQgUFJJVkFURSBLRVktLS0tLQo=
+kind: Secret
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-web-external-hbwf547aipruudoh
+  namespace: istio-ingress
+type: kubernetes.io/tls
+---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
@@ -25,6 +39,52 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  namespace: istio-ingress
+spec:
+  selector:
+    istio: ingressgateway
+  servers:
+  - hosts:
+    - ./web.example.com
+    port:
+      name: https
+      number: 443
+      protocol: HTTPS
+    tls:
+      credentialName: mw-shop-prod-web-external-hbwf547aipruudoh
+      mode: SIMPLE
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  namespace: istio-ingress
+spec:
+  exportTo:
+  - .
+  gateways:
+  - istio-ingress/mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  hosts:
+  - web.example.com
+  http:
+  - route:
+    - destination:
+        host: web.shop.svc.cluster.local
+        port:
+          number: 80
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
@@ -52,6 +112,25 @@ metadata:
   name: mw-shop-prod-web-allow-decwo5apmdfq3uld
   namespace: shop
 spec:
+  selector:
+    matchLabels:
+      app: web
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-web-external-hbwf547aipruudoh
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/istio-ingress/sa/*
   selector:
     matchLabels:
       app: web
