@@ -13,12 +13,9 @@ import (
 	"github.com/munnerz/goautoneg"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/timeline"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/bundle"
@@ -119,81 +116,6 @@ func (r *request) waitForNewBundle(p intent.Path, q bundle.Query, known []string
 			return nil, r.Context.Err()
 		}
 	}
-}
-
-// postBundle registers or updates a cluster, and returns its new bundle.
-func postBundle(r *request) (*rest.Response, error) {
-	p, err := r.Path()
-	if err != nil {
-		return nil, err
-	}
-	q, err := r.bundleQuery()
-	if err != nil {
-		return nil, err
-	}
-	body, err := r.ReadBody()
-	if err != nil {
-		return nil, err
-	}
-	if members, ok := body.(map[string]any); ok && members["spec"] == nil {
-		// The default spec has no gateways, so using it would remove the cluster's existing gateways.
-		return nil, problem.Malformed(field.Violation{Field: "/spec", Message: "is missing"})
-	}
-	keepsMetadata := completeMetadata(p, body)
-	o, err := r.decoder.DecodeObject(intent.KindCluster, p, false, body)
-	if err != nil {
-		return nil, err
-	}
-	done, err := r.updateObject(p, []any{"bundle", p, o}, pipeline.Consent{}, func(st *state.State, old *intent.Object) (*intent.Object, error) {
-		if old == nil && st.IsDeletedCluster(p) {
-			// The cluster would be recreated without its labels, and its installer would then delete all
-			// objects.
-			return nil, problem.New(http.StatusConflict, fmt.Sprintf(
-				"cluster %s was deleted and cannot register itself again; stop its installer, or ask an admin to recreate the cluster with its labels", p.ShortClusterName()))
-		}
-		next := *o
-		for _, text := range []*string{&next.Metadata.Description, &next.Metadata.UserData1, &next.Metadata.UserData2} {
-			*text = field.SanitizeText(*text)
-		}
-		if keepsMetadata && old != nil {
-			next.Metadata = old.Metadata
-		}
-		return &next, nil
-	})
-	if err != nil || !done.isStored() {
-		return done.pendingResponse(), err
-	}
-	if err := r.requireBuild(done.Revision); err != nil {
-		return nil, err
-	}
-	resp, err := r.buildBundle(p, q, nil)
-	if err != nil {
-		return nil, err
-	}
-	resp.Warnings = append(pipeline.IgnoredFieldWarnings(r.Store.State(), p), resp.Warnings...)
-	if done.Effects[0] == intent.Created {
-		resp.Status, resp.Location = http.StatusCreated, string(p)
-	}
-	return resp, nil
-}
-
-// completeMetadata fills in metadata.name in a cluster's request body from p. It reports whether the body had
-// no metadata, in which case the cluster keeps its stored metadata.
-func completeMetadata(p intent.Path, body any) (keepsMetadata bool) {
-	members, ok := body.(map[string]any)
-	if !ok {
-		return false
-	}
-	if _, ok := members["metadata"]; !ok {
-		members["metadata"] = map[string]any{"name": p.Name()}
-		return true
-	}
-	if metadata, ok := members["metadata"].(map[string]any); ok {
-		if _, ok := metadata["name"]; !ok {
-			metadata["name"] = p.Name()
-		}
-	}
-	return false
 }
 
 // buildBundle returns the cluster's requested objects, or a 304 if their ETag is in known. The ETag is a hash

@@ -183,7 +183,7 @@ func TestRecordDecidesBundle(t *testing.T) {
 		s.patchSpec(edge1, `"delivery":"`+test.delivery+`"`)
 		list := s.must(200, "GET", edge1+"/bundle", "")
 		diff(t, test.delivery+": kinds", test.kinds, kinds(t, list))
-		posted := s.must(200, "POST", edge1+"/bundle", `{"spec":{"network":"n1","delivery":"`+test.delivery+`",`+edge1Gateways+`}}`)
+		posted := s.must(200, "POST", edge1+"/bundle", `{}`)
 		diff(t, test.delivery+": the response to a POST", list.body, posted.body)
 
 		documents := s.must(200, "GET", edge1+"/bundle", "", "Accept: application/yaml")
@@ -244,7 +244,8 @@ func TestPostBundle(t *testing.T) {
 	s.must(422, "POST", edge1+"/bundle", `{"metadata":{"name":"other"},"spec":{}}`)
 	s.must(406, "POST", edge1+"/bundle", `{"spec":{}}`, "Accept: image/png")
 	s.must(412, "POST", edge1+"/bundle", `{"spec":{}}`, `If-Match: "1"`)
-	s.must(400, "POST", edge1+"/bundle", `{}`) // would remove the cluster's gateways
+	s.must(400, "POST", edge1+"/bundle", `{"spec":null}`) // would remove the cluster's gateways
+	s.must(400, "POST", edge1+"/bundle", `[]`)
 }
 
 func TestPostBundleSanitizesMetadata(t *testing.T) {

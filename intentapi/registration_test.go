@@ -90,7 +90,7 @@ func TestDisallowedFieldsAreIgnored(t *testing.T) {
 		diff(t, "the ignored fields for "+fields, want, c.send(fields))
 	}
 	answer := c.installer.must(200, "POST", edge1+"/bundle", c.registration(`"region":"north","zone":"n-1"`))
-	diff(t, "warning", `299 - "ignored the installer's change to region, zone`+registrationRemedy+`"`, answer.header.Get("Warning"))
+	diff(t, "warning", []string{duplicateWarning, "ignored the installer's change to region, zone" + registrationRemedy}, headerWarnings(t, answer))
 	diff(t, "the installer's bundle", c.installer.must(200, "GET", edge1+"/bundle", "").body, answer.body)
 	pairs := c.installer.must(201, "POST", edge1+"/kv-pairs", `{"istioIngressGatewayAddress":"203.0.113.66"}`)
 	diff(t, "warnings", []any{"ignored the installer's change to gateways" + registrationRemedy}, pairs.member(t, "warnings"))
@@ -251,4 +251,92 @@ func TestRegistrationLeavesRolloutAlone(t *testing.T) {
 	rollout := c.root.must(202, "PUT", edge1+withStrategy(`{"waves":[{"clusters":["acme/edge-2"]}]}`), `{"metadata":{"name":"edge-1"},`+c.registration(withAddresses(`"192.0.2.7"`))[1:]).header.Get("Location")
 	diff(t, "ignored", []string{"istio.revision"}, c.send(`"istio":{"revision":"canary"}`))
 	diff(t, "phase", "Progressing", c.root.must(200, "GET", rollout, "").member(t, "phase"))
+}
+
+// TestRegistrationKeepsOmittedFields sends part of a record in each form, as an admin and as an installer that may
+// write all of the fields involved.
+func TestRegistrationKeepsOmittedFields(t *testing.T) {
+	const (
+		stored = `{"metadata":{"name":"edge-1","description":"d","labels":{"tier":"edge"}},"spec":{"network":"n1","zone":"z","delivery":"xds",
+			"authorities":["edge-1.example"],"allowUnauthenticated":true,"istio":{"version":"1.31.0"},` + edge1Gateways + `}}`
+		fields = `"spec":{"region":"eu","zone":null,"istio":{"revision":"canary"}}}`
+	)
+	c := startRegistrations(t)
+	c.allow(200, `"fields":["region","zone","gateways","authorities"]`)
+	content := func() map[string]any {
+		record := asMap(c.record())
+		metadata := asMap(record["metadata"])
+		return map[string]any{"description": metadata["description"], "labels": metadata["labels"], "spec": record["spec"]}
+	}
+	for role, s := range map[string]*server{"admin": c.root, "installer": c.installer} {
+		for _, body := range []string{
+			`{` + fields,
+			`{"metadata":{"name":"edge-1"},` + fields,
+			`{"apiVersion":"meshwright.io/v1","kind":"Cluster","metadata":{"name":"acme/edge-1"},` + fields,
+		} {
+			c.root.must(200, "PUT", edge1+"?confirm=true", stored)
+			want := content()
+			spec := asMap(want["spec"])
+			spec["region"], asMap(spec["istio"])["revision"] = "eu", "canary"
+			delete(spec, "zone")
+
+			diff(t, role+": warnings", []string(nil), headerWarnings(t, s.must(200, "POST", edge1+"/bundle", body)))
+			diff(t, role+" sends "+body, want, content())
+		}
+	}
+}
+
+// TestRegistrationWithDocument sends back the document that the hub prints, and then documents that are not allowed.
+func TestRegistrationWithDocument(t *testing.T) {
+	const yaml = "Content-Type: application/yaml"
+	c := startRegistrations(t)
+	c.root.must(200, "PATCH", shortPath("documents", edge1), `{"metadata":{"labels":{"tier":"edge"}}}`, mergePatchHeader)
+	printed, record := c.root.must(200, "GET", shortPath("documents", edge1), "", "Accept: application/yaml").body, c.record()
+	c.root.must(200, "POST", edge1+"/bundle", printed, yaml)
+	c.installer.must(200, "POST", edge1+"/bundle", printed, yaml)
+	diff(t, "ignored", []string(nil), c.ignored())
+
+	for _, test := range []struct {
+		old, next string
+		status    int
+	}{
+		{"network: n1", "network: n2", 200},
+		{"tier: edge", "tier: core", 403},
+		{"tier: edge", "tier: null", 403},
+		{"acme/edge-1", "acme/edge-2", 422},
+		{"acme/edge-1", "other/edge-1", 422},
+		{"kind: Cluster", "kind: Project", 400},
+		{"network:", "networks:", 400},
+		{"spec:", "state: {a: b}\nspec:", 400},
+	} {
+		c.installer.must(test.status, "POST", edge1+"/bundle", strings.Replace(printed, test.old, test.next, 1), yaml)
+	}
+	diff(t, "ignored", []string{"network"}, c.ignored())
+	diff(t, "record", record, c.record())
+}
+
+// TestRegistrationReturnsWarnings compares the warnings of a registration with those of its dry run.
+func TestRegistrationReturnsWarnings(t *testing.T) {
+	c := startRegistrations(t)
+	const body = `{"spec":{"gateways":[]}}`
+	var preview response.Preview
+	parseInto(t, c.root.must(200, "POST", edge1+"/bundle?dryRun=true", body).body, &preview)
+	if len(preview.Warnings) == 0 {
+		t.Fatal("removing the gateway causes no warning")
+	}
+	diff(t, "warnings", append([]string{duplicateWarning}, preview.Warnings...), headerWarnings(t, c.root.must(200, "POST", edge1+"/bundle", body)))
+}
+
+// TestUnchangedRegistrationDuringRollout restarts an installer while a rollout changes a field that the installer
+// doesn't send.
+func TestUnchangedRegistrationDuringRollout(t *testing.T) {
+	c := startRegistrations(t)
+	rollout := c.root.must(202, "PUT", edge1+withStrategy(`{"waves":[{"clusters":["acme/edge-2"]}]}`),
+		`{"metadata":{"name":"edge-1","labels":{"tier":"new"}},`+c.registration(withAddresses(`"192.0.2.7"`))[1:]).header.Get("Location")
+	for role, s := range map[string]*server{"admin": c.root, "installer": c.installer} {
+		answer := s.must(200, "POST", edge1+"/bundle", `{"spec":{"network":"n1"}}`)
+		diff(t, role+": bundle", s.must(200, "GET", edge1+"/bundle", "").body, answer.body)
+		diff(t, role+": ignored", []string(nil), c.ignored())
+		diff(t, role+": phase", "Progressing", c.root.must(200, "GET", rollout, "").member(t, "phase"))
+	}
 }

@@ -942,8 +942,7 @@ components:
     ClusterConfiguration:
       type: object
       additionalProperties: false
-      description: 'Like Cluster, but `metadata` is optional. If it is omitted, the cluster keeps its current metadata.'
-      required: [spec]
+      description: 'Like Cluster, but all fields are optional. The cluster record keeps the fields that are omitted.'
       properties:
         metadata:
           type: object

@@ -36,6 +36,7 @@ var stages = []func(context.Context, *write) error{
 // warners produce warnings after the write is committed, or at the end of a dry run. They can't reject the
 // write.
 var warners = []func(context.Context, *write) ([]string, error){
+	warnOfIgnoredFields,
 	lintIntents,
 	warnOfSuccessor,
 	warnOfNewTimeline,
@@ -46,7 +47,6 @@ var warners = []func(context.Context, *write) ([]string, error){
 	warnOfFacts,
 	warnOfGrants,
 	warnOfUnencryptedKeys,
-	warnOfIgnoredFields,
 	warnOfAmendedRollouts,
 }
 

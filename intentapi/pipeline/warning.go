@@ -130,23 +130,19 @@ func warnOfUnencryptedKeys(_ context.Context, w *write) (out []string, _ error) 
 	return out, nil
 }
 
+// warnOfIgnoredFields lists the fields that were ignored in a cluster's registration.
 func warnOfIgnoredFields(_ context.Context, w *write) ([]string, error) {
 	if !rules.IsRegistration(w.state, w.command) {
 		return nil, nil
 	}
-	return IgnoredFieldWarnings(w.diff.New, w.command.Ops[0].Path), nil
-}
-
-// IgnoredFieldWarnings returns a warning that lists the fields that were ignored in a cluster's registration,
-// if any.
-func IgnoredFieldWarnings(st *state.State, cluster intent.Path) []string {
+	st, cluster := w.diff.New, w.command.Ops[0].Path
 	fields := st.IgnoredFields(cluster)
 	if len(fields) == 0 {
-		return nil
+		return nil, nil
 	}
 	remedy := "an admin can update the cluster record, or make the fields writable in the installer's role binding"
 	if len(st.RolloutsAt(cluster)) > 0 {
 		remedy = "a rollout is changing the cluster record; try again when it has finished"
 	}
-	return []string{"ignored the installer's change to " + strings.Join(fields, ", ") + ": " + remedy}
+	return []string{"ignored the installer's change to " + strings.Join(fields, ", ") + ": " + remedy}, nil
 }

@@ -1,0 +1,116 @@
+package intentapi
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
+	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// postBundle registers or updates a cluster, and returns its new bundle. An installer knows only part of the
+// cluster record, so the body is applied as a merge patch.
+func postBundle(r *request) (*rest.Response, error) {
+	p, err := r.Path()
+	if err != nil {
+		return nil, err
+	}
+	q, err := r.bundleQuery()
+	if err != nil {
+		return nil, err
+	}
+	patch, err := r.readRegistration(p)
+	if err != nil {
+		return nil, err
+	}
+
+	done, err := r.updateObject(p, []any{"bundle", p, patch}, pipeline.Consent{}, func(st *state.State, old *intent.Object) (*intent.Object, error) {
+		if old == nil && st.IsDeletedCluster(p) {
+			// The cluster would be recreated without its labels, and its installer would then delete all
+			// objects.
+			return nil, problem.New(http.StatusConflict, fmt.Sprintf(
+				"cluster %s was deleted and cannot register itself again; stop its installer, or ask an admin to recreate the cluster with its labels", p.ShortClusterName()))
+		}
+		if !r.Caller.HasRole(st, intent.RoleRequirement{Roles: []intent.Role{intent.Admin}}) {
+			old = st.Stored(p) // otherwise a rollout's changes to the record would count as the installer's changes
+		}
+		return r.patchRecord(p, old, patch)
+	})
+	if err != nil || done.preview != nil { // if the write only repeats a running rollout, the installer still needs its bundle
+		return done.pendingResponse(), err
+	}
+
+	if err := r.requireBuild(done.Revision); err != nil {
+		return nil, err
+	}
+	resp, err := r.buildBundle(p, q, nil)
+	if err != nil {
+		return nil, err
+	}
+	resp.Warnings = slices.Concat(resp.Warnings, done.Warnings) // the bundle's warning comes first, because the number of headers is limited
+	if done.isStored() && done.Effects[0] == intent.Created {
+		resp.Status, resp.Location = http.StatusCreated, string(p)
+	}
+	return resp, nil
+}
+
+// readRegistration returns the request body as a merge patch for the record of cluster. The body is either a
+// Cluster document, or a REST object.
+func (r *request) readRegistration(cluster intent.Path) (any, error) {
+	body, err := r.ReadBody()
+	members, isObject := body.(map[string]any)
+	if !isObject {
+		return body, err // the schema rejects it later
+	}
+	for _, name := range []string{"metadata", "spec"} {
+		if value, isPresent := members[name]; isPresent && value == nil { // in YAML, a key without a value is null
+			return nil, problem.Malformed(field.Violation{Field: "/" + name, Message: "must be an object; omit it to leave its fields unchanged"})
+		}
+	}
+	if members["apiVersion"] == nil && members["kind"] == nil {
+		return members, nil
+	}
+
+	if members["kind"] != document.FormOf(intent.KindCluster).Name {
+		return nil, problem.Malformed(field.Violation{Field: "/kind", Message: "must be Cluster"})
+	}
+	if members["state"] != nil {
+		return nil, problem.Malformed(field.Violation{Field: "/state", Message: "is not allowed here: remove it, or have an admin apply the exported document"})
+	}
+	objects, violations := document.Decode(members)
+	if len(violations) > 0 {
+		return nil, problem.Malformed(violations...)
+	}
+	if objects[0].Path != cluster {
+		return nil, problem.New(http.StatusUnprocessableEntity, "the document describes another cluster",
+			field.Violation{Field: "/metadata/name", Message: "must be " + cluster.ShortClusterName() + ", as in the URL"})
+	}
+	return map[string]any{"metadata": objects[0].Metadata, "spec": objects[0].Spec}, nil
+}
+
+// patchRecord returns the record of cluster that results from applying patch to old, which may be nil.
+func (r *request) patchRecord(cluster intent.Path, old *intent.Object, patch any) (*intent.Object, error) {
+	text, err := manifest.EncodeJSON(objectBody(old))
+	if err != nil {
+		return nil, err
+	}
+	current, err := manifest.DecodeJSON(text)
+	if err != nil {
+		return nil, err
+	}
+	next, err := r.decoder.DecodeObject(intent.KindCluster, cluster, false, mergePatch(current, patch))
+	if err != nil {
+		return nil, err
+	}
+	for _, text := range []*string{&next.Metadata.Description, &next.Metadata.UserData1, &next.Metadata.UserData2} {
+		*text = field.SanitizeText(*text)
+	}
+	return next, nil
+}
