@@ -47,21 +47,26 @@ func WithClusterDefaults(st *state.State, cluster intent.Path, record *intent.Ob
 // PreviousIdentity returns the identity that a deleted cluster had, and whether the cluster regains that identity
 // when it is created again. Its pods may still be running, as when a commit that removed its record is reverted.
 // The cluster does not regain the identity if it was quarantined or retired, or if its trust domain has since
-// been stolen or taken by a cluster that can't share it.
+// been taken by a cluster that can't share it, or that is now quarantined or retired.
 func PreviousIdentity(st *state.State, cluster intent.Path) (state.ClusterIdentity, bool) {
 	tombstone, _ := st.Tombstone(cluster)
 	previous := tombstone.Identity
 	if previous.TrustDomain == "" || previous.ShutOutReason != "" {
 		return previous, false
 	}
-	if former := st.FormerDomain(previous.TrustDomain); former != nil && former.IsStolen {
+	former := st.FormerDomain(previous.TrustDomain)
+	if former != nil && former.IsStolen {
 		return previous, false
 	}
+	isExcluded := former != nil && former.IsRetired
 	for holder := range st.Lookup(state.ByTrustDomain, previous.TrustDomain) {
-		// If several clusters share the trust domain, none has a CA from the hub.
-		return previous, previous.MeshCA != intent.CAFromHub && st.Get(holder).ClusterSpec().MeshCA != intent.CAFromHub
+		record := st.Get(holder)
+		if !record.IsShutOut() { // if several clusters share the trust domain, none has a CA from the hub
+			return previous, previous.MeshCA != intent.CAFromHub && record.ClusterSpec().MeshCA != intent.CAFromHub
+		}
+		isExcluded = true
 	}
-	return previous, true
+	return previous, !isExcluded
 }
 
 var separators = regexp.MustCompile(`[^a-z0-9]+`)

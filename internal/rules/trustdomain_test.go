@@ -255,3 +255,39 @@ func TestRestoreOfRenamedCluster(t *testing.T) {
 	f.run("", restore)
 	f.expectClusters("a/before shop.example hub")
 }
+
+// TestRecreatedClusterReadmitsNobody creates a cluster again after its trust domain has moved to a cluster that was
+// then shut out.
+func TestRecreatedClusterReadmitsNobody(t *testing.T) {
+	before, after := intent.ClusterPath("a", "before"), intent.ClusterPath("a", "after")
+	for name, test := range map[string]struct{ isRetired, isDeleted bool }{"quarantined": {}, "retired": {true, false}, "retired and deleted": {true, true}} {
+		t.Run(name, func(t *testing.T) {
+			f, spec := newDomainFleet(t), intent.ClusterSpec{TrustDomain: "shop.example", MeshCA: intent.CAFromCluster}
+			f.put("", "a/before", spec)
+			f.apply("", fleettest.RemoveOp(before))
+			f.put("", "a/after", spec)
+			f.run("", rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: after, IsRetirement: test.isRetired}})
+			if test.isDeleted {
+				f.apply("", fleettest.RemoveOp(after))
+			}
+			f.put("", "a/before", intent.ClusterSpec{})
+			if got := f.state.Get(before).ClusterSpec().TrustDomain; got != intent.IstioTrustDomain {
+				t.Errorf("the cluster has the trust domain %s, want the default", got)
+			}
+		})
+	}
+}
+
+// TestShutOutRevision checks that a retirement still calls for a backup if the cluster is deleted right afterward.
+func TestShutOutRevision(t *testing.T) {
+	f, shop := newDomainFleet(t), intent.ClusterPath("a", "shop")
+	f.put("", "a/shop", intent.ClusterSpec{TrustDomain: "shop.example"})
+	got := []intent.Revision{f.state.ShutOutRevision()}
+	f.run("", rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: shop, IsRetirement: true}})
+	got = append(got, f.state.ShutOutRevision())
+	f.apply("", fleettest.RemoveOp(shop))
+	f.put("", "a/other", intent.ClusterSpec{})
+	if diff := cmp.Diff([]intent.Revision{0, 2, 3}, append(got, f.state.ShutOutRevision())); diff != "" {
+		t.Errorf("revisions (-want +got):\n%s", diff)
+	}
+}

@@ -34,7 +34,7 @@ const (
 	ByTrustDomain            Index = "trustdomain"  // trust domain other than Istio's default → cluster
 	ByDomainLabel            Index = "domainlabel"  // first label of such a trust domain → cluster or former trust domain
 	ByStolenDomain           Index = "stolen"       // "" → quarantined cluster with such a trust domain, or stolen former trust domain
-	ByShutOut                Index = "shutout"      // "" → quarantined or retired cluster
+	ByShutOut                Index = "shutout"      // "" → quarantined or retired cluster, or the former trust domain of one
 	ByLabel                  Index = "label"        // key=value → cluster, unless it is quarantined or retired
 	ByCluster                Index = "cluster"      // cluster → group or Istio resource that names it
 	BySelecting              Index = "selecting"    // "" → group or Istio resource with a selector
@@ -145,6 +145,9 @@ func (s *State) keysOf(o *intent.Object) []string {
 		add(ByDomainLabel, firstLabel(spec.TrustDomain))
 		if spec.IsStolen {
 			add(ByStolenDomain, "")
+		}
+		if spec.IsStolen || spec.IsRetired {
+			add(ByShutOut, "")
 		}
 	case *intent.GroupSpec:
 		if cloud := LogicalCloudOf(o); cloud != "" {

@@ -23,18 +23,16 @@ func (s *State) CheckNotShutOut(cluster intent.Path) error {
 	return intent.Errorf(intent.Conflict, "cluster %s is %s: an admin can release it with `meshwright cluster release %[1]s`", cluster.ShortClusterName(), s.Get(cluster).ShutOutReason())
 }
 
-// ShutOutRevision returns the last revision that wrote a quarantined or retired cluster, or a stolen trust domain.
-// It returns 0 if there are none.
+// ShutOutRevision returns the last revision that wrote a quarantined or retired cluster, or the former trust domain of
+// such a cluster. It returns 0 if there are none.
 func (s *State) ShutOutRevision() intent.Revision {
-	if !s.has(ByShutOut, "") && !s.has(ByStolenDomain, "") {
+	if !s.has(ByShutOut, "") {
 		return 0
 	}
 	type key struct{}
 	return summarizeFleet(s, key{}, func() (last intent.Revision) {
-		for _, index := range []Index{ByShutOut, ByStolenDomain} {
-			for o := range s.objectsAt(s.Lookup(index, "")) {
-				last = max(last, o.Revision())
-			}
+		for o := range s.objectsAt(s.Lookup(ByShutOut, "")) {
+			last = max(last, o.Revision())
 		}
 		return last
 	})

@@ -57,8 +57,8 @@ func (tx *Txn) Fork(backup *State) {
 	tx.writes.add(wildcardKey)
 }
 
-// applyFork adds a backup's content other than its objects. The store's own status and receipts take
-// precedence, and the backup's history is used only if the store has no history.
+// applyFork adds a backup's content other than its objects. The store's own status, receipts and deleted
+// clusters' identities take precedence, and the backup's history is used only if the store has no history.
 func (tx *Txn) applyFork(f *Fork) error {
 	backup := New()
 	for _, r := range f.Records {
@@ -73,6 +73,8 @@ func (tx *Txn) applyFork(f *Fork) error {
 		tx.breakHistory()
 	}
 	for _, tombstone := range open(backup.tombstones).Scan {
+		own, _ := tx.next.Tombstone(tombstone.Cluster)
+		tombstone.Identity = cmp.Or(own.Identity, tombstone.Identity)
 		tx.PutTombstone(tombstone)
 	}
 	for cluster, status := range open(backup.registrations).Scan {

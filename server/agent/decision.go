@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/agentpb"
@@ -68,10 +67,10 @@ func (c *configuration) decide(next *version) error {
 		have.At = paused.position.At // an acceptance during a pause counts, even if the previous node's clock was ahead
 	}
 	lost := lostQuarantines(old.checkpoint, next.checkpoint)
-	if len(lost) > 0 {
-		offered.Accepted = time.Time{} // the admin may not have known of these quarantines
-	}
 	err := timeline.Decide(have, offered, effect)
+	if err == nil && len(lost) > 0 { // even if nothing changes yet, because the next write could admit the cluster
+		err = timeline.ErrLostWrites
+	}
 	reason, isPaused := errors.AsType[timeline.PauseError](err)
 	if !isPaused {
 		return err
@@ -89,6 +88,10 @@ func (c *configuration) decide(next *version) error {
 // lostQuarantines returns the trust domains that are stolen according to old, but not according to next, except
 // those that an admin has readmitted. old may be nil.
 func lostQuarantines(old, next *agentpb.Checkpoint) []string {
+	known := timeline.Point{Timeline: old.GetTimeline().GetId(), Revision: intent.Revision(old.GetRevision())}
+	if checkpoint.PositionOf(next).Timeline.Includes(known) { // the store has these quarantines, or has released them
+		return nil
+	}
 	return slices.DeleteFunc(slices.Clone(old.GetStolenDomains()), func(domain string) bool {
 		return slices.Contains(next.StolenDomains, domain) || slices.Contains(next.ReadmittedDomains, domain)
 	})

@@ -326,6 +326,33 @@ func TestLostQuarantine(t *testing.T) {
 	}
 }
 
+// TestLostQuarantineOfUnrelatedCluster loses the quarantine of a cluster that doesn't call the agent's cluster yet. No
+// object changes at any step, but the agent must learn of the quarantine, pause when it is lost, and resume when it is
+// repeated. A release must not pause the agent.
+func TestLostQuarantineOfUnrelatedCluster(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	stolen := intent.ClusterPath("edge", "stolen")
+	f.store.MustApply(t, fleettest.PutOp(t, stolen, &intent.ClusterSpec{TrustDomain: "stolen.example"}))
+	backup, h := f.store.State(), f.startHub("")
+	r := f.startInSync(f.config(fleettest.ClusterPath(0), h), h)
+	before := servedVersions(r)
+	change := func(isRelease bool, want ...string) {
+		t.Helper()
+		if err := f.store.Run(rules.Command{Kind: rules.Quarantine, At: time.Now(), Quarantine: &rules.QuarantineChange{Cluster: stolen, IsRelease: isRelease}}); err != nil {
+			t.Fatal(err)
+		}
+		wait.True(t, "the agent knows the stolen trust domains", func() bool { return slices.Equal(ownConfiguration(r).latest().checkpoint.StolenDomains, want) })
+		f.waitOnTimeline(r, h)
+	}
+	change(false, "stolen.example")
+
+	f = f.restoreToNewStore(backup)
+	h = f.replaceHub(h)
+	f.waitUntilPaused(r, timeline.ErrLostWrites, before)
+	change(false, "stolen.example")
+	change(true)
+}
+
 // TestOlderBackup restores a backup that predates a revocation into a new store, three times.
 func TestOlderBackup(t *testing.T) {
 	f, cluster := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(0)

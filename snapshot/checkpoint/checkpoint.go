@@ -25,6 +25,7 @@ type Terms struct {
 	Accepted      time.Time       // see agentpb.Checkpoint
 	Authority     *intent.Object  // the CA that signs the checkpoints
 	MeshCAVersion string          // see agentpb.Checkpoint
+	StolenDomains string          // separated by spaces, so that Terms can be compared
 }
 
 // New returns the checkpoint of snap for an agent that supports the given types. revision is the store revision
@@ -33,6 +34,7 @@ func New(snap *snapshot.Snapshot, types resource.TypeMask, line timeline.Timelin
 	c := &agentpb.Checkpoint{
 		Cluster: snap.Cluster.ClusterName(), Revision: uint64(revision), IssuedAt: timestamppb.New(now),
 		Timeline: encodeTimeline(line), ChangedRevision: uint64(snap.Revision), MeshCaVersion: terms.MeshCAVersion,
+		StolenDomains: strings.Fields(terms.StolenDomains),
 	}
 	if !terms.Accepted.IsZero() {
 		c.AcceptedAt = timestamppb.New(terms.Accepted)
@@ -64,7 +66,7 @@ func DescriptionOf(c *agentpb.Checkpoint) snapshot.Description {
 	return snapshot.Description{Delivery: intent.Delivery(c.Delivery), HasAmbientPods: c.HasAmbientPods, SecretsVersion: c.SecretsVersion}
 }
 
-// ErrReplaced is returned instead of a checkpoint if the snapshot has been superseded by a newer one.
+// ErrReplaced is returned instead of a checkpoint if the snapshot has been superseded, or is about to be.
 var ErrReplaced = errors.New("a newer configuration already exists")
 
 // Match returns an error unless snap contains exactly the resources that c describes. As an exception, snap may

@@ -3,6 +3,7 @@ package checkpoint
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -32,6 +33,7 @@ func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
 		Accepted:      st.Acceptance(snap.Cluster).At,
 		Authority:     st.Get(intent.AgentCAPath),
 		MeshCAVersion: meshca.Version(st, snap.Cluster),
+		StolenDomains: strings.Join(st.StolenDomains(), " "),
 	}
 }
 
@@ -43,7 +45,8 @@ func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, re
 	if st.Timeline().ID != terms.Timeline {
 		return nil, ErrReplaced
 	}
-	// The checkpoint would list the trust domain as stolen, so a paused agent would accept a snapshot that admits it.
+	// Wait for the snapshot that excludes the quarantined cluster. Otherwise the agent would see that the quarantine
+	// was repeated, and would use the acceptance to apply a snapshot that still admits the cluster.
 	if !terms.Accepted.IsZero() && revision < st.ShutOutRevision() {
 		return nil, ErrReplaced
 	}
@@ -55,7 +58,7 @@ func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, re
 		return nil, errors.New("the store no longer has an agent CA")
 	}
 	c := New(snap, types, st.Timeline(), revision, terms, i.Now())
-	c.StolenDomains, c.ReadmittedDomains = st.StolenDomains(), st.Acceptance(snap.Cluster).ReadmittedDomains
+	c.ReadmittedDomains = st.Acceptance(snap.Cluster).ReadmittedDomains
 	text, err := proto.Marshal(c)
 	if err != nil {
 		return nil, fmt.Errorf("encode a checkpoint: %w", err)

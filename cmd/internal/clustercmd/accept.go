@@ -67,7 +67,7 @@ func newAccept(conn *cli.Connection) *cobra.Command {
 
 // writePausedUpdate lists the identities that a paused update would admit, and the objects that it would change.
 func writePausedUpdate(w io.Writer, hold *intent.PausedUpdate) {
-	if hold == nil || len(hold.Objects) == 0 {
+	if hold == nil {
 		return
 	}
 	if len(hold.QuarantinedDomains)+hold.Admitted > 0 {
@@ -80,6 +80,9 @@ func writePausedUpdate(w io.Writer, hold *intent.PausedUpdate) {
 		fmt.Fprintln(w, identity)
 	}
 
+	if len(hold.Objects) == 0 {
+		return
+	}
 	fmt.Fprintln(w)
 	cli.WriteRow(w, "WOULD BE", "KIND", "NAMESPACE", "NAME")
 	for _, o := range hold.Objects {

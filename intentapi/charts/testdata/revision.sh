@@ -50,7 +50,7 @@ if [ -n "$own_istiod" ] && [ -z "$other_istio" ]; then
   installed=$(echo "$mesh" | sed -n 's/^trustDomain: *//p' | tr -d "\"'")
   if [ -n "$installed" ] && [ "$installed" != "depot.example" ] && [ "$installed" != "${REPLACE_TRUST_DOMAIN:-}" ]; then
     cat >&2 <<EOF
-Nothing was changed: this cluster's pods use the trust domain $installed, but the cluster record has depot.example.
+Nothing was changed: this cluster's pods use the trust domain $installed, but this script installs depot.example.
 To keep the pods' identities, set "trustDomain: $installed" in the cluster record, and generate this script again.
 To change the trust domain, which makes all calls fail until you have finished:
   1. Run this script again with REPLACE_TRUST_DOMAIN=$installed.
