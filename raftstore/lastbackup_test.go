@@ -30,6 +30,7 @@ func TestLastBackupOutlastsNodes(t *testing.T) {
 	for name, backUp := range map[string]func(*testing.T, *Store) error{
 		"downloaded": func(t *testing.T, s *Store) error { return s.WriteBackup(t.Context(), io.Discard, s.State()) },
 		"scheduled": func(t *testing.T, s *Store) error {
+			mustPropose(t, s, cluster("a"))
 			_, err := s.backupIfDue(t.Context(), BackupSchedule{Dir: t.TempDir(), Interval: time.Hour, Keep: 1})
 			return err
 		},

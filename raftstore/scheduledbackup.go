@@ -76,8 +76,11 @@ func (s *Store) RunBackups(ctx context.Context, schedule BackupSchedule) error {
 }
 
 // backupIfDue makes a backup if one is due, and returns the time until the next one.
+//
+// No backup is due until the store has a cluster. An empty backup would hide for a whole interval that the fleet has
+// none, and on a hub that replaces a lost one, it would look like the newest backup to restore.
 func (s *Store) backupIfDue(ctx context.Context, schedule BackupSchedule) (time.Duration, error) {
-	if !s.IsLeader() {
+	if !s.IsLeader() || s.State().Len(intent.KindCluster) == 0 {
 		return min(schedule.Interval, backupRetryPause), nil
 	}
 	if names := s.listBackups(schedule.Dir); len(names) > 0 {

@@ -121,17 +121,24 @@ func TestBackupAfterQuarantine(t *testing.T) {
 	}
 }
 
-// TestBackupsOfLeader runs a backup schedule on several members. Only the leader may take backups.
+// TestBackupsOfLeader runs a backup schedule on several members. Only the leader may take backups, and only
+// once the store has a cluster.
 func TestBackupsOfLeader(t *testing.T) {
 	a := mustBeReady(t, peerConfig(t))
 	b := mustBeReady(t, peerConfig(t, a))
 	dir := t.TempDir()
 	plan := BackupSchedule{Dir: dir, Interval: time.Hour, Keep: 1}
-	wait, err := b.backupIfDue(t.Context(), plan)
-	files, err2 := os.ReadDir(dir)
-	if err := errors.Join(err, err2); err != nil || wait != backupRetryPause || len(files) != 0 {
-		t.Errorf("a follower made %v, waits %s, %v", files, wait, err)
+	checkNoBackup := func(who string, s *Store) {
+		t.Helper()
+		wait, err := s.backupIfDue(t.Context(), plan)
+		files, err2 := os.ReadDir(dir)
+		if err := errors.Join(err, err2); err != nil || wait != backupRetryPause || len(files) != 0 {
+			t.Errorf("%s made %v, waits %s, %v", who, files, wait, err)
+		}
 	}
+	checkNoBackup("the leader of an empty store", a)
+	mustPropose(t, b, cluster("a"))
+	checkNoBackup("a follower", b)
 	if _, err := a.backupIfDue(t.Context(), plan); err != nil {
 		t.Error(err)
 	}
@@ -144,6 +151,7 @@ func TestBackupsOfLeader(t *testing.T) {
 // They must be treated as the oldest backups.
 func TestBackupsWithFutureTime(t *testing.T) {
 	s := mustBeReady(t, testConfig(t.TempDir()))
+	mustPropose(t, s, cluster("a"))
 	plan := BackupSchedule{Dir: t.TempDir(), Interval: time.Hour, Keep: 2}
 	var ahead []string
 	for _, days := range []int{2, 3} {
@@ -166,6 +174,7 @@ func TestBackupsWithFutureTime(t *testing.T) {
 // having a future timestamp, which would make it the first to be removed.
 func TestBackupOfThisMillisecond(t *testing.T) {
 	s := mustBeReady(t, testConfig(t.TempDir()))
+	mustPropose(t, s, cluster("a"))
 	plan := BackupSchedule{Dir: t.TempDir(), Interval: time.Hour, Keep: 1}
 	synctest.Test(t, func(t *testing.T) {
 		testfile.Write(t, filepath.Join(plan.Dir, s.backupName(time.Now().Add(-plan.Interval), backupSuffix)), "")

@@ -449,6 +449,9 @@ func provokeUnreachableOrchestrator(t *testing.T) {
 
 func provokeFailingBackup(t *testing.T) {
 	s := startReadyServer(t, "--backup-dir", testfile.Temp(t, "no directory"), "--backup-interval", "1s")
+	if got := s.run("", "apply", "-f", "../../deploy/example/fleet.yaml"); got.Code != cli.ExitOK {
+		t.Fatalf("apply: %+v", got)
+	}
 	s.waitForLog("backup failed", "not a directory")
 	if got := s.run("", "backup", "--output", filepath.Join(t.TempDir(), "backup")); got.Code != cli.ExitOK {
 		t.Errorf("backup: %+v", got)

@@ -28,6 +28,8 @@ func (f *fleet) join(t *testing.T) {
 	for _, s := range f.clusters() {
 		s.Run(t, "! kubectl -n istio-system get secret istio-ca-secret") // istiod uses the fleet's CA instead of creating its own
 	}
+	// Scheduled backups begin with the first cluster.
+	f.hub.await(t, "for i in 0 1 2; do kubectl -n meshwright logs meshwright-$i; done", "backup created")
 }
 
 // allowPath allows path in the intents, and checks that the change reaches the proxies in both clusters.

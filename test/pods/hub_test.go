@@ -39,7 +39,6 @@ spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } }
 	port := h.Run(t, "kubectl -n meshwright get service meshwright -o jsonpath='{.spec.ports[0].nodePort}'")
 	h.shell.Exec(t, "openssl s_client -verify_return_error -CAfile ca.crt -verify_hostname meshwright.example -connect "+nodeIP+":"+port)
 	// Backup and restore must work with the read-only root file system.
-	h.await(t, "for i in 0 1 2; do kubectl -n meshwright logs meshwright-$i; done", "backup created")
 	h.shell.Exec(t, "meshwright backup -o first.backup && meshwright restore --dry-run first.backup")
 	return h
 }

@@ -93,6 +93,7 @@ func TestPrivateKeyIsEncrypted(t *testing.T) {
 			c.EncryptionKeyFile = accesstest.KeyringFile(t, encryptionKey)
 		}
 		n := start(t, c)
+		putCluster(t, n)
 		putGroup(t, n)
 		mustCall(t, n, 201, "PUT", tgURL+"/inbound-intents/web", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","serviceName":"web","port":80,"protocol":"HTTP",
 			"externalSupport":true,"externalName":"web.example","external":{"externalCerts":{"serviceCertificate":"`+certificate+`","servicePrivateKey":"`+key+`"}}}}`)
