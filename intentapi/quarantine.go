@@ -138,7 +138,9 @@ func quarantineGaps(st *state.State, record *intent.Object) []string {
 	gaps, spec := sharedDomainWarnings(st, record), record.ClusterSpec()
 	var holding []intent.Path
 	for o := range st.List(intent.KindCluster, "") {
-		if !o.IsShutOut() && st.HasPausedUpdates(o.Path) {
+		update := pausedUpdateOf(st, o.Path)
+		isEnforcing := update != nil && slices.Contains(update.QuarantinedDomains, spec.TrustDomain) // this repeats a lost quarantine
+		if !o.IsShutOut() && st.HasPausedUpdates(o.Path) && !isEnforcing {
 			holding = append(holding, o.Path)
 		}
 	}

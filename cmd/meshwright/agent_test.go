@@ -268,6 +268,8 @@ func TestRestoreAfterQuarantine(t *testing.T) {
 			"shop-1 would admit the trust domain shop-2.example, whose quarantine this store has lost", "meshwright cluster quarantine")
 	}
 
-	h.mustRun("", "cluster", "quarantine", "shop-2")
+	if got := h.run("", "cluster", "quarantine", "shop-2"); got.Code != cli.ExitOK || strings.Contains(got.Stdout+got.Stderr, "does not reach") {
+		t.Errorf("repeating the quarantine: %+v", got)
+	}
 	wait.True(t, "the agent resumes updates", func() bool { return !strings.Contains(status(), "paused") })
 }

@@ -49,9 +49,10 @@ func (w *write) mayHaveStaleCopies(cluster intent.Path) bool {
 }
 
 // isUndoneByCopy reports whether c deletes a security policy, or the ServiceEntry that gives access to an
-// external service. A copy can't undo an update, because istiod prefers the object from xDS.
+// external service. A copy can't undo an update, because istiod prefers the object from xDS, and a copy of a
+// policy without rules allows nothing.
 func isUndoneByCopy(c resource.Change) bool {
-	if c.New != nil {
+	if c.New != nil || c.Old.IsEmptyPolicy() {
 		return false
 	}
 	isExternal := func(origin intent.Path) bool { return origin.Kind() == intent.KindExternalService }

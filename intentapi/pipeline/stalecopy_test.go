@@ -67,6 +67,15 @@ func TestStaleCopyWarningByCluster(t *testing.T) {
 	}
 }
 
+// TestFirstClientRevokesNothing adds a client to a service that has none. That deletes the policy that denied all calls.
+func TestFirstClientRevokesNothing(t *testing.T) {
+	h := newHub(t)
+	h.MustApply(t, h.directCluster(0, intent.DeliverBoth), intent.Op{Method: intent.Delete, Path: service + "/clients/c", Cascade: true})
+	if got := h.mustSubmit(confirmed, fleettest.PutOp(t, service+"/clients/c", fleettest.ClientSpec())).Warnings; len(got) > 0 {
+		t.Errorf("got the warnings %q, want none", got)
+	}
+}
+
 // TestStaleCopyWarningByWrite changes the intents of a cluster whose bundle duplicates xDS.
 func TestStaleCopyWarningByWrite(t *testing.T) {
 	rule, external := service+"/clients/c/access-points/ap", service.Parent()+"/outbound-intents/pay"
