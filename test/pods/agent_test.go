@@ -84,6 +84,7 @@ func (f *fleet) joinWithSharedToken(t *testing.T) {
 	f.calls.suspend(callsOfShop2...)
 	s.shell.Exec(t, "helm uninstall agent --namespace istio-system --wait && kubectl -n istio-system delete secrets --selector meshwright.io/agent-state")
 	f.hub.follow(t, "shared-tokens create")
+	s.shell.Exec(t, "export REPLACE_TRUST_DOMAIN=shop-2.mesh.internal") // the machine was shop-2, and its pods still run
 	s.shell.Start(t, s.block(t, "sh shops.sh").Commands[0])
 	commands := s.block(t, "cluster approve").Commands
 	f.hub.shell.Retry(t, commands[0])
