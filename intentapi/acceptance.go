@@ -117,6 +117,7 @@ func (r *request) admissionConsent() (isConfirmed bool, readmitted []string, err
 // without the admin's consent, or nil. The agents enforce the consent for quarantined trust domains themselves,
 // because an agent may not have reported its pause yet.
 func unconfirmedAdmissions(st *state.State, clusters []intent.Path, isConfirmed bool, readmitted []string) *problem.Problem {
+	stolen, _ := st.StolenDomains()
 	quarantined, admitted := map[string][]intent.Path{}, map[string][]intent.Path{}
 	for _, cluster := range clusters {
 		update := pausedUpdateOf(st, cluster)
@@ -124,7 +125,7 @@ func unconfirmedAdmissions(st *state.State, clusters []intent.Path, isConfirmed 
 			continue
 		}
 		for _, domain := range update.QuarantinedDomains {
-			if !slices.Contains(readmitted, domain) && !slices.Contains(st.StolenDomains(), domain) {
+			if !slices.Contains(readmitted, domain) && !slices.Contains(stolen, domain) {
 				quarantined[domain] = append(quarantined[domain], cluster)
 			}
 		}

@@ -172,7 +172,7 @@ func (s *agentStream) push(needsReport bool) error {
 		return err
 	}
 	terms := s.server.config.Checkpoints.Terms(snap)
-	if revision < terms.TimelineStart { // the snapshot may predate a restore, and must not be presented as the restored state
+	if revision < terms.MinRevision { // the snapshot may predate a restore or a quarantine, and must not be presented as its result
 		s.ready = advanced
 		return nil
 	}
@@ -206,7 +206,7 @@ func (s *agentStream) sendUpdate(update *sentCheckpoint) error {
 	}
 	signed, err := s.server.config.Checkpoints.Checkpoint(snap, known, revision, update.terms)
 	if errors.Is(err, checkpoint.ErrReplaced) {
-		return nil // the watch or the next recheck will deliver the newer snapshot
+		return nil // the watch will deliver the newer snapshot
 	}
 	if err != nil {
 		return status.Error(codes.Unavailable, err.Error())

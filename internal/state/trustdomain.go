@@ -105,19 +105,25 @@ func (s *State) GatewayDomains() (domains CallerDomains, isLimited bool) {
 	}), true
 }
 
-// StolenDomains returns the trust domains of the quarantined clusters and the stolen former trust domains, sorted.
-// Callers must not modify the list.
-func (s *State) StolenDomains() []string {
+// StolenDomains returns the trust domains of the quarantined clusters and the stolen former trust domains, sorted,
+// and the last revision that wrote any of their records. Callers must not modify the list.
+func (s *State) StolenDomains() ([]string, intent.Revision) {
 	if !s.has(ByStolenDomain, "") {
-		return nil
+		return nil, 0
+	}
+	type summary struct {
+		domains []string
+		last    intent.Revision
 	}
 	type key struct{}
-	return summarizeFleet(s, key{}, func() (domains []string) {
+	stolen := summarizeFleet(s, key{}, func() (out summary) {
 		for o := range s.objectsAt(s.Lookup(ByStolenDomain, "")) {
-			domains = append(domains, trustDomainOf(o))
+			out.domains, out.last = append(out.domains, trustDomainOf(o)), max(out.last, o.Revision())
 		}
-		return distinct(domains)
+		out.domains = distinct(out.domains)
+		return out
 	})
+	return stolen.domains, stolen.last
 }
 
 // summarizeFleet is like [SummarizeClusters] for a result that depends on all clusters and former trust domains.

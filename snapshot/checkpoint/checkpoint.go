@@ -21,7 +21,7 @@ import (
 // Terms are the parts of a checkpoint that can change while the cluster's resources stay the same.
 type Terms struct {
 	Timeline      string          // the ID of the store's timeline
-	TimelineStart intent.Revision // snapshots of earlier revisions do not belong to this timeline
+	MinRevision   intent.Revision // snapshots of earlier revisions belong to another timeline, or still admit one of the StolenDomains
 	Accepted      time.Time       // see agentpb.Checkpoint
 	Authority     *intent.Object  // the CA that signs the checkpoints
 	MeshCAVersion string          // see agentpb.Checkpoint
@@ -66,7 +66,7 @@ func DescriptionOf(c *agentpb.Checkpoint) snapshot.Description {
 	return snapshot.Description{Delivery: intent.Delivery(c.Delivery), HasAmbientPods: c.HasAmbientPods, SecretsVersion: c.SecretsVersion}
 }
 
-// ErrReplaced is returned instead of a checkpoint if the snapshot has been superseded, or is about to be.
+// ErrReplaced is returned instead of a checkpoint if the snapshot has been superseded by a newer one.
 var ErrReplaced = errors.New("a newer configuration already exists")
 
 // Match returns an error unless snap contains exactly the resources that c describes. As an exception, snap may

@@ -27,27 +27,23 @@ type Issuer struct {
 // Terms returns the current terms for the agents in snap's cluster.
 func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
 	st := i.Store.State()
+	stolen, quarantinedAt := st.StolenDomains()
 	return Terms{
 		Timeline:      st.Timeline().ID,
-		TimelineStart: st.Timeline().Start,
+		MinRevision:   max(st.Timeline().Start, quarantinedAt),
 		Accepted:      st.Acceptance(snap.Cluster).At,
 		Authority:     st.Get(intent.AgentCAPath),
 		MeshCAVersion: meshca.Version(st, snap.Cluster),
-		StolenDomains: strings.Join(st.StolenDomains(), " "),
+		StolenDomains: strings.Join(stolen, " "),
 	}
 }
 
 // Checkpoint returns the signed checkpoint of snap for an agent that supports the given types. revision is the
 // store revision that snap was built from. It returns [ErrReplaced] if the store has since started a new
-// timeline, or if terms has an acceptance and snap predates a quarantine.
+// timeline.
 func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, revision intent.Revision, terms Terms) (*agentpb.SignedCheckpoint, error) {
 	st := i.Store.State()
 	if st.Timeline().ID != terms.Timeline {
-		return nil, ErrReplaced
-	}
-	// Wait for the snapshot that excludes the quarantined cluster. Otherwise the agent would see that the quarantine
-	// was repeated, and would use the acceptance to apply a snapshot that still admits the cluster.
-	if !terms.Accepted.IsZero() && revision < st.ShutOutRevision() {
 		return nil, ErrReplaced
 	}
 	authority, err := i.Authorities.CA(st)
