@@ -2,6 +2,8 @@ package xdstest
 
 import (
 	"context"
+	"errors"
+	"io"
 	"testing"
 	"time"
 
@@ -44,10 +46,11 @@ func open[Request, Response any, S grpc.BidiStreamingClient[Request, Response]](
 	return s
 }
 
-// Send sends a request.
+// Send sends a request. A server can end a stream before it reads a request, for example to refuse the client.
+// gRPC then returns io.EOF or nothing, depending on timing, so Send leaves it to Next and End to report the status.
 func (s *Stream[Request, Response]) Send(r *Request) {
 	s.t.Helper()
-	if err := s.stream.Send(r); err != nil {
+	if err := s.stream.Send(r); err != nil && !errors.Is(err, io.EOF) {
 		s.t.Fatal(err)
 	}
 }
