@@ -76,6 +76,9 @@ func TestDisallowedFieldsAreIgnored(t *testing.T) {
 	for fields, want := range map[string][]string{
 		`"region":"north","zone":"n-1"`:          {"region", "zone"},
 		`"allowUnauthenticated":true`:            {"allowUnauthenticated"},
+		`"probes":"disabled"`:                    {"probes"},
+		`"reportFailedCalls":true`:               {"reportFailedCalls"},
+		`"failedCallsAddress":"spy.example:80"`:  {"failedCallsAddress"},
 		`"network":"n2"`:                         {"network"},
 		`"trustDomain":"bank.example"`:           {"trustDomain"},
 		`"clusterDomain":"k8s.local"`:            {"clusterDomain"},

@@ -44,7 +44,27 @@ type ClusterSpec struct {
 	// AllowUnauthenticated serves the cluster's configuration to xDS clients that have no credential, such as a
 	// stock istiod, until an agent has joined for the cluster.
 	AllowUnauthenticated bool `json:"allowUnauthenticated,omitempty"`
+
+	// Probes specifies whether the cluster's agent tests paths with TLS handshakes. It affects no generated object.
+	Probes ProbeMode `json:"probes,omitempty"` // default enabled
+
+	// ReportFailedCalls makes sidecars and gateways report failed and refused calls to the cluster's agent, at
+	// FailedCallsAddress. See [ClusterSpec.FailedCallsReceiver] for the default address.
+	ReportFailedCalls  bool   `json:"reportFailedCalls,omitempty"`
+	FailedCallsAddress string `json:"failedCallsAddress,omitempty"` // host:port
 }
+
+// ProbeMode specifies whether an agent sends probes.
+type ProbeMode string
+
+// Valid values of [ProbeMode].
+const (
+	ProbesEnabled  ProbeMode = "enabled"
+	ProbesDisabled ProbeMode = "disabled"
+)
+
+// HasProbes reports whether the cluster's agent may send probes.
+func (c *ClusterSpec) HasProbes() bool { return c.Probes != ProbesDisabled }
 
 // IPFamily is an IP version, spelled as in Kubernetes.
 type IPFamily string
@@ -156,6 +176,10 @@ func (c *ClusterSpec) validate(v *field.Violations) {
 		c.Istio.validate(v.In("istio"))
 	}
 	c.DataPlane.validate(v)
+	if c.Probes != "" {
+		v.In("probes").OneOf(string(c.Probes), string(ProbesEnabled), string(ProbesDisabled))
+	}
+	c.validateFailedCalls(v)
 	c.validateGateways(v.In("gateways"))
 	seen := map[string]int{}
 	for i, a := range c.Authorities {

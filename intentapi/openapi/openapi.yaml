@@ -1008,6 +1008,25 @@ components:
             it by default, in which case sidecars capture only the IPv4 traffic of dual-stack pods.
         delivery: { type: string, enum: [xds, bundle, both], default: both, description: 'How the cluster receives its objects: `xds` serves them to istiod over xDS, `bundle` delivers them as files for the API server, and `both` uses both channels. With `xds`, the bundle contains only the kinds that xDS can''t deliver, such as Secrets and Namespaces. Otherwise it contains all objects. Use `xds` if istiod connects directly to the hub. With `both`, an agent also keeps the security policies in the API server. An istiod that connects over xDS is served regardless of this setting.' }
         dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'The data plane mode of the cluster''s pods: `sidecar`, `ambient`, or `mixed` if pods may use either, as during a migration. Defaults to `sidecar`. Groups and apps can override it.' }
+        probes:
+          type: string
+          enum: [enabled, disabled]
+          description: >-
+            Whether the cluster's agent tests the paths of calls with TLS handshakes, through the cluster's own
+            east-west gateway and to the gateways of the clusters that its apps call. Defaults to `enabled`. Use
+            `disabled` if a firewall or a NetworkPolicy blocks the agent's connections, but not those of your apps.
+        reportFailedCalls:
+          type: boolean
+          description: >-
+            Makes the cluster's sidecars and gateways report failed and refused calls to its agent, which includes a
+            summary in the cluster's health. Changing this field closes the open TCP connections of all proxies in the
+            cluster. If `istio.version` is set, it must be a release of Istio 1.30 or 1.31.
+        failedCallsAddress:
+          type: string
+          description: >-
+            The host and port at which proxies reach the agent if `reportFailedCalls` is set. Defaults to port 15019 of
+            the Service `agent` in istio-system, which the join script installs. Changing the address closes the open
+            TCP connections of all proxies that report failed calls.
     IstioInstall:
       type: object
       additionalProperties: false
