@@ -16,7 +16,9 @@ func getDiagnosis(r *request) (*rest.Response, error) {
 	}
 	status := r.Delivery.Cluster(r.Context, r.State, p, func(intents ...intent.Path) bool { return r.CanSee(p, intents...) })
 	out := response.Diagnosis{Cluster: status.Cluster, Sync: status.Sync, Health: status.Health}
-	out.Findings, out.Hidden = r.findingsOf(p)
+	report, canSee := r.Delivery.Health(r.Context, r.State, p), func(subject intent.Path) bool { return r.CanSee(p, subject) }
+	out.Findings, out.Hidden = report.Findings("", canSee, r.CanRead)
+	out.FailedCalls = report.FailedCalls(canSee)
 	if facts := r.State.Facts(p).Facts; facts != nil {
 		out.ReportedAt = r.State.AgentStatus(p).At // each report implies that the facts are still current
 		if r.CanSee(p, "") {
@@ -24,9 +26,4 @@ func getDiagnosis(r *request) (*rest.Response, error) {
 		}
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil
-}
-
-// findingsOf returns the findings about a cluster that the caller may see, and counts the others.
-func (r *request) findingsOf(cluster intent.Path) (findings []response.ClusterFinding, hidden int) {
-	return r.Delivery.Health(r.Context, r.State, cluster).Findings("", func(p intent.Path) bool { return r.CanSee(cluster, p) }, r.CanRead)
 }

@@ -84,7 +84,7 @@ func TestDiagnosis(t *testing.T) {
 		{"a warning", func() { s.reportFacts("edge-1", strings.Replace(healthyFacts, `"n1"`, `"n9"`, 1)) }, "Healthy: Warning/Network", "InSync ", "InSync"},
 		{
 			"errors", func() { s.reportFacts("edge-1", broken) },
-			"Degraded: Error/DNSCapture Error/TrustDomain Error/GatewayAddress Error/Service", "InSync ", "InSync",
+			"Degraded: Error/DNSCapture Error/TrustDomain Error/Service Warning/GatewayAddress", "InSync ", "InSync",
 		},
 		{"a peer with another root", func() {
 			s.reportFacts("edge-1", healthyFacts)
@@ -148,22 +148,31 @@ func withProxyProblem(state intent.ProxyState, pod string) string {
 	return strings.Replace(healthyFacts, `"pods":`, fmt.Sprintf(`"proxies":[{"state":%q,"pod":%q}],"pods":`, state, pod), 1)
 }
 
-// TestMovedGateway checks that the hub remembers a gateway's address across any number of reports.
-func TestMovedGateway(t *testing.T) {
+// TestUnreachableGateway checks that a caller's probes decide whether a gateway's address is right, and that they
+// count only while both clusters are connected.
+func TestUnreachableGateway(t *testing.T) {
 	t.Parallel()
-	s := start(t)
+	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) {
+		c.Now = func() time.Time { return time.Now().Add(10 * time.Minute) }
+	})
 	s.fleet()
 	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
-	s.reportFacts("edge-2", healthyFacts)
+	s.reportFacts("edge-1", strings.Replace(healthyFacts, "192.0.2.1", "10.0.0.1", 1))
+	caller := s.connect("edge-2", clusters.AgentProtocol)
 
 	var got []string
-	for _, address := range []string{"10.0.0.1", "192.0.2.1", "192.0.2.8", "192.0.2.9", "192.0.2.1"} {
-		s.reportFacts("edge-1", strings.Replace(healthyFacts, "192.0.2.1", address, 1))
+	probe := func(result intent.ProbeResult) {
+		s.reportFacts("edge-2", fmt.Sprintf(`{"probes":[{"cluster":"acme/edge-1","address":"192.0.2.1:15443","result":%q}],`, result)+healthyFacts[1:])
+	}
+	for _, change := range []func(){
+		func() { s.reportFacts("edge-2", healthyFacts) }, func() { probe(intent.ProbeVerified) }, func() { probe(intent.ProbeNoConnection) }, caller.Close,
+	} {
+		change()
 		_, summary := s.diagnosis()
 		got = append(got, summary)
 	}
-	const moved = "Degraded: Error/GatewayAddress"
-	diff(t, "the diagnoses", []string{"Healthy: Warning/GatewayAddress", "Healthy:", moved, moved, "Healthy:"}, got)
+	const untried = "Healthy: Warning/GatewayAddress"
+	diff(t, "the diagnoses", []string{untried, "Healthy:", "Degraded: Error/GatewayAddress Warning/GatewayAddress", untried}, got)
 }
 
 func TestWriteWarnsOfFacts(t *testing.T) {
@@ -211,7 +220,7 @@ func TestRolloutHealth(t *testing.T) {
 			path := s.rollOut(c.ops...)
 			s.waitForSnapshots()
 			s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
-			for _, w := range new(health.Cache).Workloads(s.store.State(), edge1) {
+			for _, w := range new(health.Cache).Watchlist(s.store.State(), edge1).Workloads {
 				if w.Namespace == "bank" { // the app is not deployed yet
 					c.after = strings.Replace(c.after, `"workloads":[`, `"workloads":[{"workload":`+encode(t, w)+"},", 1)
 				}

@@ -67,7 +67,7 @@ func getClusterStatus(r *request, p intent.Path) (*rest.Response, error) {
 	}
 	out := r.Delivery.Cluster(r.Context, r.State, p, func(intents ...intent.Path) bool { return r.CanSee(p, intents...) })
 	if out.Agent != nil {
-		out.Findings, _ = r.findingsOf(p)
+		out.Findings, _ = r.Delivery.Health(r.Context, r.State, p).Findings("", func(subject intent.Path) bool { return r.CanSee(p, subject) }, r.CanRead)
 	}
 	if err := r.addPendingCalls(p, out.Pending); err != nil {
 		return nil, err

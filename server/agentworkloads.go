@@ -17,7 +17,8 @@ const workloadsRecheckFactor = 3
 
 // agentWorkloads tracks the list of workloads that the hub last sent to each agent. A workload identifies the pods
 // of a service, a client or a gateway in the agent's cluster. The hub sends the list in its response to each
-// status report, to tell the agent which pods to observe and report on.
+// status report, to tell the agent which pods to observe and report on. The list also contains the gateways to probe:
+// see [intent.Watchlist].
 type agentWorkloads struct {
 	cache health.Cache
 	given sync.Map // maps a cluster's path to its givenWorkloads
@@ -32,7 +33,7 @@ type givenWorkloads struct {
 // encode returns the cluster's list of workloads as JSON, for the response to the agent's report. It also records
 // the list as sent.
 func (w *agentWorkloads) encode(st *state.State, cluster intent.Path) ([]byte, error) {
-	text, err := json.Marshal(w.cache.Workloads(st, cluster))
+	text, err := json.Marshal(w.cache.Watchlist(st, cluster))
 	w.given.Store(cluster, givenWorkloads{agentpb.Digest(text), st.Revision()})
 	return text, err
 }
@@ -45,7 +46,7 @@ func (w *agentWorkloads) areOutdated(st *state.State, cluster intent.Path) bool 
 	if !ok || given.revision == st.Revision() {
 		return false
 	}
-	if text, err := json.Marshal(w.cache.Workloads(st, cluster)); err != nil || agentpb.Digest(text) != given.digest {
+	if text, err := json.Marshal(w.cache.Watchlist(st, cluster)); err != nil || agentpb.Digest(text) != given.digest {
 		return true
 	}
 	w.given.CompareAndSwap(cluster, given, givenWorkloads{given.digest, st.Revision()})

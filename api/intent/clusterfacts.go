@@ -27,6 +27,10 @@ type ClusterFacts struct {
 	MeshCA     *MeshCAFacts     `json:"meshCA,omitempty"`     // nil unless the hub issues the cluster's CA
 	Errors     []string         `json:"errors,omitempty"`     // why some facts are missing
 	IsRetrying bool             `json:"isRetrying,omitempty"` // the missing facts failed only recently and are worth waiting for
+
+	Probes              []ProbeFacts      `json:"probes,omitempty"`
+	FailedCalls         []FailedCallFacts `json:"failedCalls,omitempty"`
+	ReceivesFailedCalls bool              `json:"receivesFailedCalls,omitempty"` // the agent listens for the proxies' reports
 }
 
 // MeshCAFacts describe the CA that the agent has stored in the cacerts Secret. If no CA is stored, only Message
@@ -105,7 +109,6 @@ type Workload struct {
 	Selector  string `json:"selector,omitempty"` // comma-separated key=value pairs
 	Service   string `json:"service,omitempty"`  // "" for a client
 	IsGateway bool   `json:"isGateway,omitempty"`
-	Hosts     string `json:"hosts,omitempty"` // a gateway's DNS names from the cluster record, comma-separated
 }
 
 // WorkloadFacts describe the pods and the Service of a workload.
@@ -169,12 +172,10 @@ type ServiceFacts struct {
 	Ports         []PortFacts `json:"ports,omitempty"`
 	MissesPods    bool        `json:"missesPods,omitempty"`    // the Service selects none of the workload's pods
 	HasOtherPods  bool        `json:"hasOtherPods,omitempty"`  // the Service selects pods outside the workload
-	Addresses     []string    `json:"addresses,omitempty"`     // a gateway's load balancer addresses, external IPs, and the Hosts that resolve to the gateway
+	Addresses     []string    `json:"addresses,omitempty"`     // a gateway's load balancer addresses and external IPs
 	NodeAddresses []string    `json:"nodeAddresses,omitempty"` // only for a NodePort gateway
 	IsHeadless    bool        `json:"isHeadless,omitempty"`
 
-	// UnresolvedHosts are the gateway's Hosts that the agent could not check against the gateway's addresses.
-	UnresolvedHosts []string `json:"unresolvedHosts,omitempty"`
 	// HasUnselectedPods is true if a pod has the workload's labels but is not selected by the Service of any
 	// workload with those labels.
 	HasUnselectedPods bool `json:"hasUnselectedPods,omitempty"`
@@ -196,8 +197,8 @@ type PortFacts struct {
 func (p Protocol) IsKnown() bool { return checkProtocol(p) == "" }
 
 // DecodeClusterFacts decodes and sanitizes the JSON facts that an agent has sent. It returns an error if the
-// JSON is invalid or exceeds [MaxFactsBytes], [MaxFactWorkloads] or [MaxFactValues]. Unknown fields are
-// ignored, because the agent may be newer than the hub.
+// JSON is invalid or exceeds [MaxFactsBytes], [MaxFactWorkloads], [MaxFailedCalls] or [MaxFactValues].
+// Unknown fields are ignored, because the agent may be newer than the hub.
 func DecodeClusterFacts(text []byte) (*ClusterFacts, error) {
 	if len(text) > MaxFactsBytes {
 		return nil, fmt.Errorf("the facts are %d bytes, which exceeds the limit of %d", len(text), MaxFactsBytes)
@@ -206,7 +207,10 @@ func DecodeClusterFacts(text []byte) (*ClusterFacts, error) {
 	if err := json.Unmarshal(text, f); err != nil {
 		return nil, fmt.Errorf("decode the facts: %w", err)
 	}
-	lengths := []int{len(f.Meshes), len(f.Errors)}
+	if len(f.FailedCalls) > MaxFailedCalls {
+		return nil, fmt.Errorf("the facts contain more than %d failed calls", MaxFailedCalls)
+	}
+	lengths := []int{len(f.Meshes), len(f.Errors), len(f.Probes)}
 	for _, m := range f.Meshes {
 		lengths = append(lengths, len(m.TrustDomainAliases), len(m.OtherTrustDomains), len(m.OtherRoots))
 	}
@@ -221,7 +225,7 @@ func DecodeClusterFacts(text []byte) (*ClusterFacts, error) {
 		for _, w := range k.Workloads {
 			lengths = append(lengths, len(w.Pods), len(w.Proxies), len(w.ForeignPolicies))
 			if s := w.Service; s != nil {
-				lengths = append(lengths, len(s.Ports), len(s.Addresses), len(s.NodeAddresses), len(s.Overlaps), len(s.UnresolvedHosts))
+				lengths = append(lengths, len(s.Ports), len(s.Addresses), len(s.NodeAddresses), len(s.Overlaps))
 				for _, p := range s.Ports {
 					lengths = append(lengths, len(p.TargetPorts))
 				}
@@ -243,6 +247,8 @@ func (f *ClusterFacts) sanitize() {
 	sanitizeAllNames(reflect.ValueOf(f.Meshes))
 	sanitizeAllNames(reflect.ValueOf(f.MeshCA))
 	sanitizeAllNames(reflect.ValueOf(f.Kubernetes))
+	sanitizeAllNames(reflect.ValueOf(f.Probes))
+	sanitizeAllNames(reflect.ValueOf(f.FailedCalls))
 }
 
 // sanitizeAllNames sanitizes every string in v as a name, except for Message fields. It uses reflection so that

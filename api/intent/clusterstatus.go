@@ -58,9 +58,6 @@ type FactsStatus struct {
 	Digest string        `json:"digest"`
 	At     time.Time     `json:"at"`
 	Facts  *ClusterFacts `json:"facts,omitempty"` // nil if the agent has none
-
-	// KnownAddresses are the gateway addresses in the cluster record that earlier facts have verified.
-	KnownAddresses []string `json:"knownAddresses,omitempty"`
 }
 
 // IsEmpty reports whether s contains no report.

@@ -8,13 +8,14 @@ import (
 
 // Diagnosis compares the facts that a cluster's agent has reported with the cluster record and the intents.
 type Diagnosis struct {
-	Cluster    string               `json:"cluster"` // provider/cluster
-	Sync       Condition            `json:"sync"`
-	Health     Condition            `json:"health"` // also reflects the hidden findings
-	ReportedAt time.Time            `json:"reportedAt,omitzero"`
-	Findings   []ClusterFinding     `json:"findings"`         // worst first
-	Hidden     int                  `json:"hidden,omitempty"` // number of findings about intents that the caller may not read
-	Facts      *intent.ClusterFacts `json:"facts,omitempty"`  // nil if there are no facts, or the caller may not read the whole cluster
+	Cluster     string               `json:"cluster"` // provider/cluster
+	Sync        Condition            `json:"sync"`
+	Health      Condition            `json:"health"` // also reflects the hidden findings
+	ReportedAt  time.Time            `json:"reportedAt,omitzero"`
+	Findings    []ClusterFinding     `json:"findings"`              // worst first
+	Hidden      int                  `json:"hidden,omitempty"`      // number of findings about intents that the caller may not read
+	FailedCalls []FailedCall         `json:"failedCalls,omitempty"` // worst first; only those that the caller may see
+	Facts       *intent.ClusterFacts `json:"facts,omitempty"`       // nil if there are no facts, or the caller may not read the whole cluster
 }
 
 // ClusterFinding reports a fact about a cluster that is wrong or unknown.

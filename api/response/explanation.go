@@ -50,6 +50,16 @@ type Hop struct {
 	Kind    HopKind `json:"kind"`
 	Cluster string  `json:"cluster"` // the cluster whose configuration or facts determine the outcome
 	Outcome
+	Probe *Probe `json:"probe,omitempty"` // nil if no agent has tried the hop
+}
+
+// A Probe is an agent's attempt to use a hop. A success proves neither that a policy allows the call nor that
+// the app responds.
+type Probe struct {
+	Cluster   string             `json:"cluster"` // the agent's cluster
+	Result    intent.ProbeResult `json:"result"`
+	IsCurrent bool               `json:"current"` // the result is no older than [intent.MaxProbeAge]
+	Message   string             `json:"message"`
 }
 
 // A ClusterEvidence identifies the acknowledged configuration that was used to evaluate a cluster.
@@ -179,5 +189,7 @@ const (
 	CauseForeignPolicy       Cause = "ForeignPolicy"       // a security policy from another source applies
 	CauseWrongLabels         Cause = "WrongLabels"         // the policies and the Service select different pods
 	CauseCAExpired           Cause = "CAExpired"           // the mesh CA has expired
+	CauseProbeFailed         Cause = "ProbeFailed"         // an agent can't get through the gateway
+	CauseCallsFailing        Cause = "CallsFailing"        // proxies report that such calls keep failing
 	CauseMisconfigured       Cause = "Misconfigured"       // istiod's cluster domain or root namespace differs from the cluster record
 )

@@ -3,6 +3,7 @@ package delivery
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -91,6 +92,8 @@ type view struct {
 	wanted  map[wantedKey][]wantedVersion
 
 	evaluator *health.Evaluator
+	// fleetReports returns the other nodes' reports on all clusters. It queries the nodes at most once.
+	fleetReports func() []clusters.MemberReport
 }
 
 // maxDetailedReports is the maximum number of clusters for which the other nodes are queried for their
@@ -108,7 +111,28 @@ func (o *Observer) newView(ctx context.Context, st *state.State, only ...intent.
 	if o.OtherMembers != nil {
 		v.reports, v.silent = o.OtherMembers.Reports(ctx, only)
 	}
+	v.evaluator.ConnectedSince, v.fleetReports = v.connectedSince, sync.OnceValue(func() []clusters.MemberReport {
+		if o.OtherMembers == nil || len(only) == 0 {
+			return v.reports
+		}
+		reports, _ := o.OtherMembers.Reports(ctx, nil)
+		return reports
+	})
 	return v
+}
+
+// connectedSince reports whether a cluster is connected to any node, and since when. The cluster need not be among
+// those that the view was created for.
+func (v *view) connectedSince(cluster intent.Path) (since time.Time, isConnected bool) {
+	status := v.xdsStatus(cluster)
+	if status.Connectivity != response.Connected {
+		for _, report := range v.fleetReports() {
+			if other := report[cluster]; other.Connectivity == response.Connected {
+				return other.Since, true
+			}
+		}
+	}
+	return status.Since, status.Connectivity == response.Connected
 }
 
 // xdsStatus returns the status of a cluster, whichever node it is connected to.

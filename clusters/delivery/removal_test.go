@@ -174,7 +174,7 @@ func TestRevocationAwaitsProxies(t *testing.T) {
 	agent := r.connect(c0, clusters.AgentProtocol)
 	report := func(proxies ...intent.ProxyProblem) {
 		k := &intent.KubernetesFacts{}
-		for _, w := range new(health.Cache).Workloads(r.State(), c0) {
+		for _, w := range new(health.Cache).Watchlist(r.State(), c0).Workloads {
 			f := intent.WorkloadFacts{Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{{DataPlane: intent.Sidecar}}}
 			if !w.IsGateway {
 				f.Proxies = proxies

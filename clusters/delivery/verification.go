@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/bundle"
@@ -21,10 +20,6 @@ func (o *Observer) Verify(st *state.State, acknowledgments ...intent.ClusterStat
 		if a.Installer != nil {
 			out[i].Installer = new(*a.Installer)
 			out[i].Installer.Revision = o.verifiedRevision(h, a.Cluster, a.Installer.Acknowledgment, st.InstallerStatus(a.Cluster).Acknowledgment, isBundleHash)
-		}
-		if a.Facts != nil {
-			out[i].Facts = new(*a.Facts)
-			out[i].Facts.KnownAddresses = health.KnownAddresses(st, a.Cluster)
 		}
 		if a.Agent != nil {
 			out[i].Agent = new(*a.Agent)

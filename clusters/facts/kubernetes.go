@@ -71,6 +71,7 @@ func (n nodeObject) summary() node {
 type cluster struct {
 	istiods       []intent.IstiodFacts
 	ztunnels      map[string][]*pod // by node
+	roots         string            // the mesh's root certificates as PEM; "" if unknown
 	localities    []intent.Locality
 	nodeAddresses []string
 	labels        map[string]namespaceLabels // for all namespaces

@@ -2,6 +2,7 @@ package facts
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,6 +34,7 @@ const (
 type pod struct {
 	id                           string // NAME.NAMESPACE, as istiod names its proxy
 	node                         string
+	addresses                    []netip.Addr // empty on the host's network
 	labels                       labelSet
 	facts                        intent.PodFacts
 	istiod                       *intent.IstiodFacts // nil for other pods
@@ -43,6 +45,7 @@ type pod struct {
 	proxyStartedAt  time.Time // zero unless the proxy is running
 	hasStartedProxy bool      // the proxy is running or in a crash loop
 	receivesRoots   bool      // istiod pushes new roots to the proxy, which then renews its certificate
+	isProxyless     bool      // a gRPC app without Envoy
 	isReady         bool
 	isJob           bool
 }
@@ -85,6 +88,7 @@ type podObject struct {
 	}
 	Status struct {
 		Phase      string
+		PodIPs     []struct{ IP string }
 		Conditions []struct {
 			Type, Status       string
 			LastTransitionTime time.Time
@@ -122,6 +126,11 @@ func (p podObject) summary() *pod {
 			}
 		}
 	}
+	for _, a := range p.Status.PodIPs {
+		if address, err := netip.ParseAddr(a.IP); err == nil && !p.Spec.HostNetwork {
+			out.addresses = append(out.addresses, address)
+		}
+	}
 	p.summarizeStatus(out)
 	return out
 }
@@ -129,12 +138,12 @@ func (p podObject) summary() *pod {
 func (p podObject) summarizeStatus(out *pod) {
 	proxy, _ := p.container(proxyContainer)
 	out.receivesRoots = isTrue(proxy.variable(pushRootsVariable))
-	isProxyless := isTrue(proxy.variable("DISABLE_ENVOY")) // gRPC connects to istiod only on demand
+	out.isProxyless = isTrue(proxy.variable("DISABLE_ENVOY"))
 	for _, c := range slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses) {
 		if c.RestartCount > 0 {
 			out.startingUntil = time.Time{}
 		}
-		if c.Name != proxyContainer || isProxyless {
+		if c.Name != proxyContainer || out.isProxyless { // gRPC connects to istiod only on demand
 			continue
 		}
 		out.hasStartedProxy = c.State.Running != nil || c.RestartCount > 0

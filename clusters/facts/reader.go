@@ -1,16 +1,18 @@
-// Package facts reads a cluster's facts from its istiods and its API server. The agent reports the facts, and
-// package health evaluates them.
+// Package facts reads a cluster's facts from its istiods and its API server, probes its paths to other clusters,
+// and receives its proxies' reports of failed calls. The agent reports the facts, and package health evaluates them.
 package facts
 
 import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"crypto/x509"
 	"encoding/hex"
 	"encoding/json"
 	"encoding/pem"
 	"fmt"
 	"maps"
+	"net"
 	"regexp"
 	"slices"
 	"strings"
@@ -28,12 +30,14 @@ const startTimeout = 3 * time.Second
 // retryPeriod is how long a failure of the API server counts as temporary.
 const retryPeriod = time.Minute
 
-// Reader reads the facts of one cluster. Only one goroutine may use it.
+// Reader reads the facts of one cluster. Only one goroutine may use it, except for [Reader.ReceiveFailedCalls].
 type Reader struct {
 	apiServer *apiServer // nil if the agent has no access to the API server
 	proxies   proxyTracker
 	roots     *rootHistory
-	resolver  resolver
+	prober    *prober
+	receiver  receiver
+	latest    *cluster  // the result of the last successful reading; nil if there was none
 	readAt    time.Time // when all watches were last healthy
 }
 
@@ -47,9 +51,9 @@ type File interface {
 // is nil, the facts from the API server are omitted.
 func NewReader(kubernetes *rest.Config, roots File) (r *Reader, err error) {
 	r = &Reader{
-		proxies:  proxyTracker{records: map[string]*proxyRecord{}},
-		roots:    loadRootHistory(roots),
-		resolver: resolver{},
+		proxies: proxyTracker{records: map[string]*proxyRecord{}},
+		roots:   loadRootHistory(roots),
+		prober:  newProber(),
 	}
 	if kubernetes != nil {
 		if r.apiServer, err = newAPIServer(kubernetes); err != nil {
@@ -75,8 +79,37 @@ func (r *Reader) Read(ctx context.Context, workloads []intent.Workload, seen ist
 		out.Meshes = append(out.Meshes, newMeshFacts(c, len(r.roots.Current) == 1))
 	}
 	out.Meshes = distinct(out.Meshes)
+	out.FailedCalls, out.ReceivesFailedCalls = r.receiver.calls.summarize(now), r.receiver.isServing.Load()
 	return out
 }
+
+// Probe starts the probes of gateways that are due, and returns the results so far. It uses the objects from the
+// last Read, and does nothing until the mesh's roots are known. Other clusters are probed only if isOnline is true.
+func (r *Reader) Probe(ctx context.Context, gateways []intent.ProbeTarget, seen istiod.Observation, isOnline bool, now time.Time) []intent.ProbeFacts {
+	if r.latest == nil || r.latest.roots == "" {
+		return nil
+	}
+	roots := func() *x509.CertPool {
+		pool := x509.NewCertPool()
+		pool.AppendCertsFromPEM([]byte(r.latest.roots))
+		for _, m := range seen.Meshes {
+			for _, ca := range m.CACertificates {
+				pool.AppendCertsFromPEM([]byte(ca.PEM))
+			}
+		}
+		return pool
+	}
+	return r.prober.update(ctx, r.latest.planProbes(gateways), probeConditions{now, roots, isOnline, r.receiver.calls.isFailingToConnect(now)})
+}
+
+// ReceiveFailedCalls serves the proxies that report failed calls, until ctx is done. It closes listener.
+func (r *Reader) ReceiveFailedCalls(ctx context.Context, listener net.Listener) error {
+	return r.receiver.serve(ctx, listener)
+}
+
+// NotePolicyChange tells the Reader that the cluster's authorization policies have changed, so that earlier
+// denials no longer count.
+func (r *Reader) NotePolicyChange() { r.receiver.calls.restartDenials() }
 
 func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFacts, workloads []intent.Workload, seen istiod.Observation, now time.Time) {
 	v := &view{apiServer: r.apiServer, deadline: time.Now().Add(startTimeout), used: map[*watch]bool{}}
@@ -87,7 +120,10 @@ func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFact
 		out.IsRetrying = now.Sub(r.readAt) < retryPeriod
 		return
 	}
-	r.readAt = now
+	r.readAt, r.latest = now, c
+	if r.receiver.isServing.Load() {
+		r.receiver.endpoints.Store(new(c.endpoints(workloads)))
+	}
 
 	k := &intent.KubernetesFacts{Istiods: c.istiods, Localities: c.localities}
 	if len(k.Istiods) == 0 {
@@ -99,6 +135,7 @@ func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFact
 			addError(out, "the agent can't store the history of the mesh's root certificates", r.roots.update(roots, now))
 		}
 		k.Roots, k.Network = roots.fingerprints, c.labels[k.Istiods[0].Namespace].network
+		c.roots = roots.pem
 	}
 
 	r.proxies.observe(seen, now)
@@ -108,14 +145,14 @@ func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFact
 			k.Namespaces = append(k.Namespaces, intent.NamespaceFacts{Name: name, Injection: labels.injection, Revision: labels.revision, OtherServices: n.otherServices()})
 		}
 		for _, w := range n.workloads {
-			k.Workloads = append(k.Workloads, r.readWorkload(ctx, c, w, seen, now))
+			k.Workloads = append(k.Workloads, r.readWorkload(c, w, seen, now))
 		}
 	}
 	r.proxies.prune(now)
 	out.Kubernetes = k
 }
 
-func (r *Reader) readWorkload(ctx context.Context, c *cluster, w intent.Workload, seen istiod.Observation, now time.Time) intent.WorkloadFacts {
+func (r *Reader) readWorkload(c *cluster, w intent.Workload, seen istiod.Observation, now time.Time) intent.WorkloadFacts {
 	n := c.namespaces[w.Namespace]
 	pods := n.podsOf(w)
 	out := n.workloadFacts(w, pods, c.nodeAddresses, now)
@@ -129,9 +166,6 @@ func (r *Reader) readWorkload(ctx context.Context, c *cluster, w intent.Workload
 		target.waypoint = cmp.Or(s.Metadata.Labels[waypointLabel], target.waypoint)
 	}
 	out.ForeignPolicies = target.foreignPolicies(seen)
-	if out.Service != nil && w.Hosts != "" {
-		r.resolver.addHosts(ctx, out.Service, w.Hosts, now)
-	}
 	return out
 }
 
@@ -141,18 +175,26 @@ var sourceAddress = regexp.MustCompile(`\S+:\d+->`)
 
 func addError(f *intent.ClusterFacts, subject string, err error) {
 	if err != nil {
-		f.Errors = append(f.Errors, fmt.Sprintf("%s: %.400s", subject, sourceAddress.ReplaceAllString(strings.ReplaceAll(err.Error(), "\n", "; "), "")))
+		f.Errors = append(f.Errors, subject+": "+errorText(err))
 	}
 }
 
-// Encode returns f as JSON. If the result would exceed the hub's size limit, it drops workloads from the end of
-// the list.
+func errorText(err error) string {
+	return fmt.Sprintf("%.400s", sourceAddress.ReplaceAllString(strings.ReplaceAll(err.Error(), "\n", "; "), ""))
+}
+
+// Encode returns f as JSON. If the result would exceed the hub's size limit, it drops the latest failed calls,
+// and then workloads from the end of the list.
 func Encode(f *intent.ClusterFacts) ([]byte, error) {
 	errs := slices.Clip(f.Errors)
 	for {
 		text, err := json.Marshal(f)
 		if err != nil || len(text) <= intent.MaxFactsBytes || f.Kubernetes == nil || len(f.Kubernetes.Workloads) == 0 {
 			return text, err
+		}
+		if len(f.FailedCalls) > 0 {
+			f.FailedCalls = f.FailedCalls[:len(f.FailedCalls)/2]
+			continue
 		}
 		f.Kubernetes.Workloads = f.Kubernetes.Workloads[:len(f.Kubernetes.Workloads)*9/10]
 		f.Errors = append(errs, "the cluster has too many workloads to fit in a report")

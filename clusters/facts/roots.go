@@ -20,12 +20,13 @@ type rootConfigMap struct {
 }
 
 type rootBundle struct {
+	pem          string
 	fingerprints []string
 	writtenAt    time.Time
 }
 
 func (c rootConfigMap) summary() rootBundle {
-	out := rootBundle{fingerprints: fingerprints(c.Data["root-cert.pem"])}
+	out := rootBundle{pem: c.Data["root-cert.pem"], fingerprints: fingerprints(c.Data["root-cert.pem"])}
 	for _, write := range c.Metadata.ManagedFields {
 		if write.Time.After(out.writtenAt) {
 			out.writtenAt = write.Time

@@ -25,7 +25,7 @@ func TestRootHistory(t *testing.T) {
 		for i, set := range strings.Fields(sets) {
 			now := epoch.Add(time.Duration(i) * time.Hour)
 			history = loadRootHistory(file)
-			if err := history.update(rootBundle{strings.Split(set, ""), now}, now); err != nil {
+			if err := history.update(rootBundle{fingerprints: strings.Split(set, ""), writtenAt: now}, now); err != nil {
 				t.Fatal(err)
 			}
 			pods = append(pods, &pod{proxyStartedAt: now.Add(time.Minute)})

@@ -110,6 +110,6 @@ func BenchmarkWorkloads(b *testing.B) {
 	m.MustApply(b, chain.Ops(b)...)
 	shop := chain.ShopOp(b, 1).Path
 	for b.Loop() {
-		cache.Workloads(m.State(), shop)
+		cache.Watchlist(m.State(), shop)
 	}
 }

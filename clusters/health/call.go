@@ -60,6 +60,8 @@ func (x *CallExaminer) Examine(leg traffic.Leg, d *response.Destination) (notes 
 		c.server = x.Report(leg.To)
 		c.selectAtServer()
 		c.selectAmbientPods()
+		c.selectProbes()
+		c.selectFailedCalls()
 	}
 	if c.server == nil || leg.Service.ServiceSpec().HasSidecar() {
 		c.selectAtClient()
@@ -156,6 +158,7 @@ func (c *examinedCall) selectAtServer() {
 		e := effect{finding: f, report: c.server, hops: serverHops, failsAll: f.isTotal}
 		var applies bool
 		switch w := f.workload; {
+		case f.check == checkFailedCalls, f.check == checkProbe && (w == nil || !c.isRemote):
 		case f.isAboutApp():
 			applies = w.Service != "" && w.intents[0][0] == c.Service.Path && (f.port == 0 || f.port == c.Port)
 		case w != nil:
@@ -234,15 +237,10 @@ func (c *examinedCall) hasSidecars() bool {
 	return c.State.DataPlane(c.Group, c.App, c.State.Get(c.From)) == intent.Sidecar
 }
 
-// passes reports whether the call goes through gateway g. Callers dial the first east-west gateway that has an
-// address.
+// passes reports whether the call goes through gateway g.
 func (c *examinedCall) passes(g *intent.Gateway) bool {
-	for _, first := range c.State.Get(c.To).ClusterSpec().GatewaysOf(intent.EastWest) {
-		if len(first.Addresses) > 0 {
-			return c.isRemote && c.hasSidecars() && first.Name == g.Name && first.Namespace == g.Namespace
-		}
-	}
-	return false
+	dialed := dialedGateway(c.State.Get(c.To).ClusterSpec())
+	return dialed != nil && c.isRemote && c.hasSidecars() && dialed.Name == g.Name && dialed.Namespace == g.Namespace
 }
 
 // needsService reports whether the call fails without the Kubernetes Service. Calls to headless

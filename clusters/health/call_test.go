@@ -28,6 +28,12 @@ func explainRequest(t *testing.T, st *state.State, app, method string, canSeeFac
 		State: st, CanSee: canSeeFacts,
 		Report: func(cluster intent.Path) *health.Report { return reportOf(st, cluster) },
 	}
+	return explainWith(t, examiner, app, method)
+}
+
+func explainWith(t *testing.T, examiner *health.CallExaminer, app, method string) *response.Explanation {
+	t.Helper()
+	st := examiner.State
 	e, err := traffic.Explain(t.Context(), traffic.QueryContext{
 		State: st, CanSee: readAllOn, Examine: examiner.Examine,
 		Confirmed: func(clusters ...intent.Path) map[intent.Path]intent.Revision {

@@ -41,7 +41,9 @@ var (
 	checkCAExpiry          = &check{name: "CAExpiry", summary: "the mesh CA has expired", hop: response.HopTLS, cause: response.CauseCAExpired}
 	checkMeshCA            = &check{name: "MeshCA", summary: "the mesh CA is being replaced"}
 	checkGateway           = &check{name: "Gateway", summary: "a gateway is not available", hop: response.HopGateway, cause: response.CauseGatewayDown}
-	checkGatewayAddress    = &check{name: "GatewayAddress", summary: "a gateway's address does not match the cluster record", hop: response.HopGateway, cause: response.CauseGatewayDown}
+	checkGatewayAddress    = &check{name: "GatewayAddress", summary: "a gateway is not reachable at the address in the cluster record", hop: response.HopGateway, cause: response.CauseGatewayDown}
+	checkProbe             = &check{name: "Probe", summary: "the agent can't get through a gateway", hop: response.HopGateway, cause: response.CauseProbeFailed}
+	checkFailedCalls       = &check{name: "FailedCalls", summary: "calls that the intents allow keep failing", cause: response.CauseCallsFailing}
 	checkProxySync         = &check{name: "ProxySync", summary: "a proxy has not received the configuration from istiod", cause: response.CauseProxyOutOfSync, mayAllow: true}
 	checkProxyRejection    = &check{name: "ProxyRejection", summary: "a proxy rejects its configuration", cause: response.CauseProxyOutOfSync, mayAllow: true}
 	checkProxyRoot         = &check{name: "ProxyRoot", summary: "pods have certificates from different root CAs", hop: response.HopTLS, cause: response.CauseDifferentRoots}
@@ -61,6 +63,7 @@ type checks struct {
 	*needs
 	facts    *intent.ClusterFacts
 	findings []*finding
+	calls    []failedCall
 
 	// These are set only while examine runs.
 	state     *state.State
@@ -103,6 +106,8 @@ func (c *revisionCache) examine(st *state.State, cluster intent.Path, facts *int
 		}
 	}
 	e.checkLocalServices()
+	e.checkLocalProbes()
+	e.matchFailedCalls()
 	return e
 }
 

@@ -30,7 +30,7 @@ func healthyFacts(st *state.State, cluster intent.Path) *intent.ClusterFacts {
 		Roots:   []string{fleetRoot}, Network: record.Network, Localities: []intent.Locality{{Region: record.Region, Zone: record.Zone}},
 		Namespaces: []intent.NamespaceFacts{{Name: "shop", Injection: "enabled"}},
 	}
-	for _, w := range new(health.Cache).Workloads(st, cluster) {
+	for _, w := range new(health.Cache).Watchlist(st, cluster).Workloads {
 		f := intent.WorkloadFacts{Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{{ServiceAccount: "client", DataPlane: intent.Sidecar, DNSCapture: true, AcceptsHBONE: true}}}
 		switch {
 		case w.IsGateway:
@@ -82,7 +82,6 @@ type facts struct {
 	mesh                     *intent.MeshFacts
 	k                        *intent.KubernetesFacts
 	gateway, service, caller *intent.WorkloadFacts
-	knownAddresses           []string
 	clockSkew                time.Duration
 	clientAge                time.Duration
 }
@@ -269,15 +268,8 @@ func TestFindings(t *testing.T) {
 		{"a CA that is valid for a year", nil, func(f *facts) { f.mesh.CAExpiry = fleettest.Epoch.AddDate(1, 0, 0) }},
 		{"a CA that expires soon", nil, func(f *facts) { f.mesh.CAExpiry = fleettest.Epoch.AddDate(0, 0, 7) }},
 		{"an expired CA", nil, func(f *facts) { f.client.Meshes[0].CAExpiry = fleettest.Epoch.Add(-time.Minute) }},
-		{"a gateway that has moved", nil, func(f *facts) {
-			f.knownAddresses, f.gateway.Service.Addresses = f.gateway.Service.Addresses, []string{"192.0.2.7"}
-		}},
 		{"an API server that is restarting", nil, func(f *facts) {
 			f.server.Kubernetes, f.server.Errors, f.server.IsRetrying = nil, []string{"the watch has expired"}, true
-		}},
-		{"a gateway whose DNS name can't be looked up now", func(i *intents) { i.server.Gateways[0].Addresses = []string{"gateway.example"} }, func(f *facts) {
-			s := f.gateway.Service
-			f.knownAddresses, s.UnresolvedHosts, s.Addresses = s.Addresses, s.Addresses, []string{"192.0.2.7"}
 		}},
 		{"a gateway with a DNS name", func(i *intents) { i.server.Gateways[0].Addresses = []string{"gateway.example"} }, func(f *facts) {
 			f.gateway.Service.Addresses = []string{"192.0.2.7"}
@@ -295,7 +287,6 @@ func TestFindings(t *testing.T) {
 		c.facts(f)
 		now := fleettest.Epoch
 		own := report(server, f.server, now)
-		own[1].Facts.KnownAddresses = f.knownAddresses
 		own[0].Agent.Report.ClockSkewSeconds = int64(f.clockSkew.Seconds())
 		acknowledge(t, m, append(own, report(client, f.client, now.Add(-f.clientAge))...)...)
 		fmt.Fprintf(&out, "# %s\n", c.name)

@@ -14,6 +14,10 @@ import (
 
 // An Evaluator checks the clusters of one State at one time. Only one goroutine may use it.
 type Evaluator struct {
+	// ConnectedSince reports whether a cluster is connected to the hub, and since when. It is called only for the
+	// ends of a path that fails. If it is nil, all clusters count as connected.
+	ConnectedSince func(cluster intent.Path) (since time.Time, isConnected bool)
+
 	state   *state.State
 	now     time.Time
 	cache   *Cache
@@ -54,12 +58,35 @@ func (v *Evaluator) Report(cluster intent.Path, isAgentConnected bool) *Report {
 	e.checkCAExpiry(v.now)
 	e.checkCARenewal(meshca.Version(v.state, cluster), v.now)
 	e.compareClocks(agent.Report)
+	if agent.Report != nil {
+		r.clockSkew = time.Duration(agent.Report.ClockSkewSeconds) * time.Second
+	}
+	e.checkRemoteProbes(v)
+	e.checkReachability(v)
+	e.checkFailedCalls(v, r.clockSkew)
 
-	r.findings = e.findings
-	slices.SortStableFunc(r.findings, func(a, b *finding) int {
-		return cmp.Compare(slices.Index(response.Levels, a.level), slices.Index(response.Levels, b.level))
-	})
+	r.findings, r.calls = e.findings, e.calls
+	slices.SortStableFunc(r.findings, func(a, b *finding) int { return compareLevels(a.level, b.level) })
 	return r
+}
+
+// failureLevel returns the level of a lasting failure on a path between clusters. It is Info if one of the
+// clusters is not connected, and Progressing if one returned less than grace ago, because the failure may be over.
+func (v *Evaluator) failureLevel(grace time.Duration, ends ...intent.Path) response.Level {
+	level := response.LevelError
+	if v.ConnectedSince == nil {
+		return level
+	}
+	for _, cluster := range ends {
+		since, isConnected := v.ConnectedSince(cluster)
+		if !isConnected {
+			return response.LevelInfo
+		}
+		if v.now.Sub(since) < grace {
+			level = response.LevelProgressing
+		}
+	}
+	return level
 }
 
 func (v *Evaluator) checksOf(cluster intent.Path, facts *intent.ClusterFacts) *checks {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // checkGateways checks the gateways that calls pass through.
@@ -53,7 +53,10 @@ func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
 	usesNodePort := false
 	for _, port := range ports {
 		i := slices.IndexFunc(f.Service.Ports, func(p intent.PortFacts) bool { return p.Port == port || p.NodePort == port })
-		if i < 0 { // an ingress gateway may need only some of its ports
+		// An east-west gateway also listens on the default port, to which a router may forward the recorded port.
+		if i < 0 && g.Role == intent.EastWest && slices.ContainsFunc(f.Service.Ports, func(p intent.PortFacts) bool { return p.Port == plan.DefaultTLSPort }) {
+			e.add(response.LevelWarning, checkGateway, w, install, "The Service of gateway %s has no port %d, so calls fail unless that port is forwarded to port %d.", name, port, plan.DefaultTLSPort).isGuess = true
+		} else if i < 0 { // an ingress gateway may need only some of its ports
 			e.add(errorIf(g.Role != intent.Ingress), checkGateway, w, install, "The Service of gateway %s has no port %d, so calls to that port fail.", name, port)
 		}
 		usesNodePort = usesNodePort || i >= 0 && f.Service.Ports[i].NodePort == port
@@ -63,63 +66,21 @@ func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
 	}
 }
 
-// checkAddresses compares the addresses of a gateway's Service with the addresses in the cluster record. A
-// recorded address may still reach the gateway through NAT, or through a DNS name that resolves only outside
-// the cluster. An address is therefore known to be wrong only if the Service used to have it.
+// checkAddresses compares the addresses of a gateway's Service with the IP addresses in the cluster record. They
+// may differ because of NAT or a tunnel, so the callers' probes have the last word: see [checks.checkReachability].
 func (e *checks) checkAddresses(w *workload, s *intent.ServiceFacts, usesNodePort bool) {
-	const correctRecord = "Set the gateway's address in the cluster record, or update its DNS name."
+	const correctRecord = "Set the gateway's address in the cluster record."
 	g, name, actual := w.gateway, w.Namespace+"/"+w.Service, slices.Concat(s.Addresses, s.NodeAddresses)
-	var lost, unverified []string
-	for _, a := range g.Addresses {
-		switch {
-		case slices.Contains(actual, a), slices.Contains(s.UnresolvedHosts, a):
-		case len(s.NodeAddresses) == intent.MaxFactValues: // the list may have been truncated, omitting the node
-		case slices.Contains(e.state.Facts(e.cluster).KnownAddresses, a):
-			lost = append(lost, a)
-		case isIPAddress(a):
-			unverified = append(unverified, a)
-		}
-	}
-
+	others := slices.DeleteFunc(slices.Clone(g.Addresses), func(a string) bool { return net.ParseIP(a) == nil || slices.Contains(actual, a) })
 	switch {
 	case len(g.Addresses) == 0 && g.Role == intent.EastWest:
 		e.add(response.LevelError, checkGatewayAddress, w, correctRecord, "The cluster record has no address for gateway %s, so other clusters can't call it.", name)
 	case len(actual) == 0 && usesNodePort:
 	case len(actual) == 0:
 		e.add(response.LevelError, checkGatewayAddress, w, "Assign the Service a load balancer or an external IP, or use a node port.",
-			"The Service of gateway %s has no external address, so calls from outside the cluster fail.", name)
-	case len(lost) > 0:
-		e.add(response.LevelError, checkGatewayAddress, w, correctRecord, "Gateway %s has moved to %s, but the cluster record still specifies %s, so new connections to it fail.",
-			name, strings.Join(actual, ", "), strings.Join(lost, ", "))
-	case len(unverified) > 0:
+			"The Service of gateway %s has no external address, so calls from outside the cluster fail.", name).isGuess = true
+	case len(others) > 0 && len(s.NodeAddresses) < intent.MaxFactValues: // a full list may omit the node
 		e.add(response.LevelWarning, checkGatewayAddress, w, correctRecord, "Gateway %s has the address %s, but the cluster record specifies %s, so calls fail unless NAT forwards them to the gateway.",
-			name, strings.Join(actual, ", "), strings.Join(unverified, ", "))
+			name, strings.Join(actual, ", "), strings.Join(others, ", ")).isGuess = true
 	}
-}
-
-func isIPAddress(address string) bool { return net.ParseIP(address) != nil }
-
-// KnownAddresses returns the gateway addresses in the cluster record that a gateway's Service has, or once had,
-// according to the reported facts. The hub stores the result with the next facts.
-func KnownAddresses(st *state.State, cluster intent.Path) (out []string) {
-	stored, record := st.Facts(cluster), st.ForCluster(cluster).Get(cluster)
-	if record == nil {
-		return nil
-	}
-	seen := stored.KnownAddresses
-	if stored.Facts != nil && stored.Facts.Kubernetes != nil {
-		for _, w := range stored.Facts.Kubernetes.Workloads {
-			if w.Workload.IsGateway && w.Service != nil {
-				seen = slices.Concat(seen, w.Service.Addresses, w.Service.NodeAddresses)
-			}
-		}
-	}
-	for _, g := range record.ClusterSpec().Gateways {
-		for _, a := range g.Addresses {
-			if slices.Contains(seen, a) {
-				out = append(out, a)
-			}
-		}
-	}
-	return out
 }

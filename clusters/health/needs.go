@@ -3,7 +3,6 @@ package health
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -47,6 +46,7 @@ type placedApp struct {
 
 // app describes an app's requirements that are the same on all of its clusters.
 type app struct {
+	name               appName
 	workloads          []*workload
 	incoming, outgoing []*call
 	viaGateway         map[intent.GatewayRole][]intent.Path // the intents that need an ingress or an egress gateway
@@ -96,8 +96,8 @@ type groupKey struct {
 	group intent.Path
 }
 
-// Workloads returns the workloads whose facts the agent of a cluster should report, in a fixed order.
-func (c *Cache) Workloads(st *state.State, cluster intent.Path) []intent.Workload {
+// Watchlist returns what the agent of a cluster should observe, in a fixed order.
+func (c *Cache) Watchlist(st *state.State, cluster intent.Path) intent.Watchlist {
 	c.mu.Lock()
 	intents := c.at(st)
 	out, n := []intent.Workload{}, intents.apps.needsOf(intents.state, cluster)
@@ -115,12 +115,11 @@ func (c *Cache) Workloads(st *state.State, cluster intent.Path) []intent.Workloa
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Service, b.Service), cmp.Compare(a.Selector, b.Selector))
 	})
 	out = slices.Compact(out)
-	return out[:min(len(out), intent.MaxFactWorkloads)]
+	return intent.Watchlist{Workloads: out[:min(len(out), intent.MaxFactWorkloads)], Gateways: n.probeTargets(intents.state.ForCluster(cluster), st)}
 }
 
 func gatewayWorkload(g *intent.Gateway) intent.Workload {
-	hosts := slices.DeleteFunc(slices.Clone(g.Addresses), isIPAddress)
-	return intent.Workload{Namespace: g.Namespace, Selector: labels.Set(g.Selector).String(), Service: g.Name, IsGateway: true, Hosts: strings.Join(hosts, ",")}
+	return intent.Workload{Namespace: g.Namespace, Selector: labels.Set(g.Selector).String(), Service: g.Name, IsGateway: true}
 }
 
 // needsOf returns what the intents require of cluster. Its cost does not depend on the size of the fleet.
@@ -187,7 +186,7 @@ func keyOf(list []intent.Path) listKey { return listKey{&list[0], len(list)} }
 func appsOf(st *state.State, group *intent.Object) map[string]*app {
 	apps := map[string]*app{}
 	for _, p := range group.GroupSpec().Placements {
-		apps[p.App] = &app{viaGateway: map[intent.GatewayRole][]intent.Path{}, called: map[[2]string]intent.Path{}}
+		apps[p.App] = &app{name: appName{group.Path, p.App}, viaGateway: map[intent.GatewayRole][]intent.Path{}, called: map[[2]string]intent.Path{}}
 	}
 
 	for in := range st.List(intent.KindService, group.Path) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -16,6 +17,8 @@ type Report struct {
 	facts     *intent.ClusterFacts // nil if no agent has reported any
 	isCurrent bool                 // the agent is connected and reporting, so the facts are up to date
 	findings  []*finding
+	calls     []failedCall
+	clockSkew time.Duration // the agent's clock minus the hub's
 }
 
 // A finding is the result of a check that did not pass.
@@ -28,9 +31,12 @@ type finding struct {
 	intents  [][]intent.Path // the affected intents; nil means all
 	port     int             // the affected service port; 0 means all
 	peer     intent.Path     // another cluster that the message names
+	detail   string          // distinguishes findings of one check about the same workload and port
+	call     *failedCall     // only for checkFailedCalls
 
 	isTotal    bool // all pods of the workload are affected
 	onlyAllows bool // the problem can let a forbidden call through, but can't fail an allowed call
+	isGuess    bool // the finding is wrong if other clusters reach the gateway
 }
 
 // healthOfLevel maps the levels that affect health to the state that they cause.
@@ -38,6 +44,11 @@ var healthOfLevel = map[response.Level]response.State{
 	response.LevelError:       response.StateDegraded,
 	response.LevelProgressing: response.StateProgressing,
 	response.LevelUnknown:     response.StateUnknown,
+}
+
+// compareLevels orders levels, the worst first.
+func compareLevels(a, b response.Level) int {
+	return cmp.Compare(slices.Index(response.Levels, a), slices.Index(response.Levels, b))
 }
 
 func (f *finding) affectsHealth() bool { return healthOfLevel[f.level] != "" }
@@ -71,7 +82,7 @@ func (f *finding) isAboutApp() bool { return f.workload != nil && !f.workload.Is
 // replaced.
 func (f *finding) identity() string {
 	w := cmp.Or(f.workload, &workload{})
-	return fmt.Sprintln(f.check.name, w.Namespace, cmp.Or(w.Service, w.Selector), f.port)
+	return fmt.Sprintln(f.check.name, w.Namespace, cmp.Or(w.Service, w.Selector), f.port, f.detail)
 }
 
 // Condition returns the health of the intent at p on this cluster, or the health of the whole cluster if p is

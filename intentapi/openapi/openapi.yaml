@@ -3063,7 +3063,7 @@ components:
          OutOfScope, SidecarScope, NoGateway, NoGatewayRoute, NoEndpoints, Aborted, Redirected, TLSMode, Identity, BypassesWaypoint, Quarantined, RawPolicy,
          Outdated, DependsOnRequest, NeedsToken, Condition, NotEvaluated, UndeclaredHost, NotAcknowledged, UnknownRevision, TooManyClusters,
          NoDNSCapture, NoReadyPod, NoKubernetesService, WrongPort, GatewayDown, NoSidecar, DifferentRoots, TrustDomain, ServiceAccount,
-         ProxyOutOfSync, ForeignPolicy, WrongLabels, CAExpired, Misconfigured]
+         ProxyOutOfSync, ForeignPolicy, WrongLabels, CAExpired, ProbeFailed, CallsFailing, Misconfigured]
     Outcome:
       type: object
       required: [verdict, message]
@@ -3086,6 +3086,16 @@ components:
         message: { type: string, description: 'A human-readable explanation.' }
         decidedBy: { type: string, description: 'The path of the intent, IstioResource or cluster that determines the verdict, if the caller may read it.' }
         fix: { type: string, description: 'A suggested command or edit.' }
+        probe:
+          type: object
+          description: 'An agent''s attempt to use the hop. A success proves neither that a policy allows the call nor that the app responds.'
+          required: [cluster, result, current, message]
+          additionalProperties: false
+          properties:
+            cluster: { type: string, description: 'The agent''s cluster.' }
+            result: { type: string, description: 'Verified or Connected for a success. NoConnection, NoAnswer, Reset, Untrusted or WrongIdentity for a failure.' }
+            current: { type: boolean, description: 'Whether the result is at most four minutes old.' }
+            message: { type: string, description: 'What was tried, when, and with what result.' }
     Explanation:
       type: object
       required: [client, cluster, host, port, protocol, verdict, message, destinations, clusters]
@@ -3534,6 +3544,30 @@ components:
         message: { type: string }
         fix: { type: string }
         intent: { type: string, description: 'The path of the intent or cluster record that the finding affects.' }
+    FailedCall:
+      type: object
+      description: 'A kind of call that the proxies of one app or gateway have reported as failed, refused or audited. Both ends may report the same calls.'
+      required: [cluster, reason, level, message, count, firstSeen, lastSeen]
+      additionalProperties: false
+      properties:
+        cluster: { type: string, description: 'The cluster of the proxies that reported the calls.' }
+        reporter: { type: string, description: 'Their app, as PROJECT/GROUP/APP. Omitted for a gateway.' }
+        incoming: { type: boolean, description: 'Whether the reporter is the callee.' }
+        client: { type: string, description: 'The calling app, as PROJECT/GROUP/APP, if it is known.' }
+        identity: { type: string, description: 'The SPIFFE ID of the latest incoming call, without the scheme.' }
+        source: { type: string, description: 'The origin of an incoming call that has no identity.' }
+        service: { type: string, description: 'The path of the called service, if it is known.' }
+        host: { type: string, description: 'The destination of an outgoing call, if the proxy knows the name.' }
+        port: { type: integer }
+        method: { type: string }
+        path: { type: string, description: 'The first two segments of the request path. An asterisk replaces an ID, and any further segments.' }
+        reason: { type: string, description: 'Denied, Audited, Plaintext, Handshake, NoEndpoint, NoConnection, NoRoute, Reset, Timeout, Overflow or Other.' }
+        level: { type: string, enum: [Error, Progressing, Unknown, Warning, Info], description: 'Info unless the intents allow the call and it has failed recently.' }
+        message: { type: string }
+        fix: { type: string }
+        count: { type: integer, description: 'The number of records. A proxy may send several for one call. Refreshed every 15 minutes.' }
+        firstSeen: { type: string, format: date-time }
+        lastSeen: { type: string, format: date-time, description: 'Refreshed every 15 minutes.' }
     Diagnosis:
       type: object
       required: [cluster, sync, health, findings]
@@ -3545,6 +3579,7 @@ components:
         reportedAt: { type: string, format: date-time, description: 'When the agent last reported the facts. If nothing changes, this time is refreshed once an hour.' }
         findings: { type: array, items: { $ref: '#/components/schemas/ClusterFinding' }, description: 'The findings, most severe first.' }
         hidden: { type: integer, description: 'The number of findings about intents that the caller may not read.' }
+        failedCalls: { type: array, items: { $ref: '#/components/schemas/FailedCall' }, description: 'The calls that proxies have reported, most severe first. Includes only the records of apps that the caller may read.' }
         facts:
           type: object
           description: >-
@@ -3554,6 +3589,8 @@ components:
             meshes: { type: array, items: { type: object }, description: 'Each istiod''s release and mesh configuration, without duplicates.' }
             kubernetes: { type: object, description: 'The istiod pods, the root certificates'' SHA-256 fingerprints, the Kubernetes nodes'' localities, and the namespaces, pods and Services that the intents refer to.' }
             errors: { type: array, items: { type: string }, description: 'Why some facts are missing.' }
+            probes: { type: array, items: { type: object }, description: 'The results of the agent''s probes of east-west gateways.' }
+            failedCalls: { type: array, items: { type: object }, description: 'The agent''s summary of the calls that proxies have reported.' }
     Analysis:
       type: object
       required: [revision, findings]

@@ -1780,7 +1780,7 @@ type ReportResponse struct {
 	// True if the hub doesn't have the report or the facts that a digest refers to. The hub has then recorded
 	// nothing.
 	NeedsFullReport bool `protobuf:"varint,1,opt,name=needs_full_report,json=needsFullReport,proto3" json:"needs_full_report,omitempty"`
-	// The workloads that the agent should observe, as a JSON-encoded list of intent.Workload. Empty if the
+	// The workloads and gateways that the agent should observe, as a JSON-encoded intent.Watchlist. Empty if the
 	// agent already has the current list.
 	Workloads []byte `protobuf:"bytes,2,opt,name=workloads,proto3" json:"workloads,omitempty"`
 	// True if the full report must include the facts. Otherwise, the hub already has the facts, and their

@@ -49,7 +49,7 @@ func sanitizeStatus(s intent.ClusterStatus) (_ intent.ClusterStatus, isValid boo
 		s.Agent.Sanitize()
 	}
 	if f := s.Facts; f != nil {
-		s.Facts = &intent.FactsStatus{Digest: sanitizeVersion(f.Digest), At: state.NormalizeTime(f.At), Facts: f.Facts, KnownAddresses: f.KnownAddresses}
+		s.Facts = &intent.FactsStatus{Digest: sanitizeVersion(f.Digest), At: state.NormalizeTime(f.At), Facts: f.Facts}
 	}
 	return s, isValid
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/meshwright/meshwright/clusters/facts"
 	"github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // observer holds the facts of the agent's own cluster, and the workloads that they cover. Only the report loop uses it.
@@ -20,7 +22,9 @@ type observer struct {
 	file   storedFile    // keeps the workloads, so that the hub need not send them after a restart
 	log    *slog.Logger
 
-	workloads       []intent.Workload
+	watchlist       intent.Watchlist
+	watchlistAt     time.Time
+	policiesVersion string // of the authorization policies at the last reading
 	workloadsDigest string // "" without an API server
 	facts           []byte // as JSON; nil before the first reading
 	factsDigest     string
@@ -42,10 +46,16 @@ func newObserver(c Config, s storage) (o *observer, err error) {
 	return o, err
 }
 
-// observe updates the facts.
-func (o *observer) observe(ctx context.Context, seen istiod.Observation) (err error) {
+// observe updates the facts. current is the configuration that the istiods should have, and isOnline says whether
+// the agent is connected to the hub.
+func (o *observer) observe(ctx context.Context, seen istiod.Observation, current *snapshot.Snapshot, isOnline bool) (err error) {
 	if o.reader != nil {
-		observed := o.reader.Read(ctx, o.workloads, seen, time.Now())
+		if version := current.Resources(resource.AuthorizationPolicy).Version(); version != o.policiesVersion {
+			o.policiesVersion = version
+			o.reader.NotePolicyChange()
+		}
+		observed := o.reader.Read(ctx, o.watchlist.Workloads, seen, time.Now())
+		observed.Probes = o.reader.Probe(ctx, o.watchlist.Gateways, seen, isOnline, time.Now())
 		observed.MeshCA = o.renewMeshCA(ctx, observed)
 		o.facts, err = facts.Encode(observed)
 		o.factsDigest = agentpb.Digest(o.facts)
@@ -62,9 +72,10 @@ func (o *observer) setWorkloads(text []byte) {
 }
 
 func (o *observer) decodeWorkloads(text []byte) {
-	var workloads []intent.Workload
-	if json.Unmarshal(text, &workloads) != nil {
-		workloads = nil // the hub then shows their facts as unknown
+	var list intent.Watchlist
+	if json.Unmarshal(text, &list) != nil {
+		list = intent.Watchlist{} // the hub then shows the workloads' facts as unknown
 	}
-	o.workloads, o.workloadsDigest = workloads[:min(len(workloads), intent.MaxFactWorkloads)], agentpb.Digest(text)
+	list.Workloads = list.Workloads[:min(len(list.Workloads), intent.MaxFactWorkloads)]
+	o.watchlist, o.watchlistAt, o.workloadsDigest = list, time.Now(), agentpb.Digest(text)
 }

@@ -45,7 +45,7 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 			continue // the installer may have replaced the objects meanwhile
 		}
 		proto.Merge(next, compared)
-		if err := observer.observe(ctx, seen); err != nil {
+		if err := observer.observe(ctx, seen, current.snap, a.clusterStatus(a.link.Load()).Connected); err != nil {
 			return err
 		}
 

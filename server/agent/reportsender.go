@@ -2,11 +2,13 @@ package agent
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/server"
 )
@@ -41,7 +43,7 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 	}
 	proto.Merge(full, abridged)
 	abridged.Abridged = true
-	if proto.Equal(abridged, s.sent) && time.Since(s.sentAt) < repeatInterval && linkSince.Equal(s.linkSince) {
+	if proto.Equal(abridged, s.sent) && time.Since(s.sentAt) < s.repeatAfter() && linkSince.Equal(s.linkSince) {
 		return nil
 	}
 	request := abridged // after a restart, the hub may still have the full report
@@ -67,6 +69,16 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 		s.observer.setWorkloads(answer.Workloads)
 	}
 	return nil
+}
+
+// repeatAfter returns how long after the last report an unchanged report is due. The ports to probe in another
+// cluster become known without a write, and arrive only in the answer to a report, so the agent asks for them with
+// exponential backoff.
+func (s *reportSender) repeatAfter() time.Duration {
+	if !slices.ContainsFunc(s.observer.watchlist.Gateways, func(g intent.ProbeTarget) bool { return g.Cluster != "" && len(g.Ports) == 0 }) {
+		return repeatInterval
+	}
+	return min(repeatInterval, max(10*time.Second, s.sentAt.Sub(s.observer.watchlistAt)))
 }
 
 func (s *reportSender) call(ctx context.Context, request *agentpb.ReportRequest) (answer *agentpb.ReportResponse, err error) {

@@ -121,7 +121,7 @@ func TestReportDigests(t *testing.T) {
 		}
 	}
 	stored := f.store.State().AgentStatus(cluster)
-	workloads, _ := json.Marshal(o.workloads)
+	workloads, _ := json.Marshal(o.watchlist.Workloads)
 	want := []any{
 		"2 other " + report.PauseReason, &intent.ClusterFacts{Errors: []string{"the hub rejected the agent's facts: decode the facts: unexpected end of JSON input"}},
 		`[{"namespace":"shop","selector":"app=client"},{"namespace":"shop","selector":"app=server0","service":"svc0"}]`,

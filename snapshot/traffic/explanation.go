@@ -41,6 +41,19 @@ func Explain(ctx context.Context, sources QueryContext, q Question) (*response.E
 	return e, in.suggest(ctx, e, intended)
 }
 
+// Allows reports whether the intents in st certainly allow a call, assuming that all clusters have them. It
+// returns false if q is invalid.
+func Allows(st *state.State, q Question) bool {
+	in := newCallQuery(QueryContext{
+		State: st, CanSee: func(intent.Path, ...intent.Path) bool { return true },
+		Confirmed:      func(...intent.Path) map[intent.Path]intent.Revision { return nil },
+		ExplainUnknown: func(intent.Path, intent.Revision) string { return "the cluster was not asked" },
+	})
+	in.latest = st
+	s, err := in.newSubject(&q)
+	return err == nil && in.try(s, st).result.Verdict == response.VerdictAllowed
+}
+
 // withRollouts returns st as it will be once its running rollouts have succeeded.
 func withRollouts(st *state.State) *state.State {
 	out := st

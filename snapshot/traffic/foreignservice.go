@@ -80,7 +80,7 @@ func redactOutcome(o response.Outcome) response.Outcome {
 var unredactedCauses = []response.Cause{
 	response.CauseClientNotPlaced, response.CauseNoGateway, response.CauseNoDNSCapture, response.CauseGatewayDown,
 	response.CauseDifferentRoots, response.CauseTrustDomain, response.CauseMisconfigured, response.CauseCAExpired,
-	response.CauseNoSidecar, response.CauseServiceAccount, response.CauseProxyOutOfSync, // QueryContext.Examine hides these for the service's pods
+	response.CauseNoSidecar, response.CauseServiceAccount, response.CauseProxyOutOfSync, response.CauseProbeFailed, response.CauseCallsFailing, // QueryContext.Examine hides these for the service's pods
 }
 
 var redactedMessages = map[response.Cause]string{

@@ -3,7 +3,9 @@ package clustercmd
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -16,7 +18,8 @@ const doctorLong = `Diagnose problems that would make calls fail in a cluster, a
 
 The cluster's agent reports facts about Istio's settings and root CA, and about the nodes, gateways, pods, proxies and
 Services. The hub compares these facts with the cluster record, the intents, and the clusters that this cluster calls
-or is called by. Use -o yaml to print the facts too.
+or is called by. The agent also probes the gateways, and lists the calls that proxies have reported as failed or refused.
+Use -o yaml to print the facts too.
 
 The exit code is 0 if the cluster is InSync and Healthy, 79 if it is Degraded, Rejected or Incomplete, and otherwise 1.`
 
@@ -60,11 +63,25 @@ func writeDiagnosis(w io.Writer, d *response.Diagnosis) {
 		fmt.Fprintln(w)
 		writeClusterFindings(w, d.Findings)
 	}
+	writeListedCalls(w, d.FailedCalls)
 	if d.Sync.State == response.StateIncomplete || d.Sync.State == response.StateRejected {
 		fmt.Fprintf(w, "\nRun `meshwright status %s` to see the affected objects.\n", intent.FormatClusters(d.Cluster))
 	}
 	if d.Hidden > 0 {
 		fmt.Fprintf(w, "Findings hidden because you lack permission to read their intents: %d.\n", d.Hidden)
+	}
+}
+
+// writeListedCalls writes the failed calls that are not findings.
+func writeListedCalls(w io.Writer, calls []response.FailedCall) {
+	listed := slices.DeleteFunc(slices.Clone(calls), func(c response.FailedCall) bool { return c.Level != response.LevelInfo })
+	if len(listed) == 0 {
+		return
+	}
+	fmt.Fprintln(w, "\nProxies also reported these calls, which don't affect the health:")
+	cli.WriteRow(w, "LAST SEEN", "RECORDS", "CALLS")
+	for _, c := range listed {
+		cli.WriteRow(w, c.LastSeen.Format(time.RFC3339), c.Count, c.Message)
 	}
 }
 

@@ -191,6 +191,9 @@ func writeHops(w io.Writer, e *response.Explanation) {
 				hop.Message += fmt.Sprintf(" (and to %d more clusters like it)", d.Alike)
 			}
 			cli.WriteRow(w, hop.Kind, intent.FormatClusters(hop.Cluster), hop.Verdict, hop.Message)
+			if hop.Probe != nil {
+				cli.WriteRow(w, " ", " ", " ", hop.Probe.Message)
+			}
 		}
 	}
 }

@@ -1,0 +1,78 @@
+package intent
+
+import "time"
+
+// MaxFailedCalls limits the length of [ClusterFacts.FailedCalls].
+const MaxFailedCalls = 200
+
+// FailedCallRefresh is how often an agent updates the counts and times of the failed calls that it has already
+// reported.
+const FailedCallRefresh = 15 * time.Minute
+
+// FailedCallFacts summarize the calls that the proxies of one workload have reported, and that failed in the
+// same way.
+type FailedCallFacts struct {
+	FailedCallKey
+
+	// TrustDomain is the trust domain of the latest caller. It is not part of the key, so that the calls from
+	// many clusters share an entry.
+	TrustDomain string `json:"trustDomain,omitempty"`
+	// Count is the number of records. A proxy may send several for one call.
+	Count int `json:"count"`
+	// FirstSeen and LastSeen are by the agent's clock.
+	FirstSeen time.Time `json:"firstSeen"`
+	LastSeen  time.Time `json:"lastSeen"`
+	// IsPersistent is true if there are records from three of the last five minutes.
+	IsPersistent bool `json:"isPersistent,omitempty"`
+}
+
+// A FailedCallKey describes a kind of failed call. Any pod can forge a record, so only Reporter is known to be
+// true.
+type FailedCallKey struct {
+	Reporter   Pods          `json:"reporter"`             // the pods that sent the records
+	IsIncoming bool          `json:"isIncoming,omitempty"` // Reporter received the calls
+	Reason     FailureReason `json:"reason"`
+
+	// Caller is the identity of an incoming call with mutual TLS.
+	Caller Account `json:"caller,omitzero"`
+	// Peer is the other end of a call that has neither a Caller nor a Host. It is zero unless the address belongs
+	// to a workload.
+	Peer       Pods `json:"peer,omitzero"`
+	IsPeerNode bool `json:"isPeerNode,omitempty"` // the other end is a Kubernetes node
+
+	Host   string `json:"host,omitempty"` // the destination of an outgoing call, if the proxy knows the name
+	Port   int    `json:"port,omitempty"` // the Service's port if Host is set, and otherwise the port on the wire
+	Method string `json:"method,omitempty"`
+	Path   string `json:"path,omitempty"` // at most two segments; * replaces an ID, and any further segments
+}
+
+// Pods identifies the pods of a [Workload].
+type Pods struct {
+	Namespace string `json:"namespace"`
+	Selector  string `json:"selector"`
+}
+
+// An Account is a Kubernetes service account.
+type Account struct {
+	Namespace string `json:"namespace"`
+	Name      string `json:"name"`
+}
+
+// A FailureReason says how a call failed. The codes in the comments are Envoy's response flags:
+// https://www.envoyproxy.io/docs/envoy/latest/configuration/observability/access_log/usage.
+type FailureReason string
+
+// Valid values of [FailureReason].
+const (
+	FailureDenied       FailureReason = "Denied"       // an authorization policy refused the call
+	FailureAudited      FailureReason = "Audited"      // the call succeeded, but a dry-run policy would refuse it
+	FailurePlaintext    FailureReason = "Plaintext"    // the port requires mutual TLS, and the caller did not use it (NR at the callee)
+	FailureHandshake    FailureReason = "Handshake"    // the TLS handshake failed
+	FailureNoEndpoint   FailureReason = "NoEndpoint"   // UH
+	FailureNoConnection FailureReason = "NoConnection" // UF
+	FailureNoRoute      FailureReason = "NoRoute"      // NR or NC
+	FailureReset        FailureReason = "Reset"        // UC
+	FailureTimeout      FailureReason = "Timeout"      // UT
+	FailureOverflow     FailureReason = "Overflow"     // UO
+	FailureOther        FailureReason = "Other"        // the proxy itself answered with an error, for example for an invalid token
+)

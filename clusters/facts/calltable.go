@@ -1,0 +1,198 @@
+package facts
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math/bits"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// A workload that has maxDetailedCalls entries receives further entries only without a method and path, so
+// that a scanner can't displace the calls that really fail.
+const (
+	maxDetailedCalls    = 20
+	maxCallsPerWorkload = 30
+
+	callRetention = 24 * time.Hour
+	staleCallAge  = time.Hour // after this time, a new entry may replace the entry
+	// Each new summary is a write to the hub's store.
+	minSummaryInterval = time.Minute
+)
+
+// A callTable counts failed calls in bounded memory. The zero value is ready to use. It is safe for concurrent
+// use.
+type callTable struct {
+	mu        sync.Mutex // guards the rest
+	workloads map[intent.Pods]callEntries
+	size      int
+
+	connectFailedAt time.Time // when a proxy last failed to connect to a service
+	summary         []intent.FailedCallFacts
+	summarizedAt    time.Time
+}
+
+type callEntries map[intent.FailedCallKey]*callEntry
+
+type callEntry struct {
+	trustDomain         string
+	count               int
+	firstSeen, lastSeen time.Time
+	minutes             uint8 // bit n is set if there was a record n minutes before the minute of lastSeen
+}
+
+// recentMinutes returns the bits of the last five minutes. Minutes start at the first record, so a failure that
+// lasts for less than two minutes is never persistent.
+func (e *callEntry) recentMinutes(now time.Time) uint8 {
+	elapsed := now.Sub(e.firstSeen)/time.Minute - e.lastSeen.Sub(e.firstSeen)/time.Minute
+	return e.minutes << max(elapsed, 0) & 0b11111
+}
+
+func (t *callTable) add(k intent.FailedCallKey, trustDomain string, now time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if k.Host != "" && (k.Reason == intent.FailureNoConnection || k.Reason == intent.FailureNoEndpoint) {
+		t.connectFailedAt = now
+	}
+	if e := t.entryFor(k, now); e != nil {
+		e.minutes = e.recentMinutes(now) | 1
+		e.trustDomain, e.count, e.lastSeen = trustDomain, e.count+1, now
+	}
+}
+
+// entryFor returns the entry in which to count a call, or nil if there is no room.
+func (t *callTable) entryFor(k intent.FailedCallKey, now time.Time) *callEntry {
+	if e := t.workloads[k.Reporter][k]; e != nil {
+		return e
+	}
+	if len(t.workloads[k.Reporter]) >= maxDetailedCalls || t.size >= intent.MaxFailedCalls/2 {
+		t.expire(k.Reporter, now.Add(-staleCallAge))
+	}
+	if len(t.workloads[k.Reporter]) >= maxDetailedCalls || t.size >= intent.MaxFailedCalls/2 {
+		k.Method, k.Path = "", ""
+	}
+
+	own := t.workloads[k.Reporter]
+	if own[k] != nil {
+		return own[k]
+	}
+	if len(own) >= maxCallsPerWorkload && !t.evict(k, k.Reporter) || t.size >= intent.MaxFailedCalls && !t.evict(k, t.largestWorkload()) {
+		return nil
+	}
+	if t.workloads == nil {
+		t.workloads = map[intent.Pods]callEntries{}
+	}
+	if own == nil {
+		own = callEntries{}
+		t.workloads[k.Reporter] = own
+	}
+	own[k], t.size = &callEntry{firstSeen: now, lastSeen: now}, t.size+1
+	return own[k]
+}
+
+// isUnsolicited reports whether a stranger can cause calls of this kind.
+func isUnsolicited(k intent.FailedCallKey) bool {
+	return k.IsIncoming && k.Peer == intent.Pods{} && k.Reason != intent.FailureNoConnection
+}
+
+// evict makes room for k by deleting an entry of a workload, and reports whether it did. It deletes only an entry
+// that is less important than k or that belongs to a much larger workload, so a flood can't keep changing the table.
+func (t *callTable) evict(k intent.FailedCallKey, from intent.Pods) bool {
+	entries := t.workloads[from]
+	isUnfair := len(entries) > len(t.workloads[k.Reporter])+1
+	var victim intent.FailedCallKey
+	for other, e := range entries {
+		isCandidate := isUnfair || isUnsolicited(other) && !isUnsolicited(k)
+		if isCandidate && (entries[victim] == nil || e.lastSeen.Before(entries[victim].lastSeen)) {
+			victim = other
+		}
+	}
+	if entries[victim] == nil {
+		return false
+	}
+	delete(entries, victim)
+	t.size--
+	return true
+}
+
+func (t *callTable) largestWorkload() (largest intent.Pods) {
+	for pods, entries := range t.workloads {
+		if len(entries) > len(t.workloads[largest]) {
+			largest = pods
+		}
+	}
+	return largest
+}
+
+// expire deletes the entries of a workload that were last seen before cutoff.
+func (t *callTable) expire(pods intent.Pods, cutoff time.Time) {
+	entries := t.workloads[pods]
+	t.size -= len(entries)
+	maps.DeleteFunc(entries, func(_ intent.FailedCallKey, e *callEntry) bool { return e.lastSeen.Before(cutoff) })
+	t.size += len(entries)
+	if len(entries) == 0 {
+		delete(t.workloads, pods)
+	}
+}
+
+// restartDenials makes all denials start over toward being persistent. A call that was denied before the
+// policies changed says nothing about the new policies.
+func (t *callTable) restartDenials() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, entries := range t.workloads {
+		for k, e := range entries {
+			if k.Reason == intent.FailureDenied {
+				e.minutes = 0
+			}
+		}
+	}
+	t.summarizedAt = t.summarizedAt.Add(-minSummaryInterval)
+}
+
+// isFailingToConnect reports whether a proxy has recently failed to connect to a service.
+func (t *callTable) isFailingToConnect(now time.Time) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return now.Sub(t.connectFailedAt) < hurriedInterval
+}
+
+// summarize returns the entries in a fixed order. It returns the previous summary unless an entry has been
+// added or removed, or its persistence has changed, or the counts are due to be refreshed.
+func (t *callTable) summarize(now time.Time) []intent.FailedCallFacts {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	age := now.Sub(t.summarizedAt)
+	if age < minSummaryInterval {
+		return t.summary
+	}
+
+	var next []intent.FailedCallFacts
+	for pods, entries := range t.workloads {
+		t.expire(pods, now.Add(-callRetention))
+		for k, e := range entries {
+			next = append(next, intent.FailedCallFacts{
+				FailedCallKey: k, TrustDomain: e.trustDomain, Count: e.count, IsPersistent: bits.OnesCount8(e.recentMinutes(now)) >= 3,
+				FirstSeen: e.firstSeen.UTC().Truncate(time.Second), LastSeen: e.lastSeen.UTC().Truncate(time.Second),
+			})
+		}
+	}
+	slices.SortFunc(next, func(a, b intent.FailedCallFacts) int {
+		if order := a.FirstSeen.Compare(b.FirstSeen); order != 0 {
+			return order
+		}
+		return cmp.Compare(fmt.Sprint(a.FailedCallKey), fmt.Sprint(b.FailedCallKey))
+	})
+
+	isSame := slices.EqualFunc(next, t.summary, func(a, b intent.FailedCallFacts) bool {
+		return a.FailedCallKey == b.FailedCallKey && a.IsPersistent == b.IsPersistent
+	})
+	if !isSame || age >= intent.FailedCallRefresh && !slices.Equal(next, t.summary) {
+		t.summary, t.summarizedAt = next, now
+	}
+	return t.summary
+}

@@ -1,0 +1,100 @@
+package facts
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// A tableRun feeds a callTable on a virtual clock.
+type tableRun struct {
+	table   callTable
+	now     time.Time
+	summary []intent.FailedCallFacts
+}
+
+// advance calls each every three seconds, and returns the number of summaries that the hub would store.
+func (r *tableRun) advance(d time.Duration, each func()) (writes int) {
+	for end := r.now.Add(d); r.now.Before(end); r.now = r.now.Add(3 * time.Second) {
+		each()
+		if next := r.table.summarize(r.now); !slices.Equal(next, r.summary) {
+			r.summary, writes = next, writes+1
+		}
+	}
+	return writes
+}
+
+func (r *tableRun) describe(k intent.FailedCallKey) string {
+	i := slices.IndexFunc(r.summary, func(f intent.FailedCallFacts) bool { return f.FailedCallKey == k })
+	switch {
+	case i < 0:
+		return "absent"
+	case r.summary[i].IsPersistent:
+		return "persistent"
+	}
+	return "listed"
+}
+
+var (
+	noEndpoint = intent.FailedCallKey{Reporter: webPods, Reason: intent.FailureNoEndpoint, Host: "db.shop", Port: 80}
+	denied     = intent.FailedCallKey{Reporter: webPods, Reason: intent.FailureDenied, IsIncoming: true, Caller: intent.Account{Namespace: "shop", Name: "till"}, Port: 80}
+)
+
+func TestPersistence(t *testing.T) {
+	r := &tableRun{now: epoch.Add(59 * time.Second)}
+	fail := func() { r.table.add(noEndpoint, "", r.now); r.table.add(denied, "", r.now) }
+	idle := func() {}
+	var got []string
+	for _, step := range []struct {
+		duration time.Duration
+		each     func()
+	}{
+		{3 * time.Second, fail}, {110 * time.Second, fail}, {10 * time.Minute, idle}, // a restart
+		{3 * time.Minute, fail}, {3 * time.Second, r.table.restartDenials}, {4 * time.Minute, idle}, {24 * time.Hour, idle},
+	} {
+		writes := r.advance(step.duration, step.each)
+		got = append(got, fmt.Sprint(r.describe(noEndpoint), " ", r.describe(denied), " ", writes))
+	}
+	want := []string{
+		"listed listed 1", "listed listed 0", "listed listed 0",
+		"persistent persistent 1", "persistent listed 1", "listed listed 1", "absent absent 1",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the states and the writes (-want +got):\n%s", diff)
+	}
+}
+
+// TestFlood checks that a flood of different refusals causes few writes, and hides no call that really fails.
+func TestFlood(t *testing.T) {
+	for _, workloads := range []int{1, 20} {
+		r, n := &tableRun{now: epoch}, 0
+		flood := func() {
+			for range 100 {
+				n++
+				k := denied
+				k.Method, k.Path, k.Port = "GET", fmt.Sprint("/", n), n%1000
+				if i := n % workloads; i > 0 {
+					k.Reporter.Namespace = fmt.Sprint(i)
+				}
+				r.table.add(k, "", r.now)
+			}
+		}
+		writes := r.advance(50*time.Minute, flood)
+		t.Logf("%d refusals at %d workloads cause %d writes", n, workloads, writes)
+		if writes > 7 || len(r.summary) > min(workloads*maxCallsPerWorkload, intent.MaxFailedCalls) {
+			t.Errorf("%d workloads: %d writes and %d entries", workloads, writes, len(r.summary))
+		}
+
+		elsewhere := noEndpoint
+		elsewhere.Reporter = dbPods
+		r.advance(4*time.Minute, func() { flood(); r.table.add(noEndpoint, "", r.now); r.table.add(elsewhere, "", r.now) })
+		if got := r.describe(noEndpoint) + " " + r.describe(elsewhere); got != "persistent persistent" {
+			t.Errorf("%d workloads: the calls that fail are %s", workloads, got)
+		}
+	}
+}

@@ -1,0 +1,418 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/traffic"
+)
+
+const (
+	// A call that has stopped failing remains persistent for up to three minutes, and the agent may need another
+	// minute to report the change.
+	callGrace = 4 * time.Minute
+	// recentCallAge is how long after its last known failure an allowed call causes a warning.
+	recentCallAge = intent.FailedCallRefresh + 5*time.Minute
+)
+
+// A failedCall is an entry of the agent's summary, matched with the intents. See docs/design/evidence.md.
+type failedCall struct {
+	*intent.FailedCallFacts
+	reporter    *workload // nil if the pods belong to no placed app and to no gateway
+	reporterApp appName   // zero for a gateway
+
+	client  appName     // zero if unknown
+	service intent.Path // "" if unknown
+	port    int         // the service's port; 0 if the service has no such port
+
+	allowedBy intent.Path   // the client that allows the call, or the service for a call between its pods; "" if none
+	servers   []intent.Path // the other clusters that an outgoing call may go to
+	byAddress bool          // a sidecar sent the call in plaintext, as it does for a call to a pod's address
+
+	level response.Level // set only in a Report
+}
+
+// An appName identifies an app.
+type appName struct {
+	group intent.Path
+	name  string
+}
+
+// String returns project/group/app, or "".
+func (a appName) String() string {
+	if a.name == "" {
+		return ""
+	}
+	return document.FullName(a.group) + "/" + a.name
+}
+
+func appOfClient(client *intent.Object) appName {
+	return appName{intent.ClientGroup(client), client.ClientSpec().App}
+}
+
+// findApp returns the first placed app that has a matching workload, and that workload. It returns nils if there
+// is none.
+func (n *needs) findApp(matches func(*workload) bool) (*app, *workload) {
+	for _, a := range n.apps {
+		if i := slices.IndexFunc(a.workloads, matches); i >= 0 {
+			return a.app, a.workloads[i]
+		}
+	}
+	return nil, nil
+}
+
+func isWorkloadOf(pods intent.Pods) func(*workload) bool {
+	return func(w *workload) bool { return w.Namespace == pods.Namespace && w.Selector == pods.Selector }
+}
+
+// matchFailedCalls matches the reported calls with the intents.
+func (e *checks) matchFailedCalls() {
+	if e.record.ReportFailedCalls && !e.facts.ReceivesFailedCalls {
+		e.add(response.LevelWarning, checkFailedCalls, nil, "Upgrade the agent's chart, or start the agent with --failed-calls-addr.",
+			"The cluster record sets reportFailedCalls, but the agent does not listen for the reports.")
+	}
+	st := e.cache.state.ForCluster(e.cluster)
+	for i := range e.facts.FailedCalls {
+		c := failedCall{FailedCallFacts: &e.facts.FailedCalls[i]}
+		a, w := e.findApp(isWorkloadOf(c.Reporter))
+		switch {
+		case a == nil: // a gateway can't tell calls from probes and scans, so its records are only listed
+		case c.IsIncoming:
+			c.reporter, c.reporterApp = w, a.name
+			e.matchIncoming(st, &c, a)
+		default:
+			c.reporter, c.reporterApp, c.client = w, a.name, a.name
+			e.matchOutgoing(st, &c, a)
+		}
+		e.calls = append(e.calls, c)
+	}
+}
+
+// matchOutgoing finds the client intent of the app a that declares c.
+func (e *checks) matchOutgoing(st *state.State, c *failedCall, a *app) {
+	for _, out := range a.outgoing {
+		for _, client := range out.clients {
+			service := st.Get(client.Service())
+			instance, isNamed := namesService(st, service, c.Host, c.Reporter.Namespace)
+			if !isNamed {
+				continue
+			}
+			c.service = service.Path
+			if !slices.ContainsFunc(service.ServiceSpec().AllPorts(), func(p intent.ServicePort) bool { return p.Port == c.Port }) {
+				continue
+			}
+			c.port, c.allowedBy, c.servers = c.Port, client, out.visibility.ServersFor(e.cluster)
+			if instance != "" {
+				c.servers = state.CommonClusters(c.servers, []intent.Path{instance})
+			}
+			if len(c.servers) == 0 { // the scope or the placements rule the call out
+				c.allowedBy = ""
+			}
+			return
+		}
+	}
+}
+
+// namesService reports whether host is a name of service for a caller in namespace. For a per-cluster name, it
+// also returns the cluster.
+func namesService(st *state.State, service *intent.Object, host, namespace string) (instance intent.Path, isNamed bool) {
+	name, own := service.ServiceSpec().ServiceName, st.Namespace(service.Path)
+	if prefix, ok := strings.CutSuffix(host, "."+st.Host(service)); ok && service.ServiceSpec().PerClusterNames {
+		cluster, provider, _ := strings.Cut(prefix, ".")
+		return intent.ParseClusterName(provider + "/" + cluster), true
+	}
+	rest, isQualified := strings.CutPrefix(host+".", name+"."+own+".")
+	isLocalName := isQualified && (rest == "" || strings.HasPrefix(rest, "svc.") || strings.HasPrefix(rest, "pods."))
+	return "", host == st.Host(service) || isLocalName || host == name && namespace == own
+}
+
+// matchIncoming finds the service of the app a that received c, and the intent that allows the caller.
+func (e *checks) matchIncoming(st *state.State, c *failedCall, a *app) {
+	peer, w := e.findApp(isWorkloadOf(c.Peer))
+	if c.Caller.Name != "" && c.TrustDomain == e.record.TrustDomain {
+		peer, w = e.findApp(func(w *workload) bool { return w.Namespace == c.Caller.Namespace && w.account == c.Caller.Name })
+	}
+	if peer != nil {
+		c.client = peer.name
+		hasSidecar := func(p intent.PodFacts) bool { return p.DataPlane == intent.Sidecar }
+		c.byAddress = c.Reason == intent.FailurePlaintext && all(cmp.Or(e.workloads[w.Workload], &intent.WorkloadFacts{}).Pods, hasSidecar)
+	}
+
+	for _, served := range a.workloads {
+		if served.Service == "" {
+			continue
+		}
+		c.service = cmp.Or(c.service, served.intents[0][0])
+		for _, port := range served.ports {
+			if port.PodPort() != c.Port {
+				continue
+			}
+			service := st.Get(served.intents[0][0])
+			c.service, c.port, c.reporter = service.Path, port.Port, served
+			if e.findClient(st, c, service); c.allowedBy != "" {
+				return
+			}
+		}
+	}
+}
+
+// findClient sets the intent of service that allows an incoming call, and the client if it was unknown.
+func (e *checks) findClient(st *state.State, c *failedCall, service *intent.Object) {
+	for client := range st.List(intent.KindClient, service.Path) {
+		from := e.clusterOfCaller(st, c, service, client)
+		if from == "" {
+			continue
+		}
+		c.client = appOfClient(client)
+		if c.Reason != intent.FailureDenied || e.allows(st, c, from) {
+			c.allowedBy = client.Path
+			return
+		}
+	}
+	if c.client == c.reporterApp && plan.PeerAccessOf(st, service).IsAllowed {
+		c.allowedBy = service.Path
+	}
+}
+
+// clusterOfCaller returns a cluster from which client may have made the incoming call c, or "" if the call is
+// not from that client.
+func (e *checks) clusterOfCaller(st *state.State, c *failedCall, service, client *intent.Object) intent.Path {
+	if c.Caller.Name == "" {
+		if c.client == appOfClient(client) {
+			return e.cluster
+		}
+		return ""
+	}
+
+	declared := plan.NewClient(st, client)
+	if !slices.Contains(declared.Namespaces, c.Caller.Namespace) || declared.ServiceAccount != "" && declared.ServiceAccount != c.Caller.Name {
+		return ""
+	}
+	callers := st.Visibility(service).CallersOf(client, e.cluster)
+	candidates := slices.Concat([]intent.Path{e.cluster}, callers[:min(len(callers), maxPeers)]) // they may share Istio's default trust domain
+	for cluster := range st.Lookup(state.ByTrustDomain, c.TrustDomain) {
+		candidates = append(candidates, cluster)
+		break
+	}
+	for _, cluster := range candidates {
+		if _, isCaller := slices.BinarySearch(callers, cluster); isCaller && st.Get(cluster).ClusterSpec().TrustDomain == c.TrustDomain {
+			return cluster
+		}
+	}
+	return ""
+}
+
+// A requestKey identifies a question to [traffic.Allows]. It has no cluster, so that a fleet whose clusters all
+// report the same call needs one evaluation.
+type requestKey struct {
+	state    *state.State
+	question traffic.Question
+}
+
+// allows reports whether the intents certainly allow the request in c from a cluster. If the path is incomplete,
+// they must allow every request.
+func (e *checks) allows(st *state.State, c *failedCall, from intent.Path) bool {
+	q := traffic.Question{Client: c.client.String(), Service: c.service, Port: c.port}
+	if !strings.Contains(c.Path, "*") {
+		q.Method, q.Path = c.Method, c.Path
+	}
+	key := requestKey{st, q}
+	if _, isKnown := e.cache.requests[key]; !isKnown {
+		q.Cluster = from
+		e.cache.requests[key] = traffic.Allows(st, q)
+	}
+	return e.cache.requests[key]
+}
+
+// checkFailedCalls sets the level of each failed call, and adds findings for the calls that should work.
+func (e *checks) checkFailedCalls(v *Evaluator, clockSkew time.Duration) {
+	e.calls = slices.Clone(e.calls)
+	for i := range e.calls {
+		c := &e.calls[i]
+		if c.level = c.judge(v, e.cluster, clockSkew); c.level == response.LevelInfo {
+			continue
+		}
+		message, fix := c.describe()
+		f := e.add(c.level, checkFailedCalls, c.reporter, fix, "%s", message)
+		f.intents, f.call = [][]intent.Path{{c.allowedBy}}, c
+		f.detail = fmt.Sprint(c.IsIncoming, c.allowedBy, c.port)
+	}
+}
+
+func (c *failedCall) judge(v *Evaluator, cluster intent.Path, clockSkew time.Duration) response.Level {
+	// Resets, timeouts and overflows depend on the app and its load, and there are no successful calls to compare with.
+	counts := []intent.FailureReason{
+		intent.FailureDenied, intent.FailurePlaintext, intent.FailureHandshake, intent.FailureNoEndpoint, intent.FailureNoConnection, intent.FailureNoRoute,
+	}
+	isRecent := c.IsPersistent || v.now.Sub(c.LastSeen.Add(-clockSkew)) < recentCallAge
+	if c.allowedBy == "" || !slices.Contains(counts, c.Reason) || !isRecent {
+		return response.LevelInfo
+	}
+
+	level := response.LevelError
+	switch isRemote := slices.ContainsFunc(c.servers, func(server intent.Path) bool { return server != cluster }); {
+	case len(c.servers) > maxPeers: // some of them are always offline
+		return response.LevelInfo
+	case isRemote:
+		level = v.failureLevel(callGrace, append([]intent.Path{cluster}, c.servers...)...)
+	}
+
+	// A client in another project must not be able to degrade a service by calling it incorrectly.
+	canProvoke := c.IsIncoming && c.Reason != intent.FailureNoConnection && c.client.group.Project() != c.reporterApp.group.Project()
+	if level != response.LevelInfo && (!c.IsPersistent || canProvoke) {
+		return response.LevelWarning
+	}
+	return level
+}
+
+// describe returns a sentence about the calls, and what to do.
+func (c *failedCall) describe() (message, fix string) {
+	subject := "Calls"
+	if c.Method != "" {
+		subject = c.Method + " " + c.Path + " requests"
+	}
+	problem, fix := c.describeProblem()
+	message = fmt.Sprintf("%s from %s to %s %s.", subject, c.describeCaller(), c.describeCallee(), problem)
+	if c.IsIncoming && c.port == 0 && c.service != "" && fix != "" {
+		fix = fmt.Sprintf("No intent declares pod port %d. If these calls are legitimate, add the port to the service's ports or openPorts.", c.Port)
+	}
+	return message, fix
+}
+
+func (c *failedCall) describeCaller() string {
+	switch {
+	case c.client.name != "":
+		return c.client.name
+	case !c.IsIncoming:
+		return c.describeReporter()
+	case c.Caller.Name != "":
+		return c.identity()
+	}
+	return c.source()
+}
+
+func (c *failedCall) describeReporter() string {
+	return cmp.Or(c.reporterApp.name, "the pods with the label "+describePods(intent.Workload{Namespace: c.Reporter.Namespace, Selector: c.Reporter.Selector}))
+}
+
+func (c *failedCall) describeCallee() string {
+	switch {
+	case c.port != 0:
+		return fmt.Sprintf("%s:%d", c.service.Name(), c.port)
+	case c.IsIncoming:
+		return fmt.Sprintf("port %d of %s", c.Port, c.describeReporter())
+	case c.Host != "":
+		return fmt.Sprintf("%s:%d", c.Host, c.Port)
+	case c.Peer.Namespace != "": // the pod may belong to another tenant
+		return fmt.Sprintf("port %d of a pod's address", c.Port)
+	case c.IsPeerNode:
+		return fmt.Sprintf("port %d of a node", c.Port)
+	}
+	return fmt.Sprintf("port %d of an undeclared destination", c.Port)
+}
+
+func (c *failedCall) identity() string {
+	if c.Caller.Name == "" {
+		return ""
+	}
+	return c.TrustDomain + "/ns/" + c.Caller.Namespace + "/sa/" + c.Caller.Name
+}
+
+// source describes the origin of an incoming call that has no identity.
+func (c *failedCall) source() string {
+	switch {
+	case !c.IsIncoming || c.Caller.Name != "":
+		return ""
+	case c.IsPeerNode:
+		return "a node"
+	case c.Peer.Namespace != "":
+		return "a pod in namespace " + c.Peer.Namespace
+	}
+	return "an unknown address"
+}
+
+func (c *failedCall) describeProblem() (problem, fix string) {
+	const declare = "If the calls are legitimate, allow them in the service's clients."
+	switch c.Reason {
+	case intent.FailureDenied:
+		if c.allowedBy != "" {
+			return "are denied, although the intents allow them", "Look for a policy that Meshwright does not manage, and for a proxy with an old configuration."
+		}
+		return "are denied", declare
+	case intent.FailureAudited:
+		return "would be denied if the service enforced its clients", declare
+	case intent.FailurePlaintext:
+		if c.byAddress {
+			return "are refused, because the caller's sidecar sends them without mutual TLS, as it does for calls to a pod's address",
+				"Call the Service's name. If the app needs pod addresses, use a headless Service whose port name starts with tcp-, and set `protocol: TCP`. Also look for a DestinationRule that disables TLS."
+		}
+		return "are refused, because they don't use mutual TLS", "If the calls are legitimate, give the caller a sidecar, or add the pod port to the service's openPorts."
+	case intent.FailureHandshake:
+		return "fail in the TLS handshake", "Check that both ends have certificates from the same root CA, with the trust domain and the service account that the intents specify."
+	case intent.FailureNoEndpoint:
+		return "find no healthy endpoint", "Check that the service has a ready pod, and that its gateway is reachable if it runs in another cluster."
+	case intent.FailureNoConnection:
+		if c.IsIncoming {
+			return "fail, because the sidecar can't connect to the app", fmt.Sprintf("Check that the app is running, and listens on port %d of the pod's address.", c.Port)
+		}
+		return "fail, because the sidecar can't connect", "Check the destination's pods or gateway, and the firewalls and network policies on the way."
+	case intent.FailureNoRoute:
+		return "match no route", "Look for a VirtualService, DestinationRule or Sidecar that Meshwright does not manage."
+	case intent.FailureReset:
+		return "are reset by the other end", "Read the destination's log."
+	case intent.FailureTimeout:
+		return "time out", "Check the destination's load, and the route's timeout."
+	case intent.FailureOverflow:
+		return "exceed a connection pool's limits", "Check the destination's load, and the limits in its trafficPolicy."
+	}
+	return "are rejected by the proxy", ""
+}
+
+// FailedCalls returns the calls that the cluster's proxies have reported, the worst first, and then the latest
+// first. It includes an app's records only if canSee allows its group, and a gateway's only if canSee allows "".
+func (r *Report) FailedCalls(canSee func(intent.Path) bool) []response.FailedCall {
+	var out []response.FailedCall
+	for _, c := range r.calls {
+		if !canSee(c.reporterApp.group) {
+			continue
+		}
+		message, fix := c.describe()
+		out = append(out, response.FailedCall{
+			Cluster: r.cluster.ClusterName(), Reporter: c.reporterApp.String(), IsIncoming: c.IsIncoming,
+			Client: c.client.String(), Identity: c.identity(), Source: c.source(),
+			Service: c.service, Host: c.Host, Port: cmp.Or(c.port, c.Port), Method: c.Method, Path: c.Path,
+			Reason: c.Reason, Level: c.level, Message: message, Fix: fix,
+			Count: c.Count, FirstSeen: c.FirstSeen.Add(-r.clockSkew), LastSeen: c.LastSeen.Add(-r.clockSkew),
+		})
+	}
+	slices.SortStableFunc(out, func(a, b response.FailedCall) int {
+		return cmp.Or(compareLevels(a.Level, b.Level), b.LastSeen.Compare(a.LastSeen))
+	})
+	return out
+}
+
+// selectFailedCalls selects the findings about real calls like this one, from either end.
+func (c *examinedCall) selectFailedCalls() {
+	isAbout := func(f *finding) bool {
+		return f.call != nil && f.call.service == c.Service.Path && f.call.port == c.Port && f.call.client == appName{c.Group, c.App}
+	}
+	for _, f := range c.server.findings {
+		isFromHere := f.call != nil && cmp.Or(f.call.TrustDomain, c.State.Get(c.To).ClusterSpec().TrustDomain) == c.State.Get(c.From).ClusterSpec().TrustDomain
+		if isAbout(f) && f.call.IsIncoming && isFromHere && (f.call.Caller.Name != "" || !c.isRemote) {
+			c.add(effect{finding: f, report: c.server, hops: serverHops})
+		}
+	}
+	for _, f := range c.client.findings {
+		if isAbout(f) && !f.call.IsIncoming {
+			c.add(effect{finding: f, report: c.client, hops: clientHops})
+		}
+	}
+}

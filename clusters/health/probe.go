@@ -1,0 +1,359 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// maxPeers limits how many other clusters one cluster probes, and how many it consults for one finding. A call
+// that may reach more clusters is not probed: otherwise, every shop of a fleet would probe the same few shops.
+const maxPeers = 16
+
+// maxProbedPorts is the number of services that the probes of another cluster's gateway try in rotation.
+const maxProbedPorts = 3
+
+// probeGrace is how long after a cluster's return its peers may still report a failed probe.
+const probeGrace = 90 * time.Second
+
+// A calledGateway is the east-west gateway of another cluster that a cluster's apps call.
+type calledGateway struct {
+	cluster intent.Path
+	record  *intent.ClusterSpec
+	clients [][]intent.Path
+}
+
+// dialedGateway returns the east-west gateway that other clusters connect to, or nil.
+func dialedGateway(record *intent.ClusterSpec) *intent.Gateway {
+	for _, g := range record.GatewaysOf(intent.EastWest) {
+		if len(g.Addresses) > 0 {
+			return g
+		}
+	}
+	return nil
+}
+
+// probedAddresses returns the host:port addresses at which other clusters probe a cluster.
+func probedAddresses(record *intent.ClusterSpec) (out []string) {
+	if g := dialedGateway(record); g != nil && record.HasProbes() {
+		for _, host := range g.Addresses {
+			out = append(out, net.JoinHostPort(host, strconv.Itoa(plan.TLSPort(g))))
+		}
+	}
+	return out
+}
+
+// calledGateways returns the gateways that the cluster's apps call. st is the State that the cluster sees.
+func (n *needs) calledGateways(st *state.State) (out []calledGateway) {
+	for _, a := range n.apps {
+		for _, c := range a.outgoing {
+			servers := c.visibility.ServersFor(n.cluster)
+			if !a.dataPlane.HasSidecars() || len(servers) > maxPeers {
+				continue
+			}
+			for _, server := range servers {
+				record := st.Get(server)
+				if server == n.cluster || !plan.ServedPlane(st, st.Get(c.client.Path.Service()), record).HasSidecars() {
+					continue
+				}
+				if i := slices.IndexFunc(out, func(g calledGateway) bool { return g.cluster == server }); i >= 0 {
+					out[i].clients = append(out[i].clients, c.clients)
+				} else {
+					out = append(out, calledGateway{server, record.ClusterSpec(), [][]intent.Path{c.clients}})
+				}
+			}
+		}
+	}
+	slices.SortFunc(out, func(a, b calledGateway) int { return cmp.Compare(a.cluster, b.cluster) })
+	return out[:min(len(out), maxPeers)]
+}
+
+// probeTargets returns the gateways that the cluster's agent should probe. st is the State that the cluster
+// sees, and reported is the State with the latest facts.
+func (n *needs) probeTargets(st, reported *state.State) (out []intent.ProbeTarget) {
+	if !n.record.HasProbes() {
+		return nil
+	}
+	for _, g := range n.calledGateways(st) {
+		// Only the serving cluster's agent knows for which ports a handshake ends in the sidecar.
+		var ports []intent.PortRef
+		for _, client := range slices.Concat(g.clients...) {
+			for _, port := range httpPorts(st, st.Get(client.Service())) {
+				if len(ports) < maxProbedPorts && !slices.Contains(ports, port) && localProbe(reported.Facts(g.cluster).Facts, port) != nil {
+					ports = append(ports, port)
+				}
+			}
+		}
+		for _, address := range probedAddresses(g.record) {
+			out = append(out, intent.ProbeTarget{Cluster: g.cluster.ClusterName(), Address: address, TrustDomain: g.record.TrustDomain, Ports: ports})
+		}
+	}
+
+	g := dialedGateway(n.record)
+	if g == nil || len(n.callers.clusters) == 0 {
+		return out
+	}
+	own := intent.ProbeTarget{Service: intent.PortRef{Namespace: g.Namespace, Service: g.Name, Port: plan.TLSPort(g)}, TrustDomain: n.record.TrustDomain}
+	for _, a := range n.apps {
+		for _, w := range a.workloads {
+			if w.Service == "" || len(a.incoming) == 0 || len(own.Ports) >= intent.MaxFactWorkloads {
+				continue
+			}
+			if service := st.Get(w.intents[0][0]); plan.GatewayRoutes(st, service, st.Get(n.cluster)) != nil {
+				own.Ports = append(own.Ports, httpPorts(st, service)...)
+			}
+		}
+	}
+	slices.SortStableFunc(own.Ports, func(a, b intent.PortRef) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Service, b.Service))
+	})
+	return append(out, own)
+}
+
+// httpPorts returns the ports of a service that use HTTP or gRPC over mutual TLS, according to its intent.
+func httpPorts(st *state.State, service *intent.Object) (out []intent.PortRef) {
+	spec := service.ServiceSpec()
+	for _, port := range spec.AllPorts() {
+		if port.Protocol.IsHTTP() && spec.TLSMode() == intent.TLSMutual {
+			out = append(out, intent.PortRef{Namespace: st.Namespace(service.Path), Service: spec.ServiceName, Port: port.Port})
+		}
+	}
+	return out
+}
+
+// findProbe returns the first probe in facts that matches, or nil. facts may be nil.
+func findProbe(facts *intent.ClusterFacts, matches func(*intent.ProbeFacts) bool) *intent.ProbeFacts {
+	if facts != nil {
+		for i := range facts.Probes {
+			if matches(&facts.Probes[i]) {
+				return &facts.Probes[i]
+			}
+		}
+	}
+	return nil
+}
+
+func isLocalFailure(p *intent.ProbeFacts) bool { return p.Cluster == "" && !p.Result.IsSuccess() }
+
+// localProbe returns a cluster's result for a port behind its own gateway, or nil.
+func localProbe(facts *intent.ClusterFacts, port intent.PortRef) *intent.ProbeFacts {
+	return findProbe(facts, func(p *intent.ProbeFacts) bool { return p.Port == port })
+}
+
+// remoteProbe returns a cluster's result for an address of server's gateway, or nil.
+func remoteProbe(facts *intent.ClusterFacts, server intent.Path, address string) *intent.ProbeFacts {
+	return findProbe(facts, func(p *intent.ProbeFacts) bool { return p.Address == address && p.Cluster == server.ClusterName() })
+}
+
+// describeProbeFailure completes the sentence "The agent ...", and returns the likely causes.
+func describeProbeFailure(p *intent.ProbeFacts) (problem, fix string) {
+	switch p.Result {
+	case intent.ProbeNoConnection:
+		return "can't connect", "Check the gateway's address and port in the cluster record, and the firewalls and network policies on the way."
+	case intent.ProbeNoAnswer:
+		return "receives no answer to a TLS handshake", "Check that no network policy separates the gateway from the pods, and that the path carries full-size packets (MTU)."
+	case intent.ProbeUntrusted:
+		return "receives an untrusted certificate", "Check that both clusters' CAs are valid and have the same root, and restart pods that are older than their CA."
+	case intent.ProbeWrongIdentity:
+		return "receives the wrong certificate", "Check that the address belongs to this gateway, and that the pods have the trust domain in their cluster record."
+	}
+	return "can't complete a TLS handshake", "Check that the address belongs to this gateway, and that the gateway has a route and an endpoint for the service: `istioctl proxy-config endpoints`."
+}
+
+// checkLocalProbes reports the services that the agent can't reach through the cluster's own gateway, unless
+// another finding already names a cause.
+func (e *checks) checkLocalProbes() {
+	if findProbe(e.facts, isLocalFailure) == nil {
+		return
+	}
+	known := e.findings
+	for _, a := range e.apps {
+		for _, w := range a.workloads {
+			p := findProbe(e.facts, func(p *intent.ProbeFacts) bool {
+				return isLocalFailure(p) && p.Port.Namespace == w.Namespace && p.Port.Service == w.Service
+			})
+			isCause := func(f *finding) bool {
+				return f.affectsHealth() && f.check.hop != "" && f.check != checkDNSCapture && (!f.isAboutApp() || f.workload == w)
+			}
+			if p == nil || w.Service == "" || slices.ContainsFunc(known, isCause) {
+				continue
+			}
+			problem, fix := describeProbeFailure(p)
+			if p.Result == intent.ProbeNoConnection {
+				fix = "Check that the gateway listens on its port, and that no network policy blocks the agent. To stop the probes, set `probes: disabled` in the cluster record."
+			}
+			e.add(response.LevelError, checkProbe, w, fix, "The agent %s when it tries Service %s/%s through the cluster's east-west gateway: %s.", problem, w.Namespace, w.Service, p.Message)
+		}
+	}
+}
+
+// checkRemoteProbes reports the gateways of other clusters that the agent can't reach.
+func (e *checks) checkRemoteProbes(v *Evaluator) {
+	if findProbe(e.facts, func(p *intent.ProbeFacts) bool { return p.Cluster != "" && !p.Result.IsSuccess() }) == nil {
+		return
+	}
+	for _, g := range e.calledGateways(v.state.ForCluster(e.cluster)) {
+		addresses := probedAddresses(g.record)
+		for _, address := range addresses {
+			p := remoteProbe(e.facts, g.cluster, address)
+			if p == nil || p.Result.IsSuccess() {
+				continue
+			}
+			level := v.failureLevel(probeGrace, e.cluster, g.cluster)
+			// The serving cluster reports faults behind its gateway, such as a service without pods, which causes a reset.
+			isBehindGateway := p.Result == intent.ProbeReset || p.Result != intent.ProbeNoConnection && findProbe(v.state.Facts(g.cluster).Facts, isLocalFailure) != nil
+			if level != response.LevelInfo && (isBehindGateway || reaches(e.facts, g.cluster, addresses)) {
+				level = response.LevelWarning
+			}
+			problem, fix := describeProbeFailure(p)
+			if level == response.LevelInfo {
+				fix = "One of the two clusters is not connected to the hub, so it may be offline."
+			}
+			f := e.add(level, checkProbe, nil, fix, "The agent %s when it tries the gateway of cluster %s at %s: %s.", problem, g.cluster.ShortClusterName(), address, p.Message)
+			f.intents, f.peer, f.detail = g.clients, g.cluster, address
+		}
+	}
+}
+
+// reaches reports whether a cluster's probe of any of the addresses of server's gateway succeeds.
+func reaches(facts *intent.ClusterFacts, server intent.Path, addresses []string) bool {
+	return slices.ContainsFunc(addresses, func(address string) bool {
+		p := remoteProbe(facts, server, address)
+		return p != nil && p.Result.IsSuccess()
+	})
+}
+
+// checkReachability judges the cluster's own gateway by its callers' probes. Only callers can tell whether an
+// address is right, because NAT or a tunnel may lie between the address and the gateway.
+func (e *checks) checkReachability(v *Evaluator) {
+	g, addresses := dialedGateway(e.record), probedAddresses(e.record)
+	i := slices.IndexFunc(e.gateways, func(w *workload) bool { return w.gateway == g })
+	if i < 0 || len(addresses) == 0 {
+		return
+	}
+	w := e.gateways[i]
+
+	var unreachable []string
+	level, reached := response.LevelProgressing, 0
+	for _, address := range addresses {
+		switch l, isReached := e.askCallers(v, address); {
+		case isReached:
+			reached++
+		case l == response.LevelError:
+			level = l
+			fallthrough
+		case l == response.LevelProgressing:
+			unreachable = append(unreachable, address)
+		}
+	}
+	if reached == 0 && len(unreachable) == 0 {
+		return
+	}
+
+	e.findings = slices.DeleteFunc(e.findings, func(f *finding) bool { return f.workload == w && f.isGuess && reached > 0 })
+	if reached > 0 {
+		level = response.LevelWarning
+	}
+	hasCause := slices.ContainsFunc(e.findings, func(f *finding) bool {
+		return f.workload == w && f.affectsHealth() && f.check.hop == response.HopGateway
+	})
+	for _, address := range unreachable {
+		if !hasCause {
+			e.add(level, checkGatewayAddress, w, "Correct the gateway's address in the cluster record or in DNS, or open the port in the firewall.",
+				"Other clusters can't connect to gateway %s/%s at %s.", w.Namespace, w.Service, address)
+		}
+	}
+}
+
+// askCallers reports whether a connected caller reaches an address of the cluster's gateway. If none does, level
+// is the level of their failures to connect, or Info if they report none.
+func (e *checks) askCallers(v *Evaluator, address string) (level response.Level, isReached bool) {
+	var failing, succeeding []intent.Path
+	for _, list := range e.callers.clusters {
+		for _, caller := range list[:min(len(list), maxPeers)] {
+			switch p := remoteProbe(v.state.Facts(caller).Facts, e.cluster, address); {
+			case p == nil || !v.isReporting(caller):
+			case p.Result.IsSuccess():
+				succeeding = append(succeeding, caller)
+			case p.Result == intent.ProbeNoConnection:
+				failing = append(failing, caller)
+			}
+		}
+	}
+	// Asking for a cluster's connection may involve the other nodes, so do it only if the callers disagree.
+	isConnected := func(caller intent.Path) bool {
+		return len(failing) == 0 || v.failureLevel(0, caller) == response.LevelError
+	}
+	if slices.ContainsFunc(succeeding, isConnected) {
+		return response.LevelInfo, true
+	}
+	level = response.LevelInfo
+	for _, caller := range failing {
+		if l := v.failureLevel(probeGrace, e.cluster, caller); l != response.LevelInfo && level != response.LevelError {
+			level = l
+		}
+	}
+	return level, false
+}
+
+// selectProbes adds the results of the probes to the hops of a call between two clusters.
+func (c *examinedCall) selectProbes() {
+	if !c.isRemote || !c.hasSidecars() || !c.Service.ServiceSpec().HasSidecar() {
+		return
+	}
+	addresses := probedAddresses(c.State.ForCluster(c.From).Get(c.To).ClusterSpec())
+	var remote *intent.ProbeFacts
+	for _, address := range addresses {
+		if p := remoteProbe(c.client.facts, c.To, address); p != nil && (remote == nil || p.Result.IsSuccess() && !remote.Result.IsSuccess()) {
+			remote = p
+		}
+	}
+	if remote != nil {
+		c.showProbe(response.HopGateway, c.client, remote, remote.Address)
+	}
+	for _, f := range c.client.findings {
+		if f.check == checkProbe && f.peer == c.To && f.level != response.LevelInfo && !reaches(c.client.facts, c.To, addresses) {
+			c.effects = append(c.effects, effect{finding: f, report: c.client, hops: gatewayHops})
+		}
+	}
+
+	namespace, name := c.State.Namespace(c.Service.Path), c.Service.ServiceSpec().ServiceName
+	local := findProbe(c.server.facts, func(p *intent.ProbeFacts) bool { return p.Port.Namespace == namespace && p.Port.Service == name })
+	if local != nil {
+		c.showProbe(response.HopTLS, c.server, local, fmt.Sprintf("port %d of the service through its own gateway", local.Port.Port))
+	} else if remote != nil {
+		c.notes = append(c.notes, "No probe tries the service's pods. Only HTTP and gRPC ports with a ready sidecar are probed.")
+	}
+}
+
+// showProbe attaches the result of a probe by the agent of r's cluster to a hop.
+func (c *examinedCall) showProbe(kind response.HopKind, r *Report, p *intent.ProbeFacts, target string) {
+	i := slices.IndexFunc(c.destination.Hops, func(h response.Hop) bool { return h.Kind == kind })
+	if i < 0 {
+		return
+	}
+	outcome := "a sidecar proved its identity"
+	switch {
+	case p.Result == intent.ProbeConnected:
+		outcome = "it accepted a connection"
+	case !p.Result.IsSuccess():
+		problem, _ := describeProbeFailure(p)
+		outcome = "since " + p.FailingSince.Add(-r.clockSkew).Format(time.RFC3339) + ", the agent " + problem
+	}
+	when := fmt.Sprintf("within the last %.0f minutes", intent.MaxProbeAge.Minutes())
+	if !r.isCurrent {
+		when = "before its agent stopped reporting"
+	}
+	c.destination.Hops[i].Probe = &response.Probe{
+		Cluster: r.cluster.ClusterName(), Result: p.Result, IsCurrent: r.isCurrent,
+		Message: fmt.Sprintf("%s tried %s %s: %s", r.cluster.ShortClusterName(), target, when, outcome),
+	}
+}
