@@ -1,8 +1,10 @@
 package intentapi
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 
@@ -25,7 +27,15 @@ func getExplanation(r *request) (*rest.Response, error) {
 	}
 	methods := []string{r.Gin.Query("method")}
 	field.UpperMethods(methods)
-	q.Client, q.Method, q.Path = r.Gin.Query("client"), methods[0], r.Gin.Query("path")
+	q.Client, q.Method = r.Gin.Query("client"), methods[0]
+	switch path := r.Gin.Query("path"); {
+	case q.Path == "":
+		q.Path = path
+	case path != "":
+		return nil, rest.InvalidParameter("path", "must be omitted if the service is a URL with a path")
+	default:
+		q.Method = cmp.Or(q.Method, http.MethodGet)
+	}
 	switch {
 	case q.Client == "":
 		return nil, rest.InvalidParameter("client", "must name the calling app")
@@ -56,16 +66,18 @@ func getCallers(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	q.Path = "" // the rows cover all requests
 	return r.inquire(func(in traffic.QueryContext) (any, error) { return traffic.ListCallers(r.Context, in, q) })
 }
 
-// serviceQuestion reads the service, the port and the callers' cluster from the query.
+// serviceQuestion reads the service, the port and the callers' cluster from the query. If the service is a
+// URL, it also reads the URL's path.
 func (r *request) serviceQuestion() (q traffic.Question, err error) {
 	service := r.Gin.Query("service")
 	if p, kind, err := intent.ParsePath(service); err == nil && (kind == intent.KindService || kind == intent.KindExternalService) {
 		q.Service = p
-	} else if q.Host = strings.ToLower(service); field.CheckFullHost(q.Host) != "" {
-		return q, rest.InvalidParameter("service", "must be the path of a service or an external service, or a host name such as api.example.com")
+	} else if !parseAddress(service, &q) {
+		return q, rest.InvalidParameter("service", "must be the path of a service or an external service, a host name with an optional port such as catalog.shop:8080, or a URL")
 	}
 	if text, isGiven := r.Gin.GetQuery("port"); isGiven {
 		if q.Port, err = strconv.Atoi(text); err != nil || field.CheckPort(q.Port) != "" {
@@ -74,6 +86,33 @@ func (r *request) serviceQuestion() (q traffic.Question, err error) {
 	}
 	q.Cluster, err = r.clusterParameter()
 	return q, err
+}
+
+// defaultPorts maps the URL schemes that name an HTTP request to their ports.
+var defaultPorts = map[string]int{"http": 80, "https": 443}
+
+// parseAddress sets q's host, port and path from a URL, whose scheme is optional. It reports whether the URL is
+// valid.
+func parseAddress(address string, q *traffic.Question) bool {
+	if !strings.Contains(address, "://") {
+		address = "//" + address
+	}
+	u, err := url.Parse(address)
+	if err != nil {
+		return false
+	}
+
+	q.Host, q.Port = strings.TrimSuffix(strings.ToLower(u.Hostname()), "."), defaultPorts[u.Scheme]
+	isHTTP := u.Scheme == "" || q.Port != 0
+	if isHTTP && (u.Path != "" || u.RawQuery != "") {
+		q.Path = u.RequestURI()
+	}
+	if u.Port() != "" {
+		if q.Port, err = strconv.Atoi(u.Port()); err != nil || field.CheckPort(q.Port) != "" {
+			return false
+		}
+	}
+	return field.CheckHost(q.Host) == ""
 }
 
 // inquire calls ask with the request's query context, and returns the result as the response.

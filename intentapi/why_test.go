@@ -59,7 +59,9 @@ func TestWhy(t *testing.T) {
 		whyBasket + "&port=0": 400, whyBasket + "&method=GET": 400, whyBasket + "&path=/": 400, whyBasket + "&method=GET&path=/%0A": 400,
 		whyBasket + "&method=GET&path=/" + strings.Repeat("a", 2048): 400, "/v2/why?client=*&service=" + servicePath: 400,
 		whyBasket + "&port=1": 404, whyBasket + "&cluster=acme/edge-9": 404, "/v2/callers?service=example.com": 404, "/v2/callers?service=" + servicePath + "2": 404,
-		"/v2/why?client=*&service=example.com&cluster=acme/edge-1": 200, "/v2/why?client=web&service=basket.shop.svc.cluster.local": 400,
+		"/v2/why?client=*&service=example.com&cluster=acme/edge-1": 200, "/v2/why?client=web&service=basket.shop.svc.cluster.local": 200,
+		"/v2/why?client=web&service=cart.shop.svc": 404, "/v2/why?client=web&service=basket.shop:0": 400, "/v2/why?client=web&service=http://192.0.2.1/": 400,
+		"/v2/why?client=web&service=http://basket.shop:8080/a&method=GET&path=/b": 400, "/v2/callers?service=basket": 400,
 	} {
 		s.must(status, "GET", query, "")
 	}
@@ -116,7 +118,7 @@ func TestWhyHidesOtherProjects(t *testing.T) {
 		"/v2/why?client=teller&cluster=acme/edge-1&service=" + servicePath, "/v2/why?client=teller&service=" + servicePath,
 		"/v2/why?client=vault/teller&service=" + servicePath, "/v2/why?client=teller&service=example.com", "/v2/callers?service=" + servicePath,
 		"/v2/why?client=web&service=" + bank + "/traffic-group-intents/t/inbound-intents/safe", "/v2/why?client=web&service=safe.bank.mesh.internal",
-		"/v2/callers?service=safe.bank.mesh.internal", "/v2/why?client=web&service=safe.bank",
+		"/v2/callers?service=safe.bank.mesh.internal", "/v2/why?client=web&service=safe.bank", "/v2/why?client=web&service=safe.bank.svc",
 	}
 	root.visit("edge-1", "edge-2")
 	before := answers(viewer, aboutBank...)

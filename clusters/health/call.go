@@ -98,7 +98,7 @@ func (c *examinedCall) selectAtClient() {
 			e.failsAll = f.isTotal && c.server != nil && (c.isRemote || c.Judge("", "").Verdict == response.VerdictRefused)
 		case checkDNSCapture:
 			lacksCapture := func(p intent.PodFacts) bool { return !p.DNSCapture && p.DataPlane == intent.Sidecar }
-			if len(pods) > 0 && !slices.ContainsFunc(pods, lacksCapture) {
+			if c.UsesKubernetesService || len(pods) > 0 && !slices.ContainsFunc(pods, lacksCapture) {
 				continue
 			}
 			e.failsAll = c.isRemote && all(pods, lacksCapture)
@@ -180,7 +180,7 @@ func (c *examinedCall) selectAtServer() {
 		case checkServiceAccount:
 			applies = applies && c.isRemote
 		case checkService:
-			e.failsAll = applies && f.isTotal && c.needsService()
+			e.failsAll = applies && f.isTotal && (c.UsesKubernetesService && !c.isRemote || c.needsService())
 		}
 		if applies {
 			// The call could also go to another cluster with the same configuration.

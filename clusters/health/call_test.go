@@ -33,6 +33,11 @@ func explainRequest(t *testing.T, st *state.State, app, method string, canSeeFac
 
 func explainWith(t *testing.T, examiner *health.CallExaminer, app, method string) *response.Explanation {
 	t.Helper()
+	return explainQuestion(t, examiner, traffic.Question{Client: "p/ca/v1/g0/" + app, Service: fleettest.ServicePath(0, 0), Method: method, Path: "/"})
+}
+
+func explainQuestion(t *testing.T, examiner *health.CallExaminer, q traffic.Question) *response.Explanation {
+	t.Helper()
 	st := examiner.State
 	e, err := traffic.Explain(t.Context(), traffic.QueryContext{
 		State: st, CanSee: readAllOn, Examine: examiner.Examine,
@@ -43,7 +48,7 @@ func explainWith(t *testing.T, examiner *health.CallExaminer, app, method string
 			}
 			return revisions
 		},
-	}, traffic.Question{Client: "p/ca/v1/g0/" + app, Service: fleettest.ServicePath(0, 0), Method: method, Path: "/"})
+	}, q)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,6 +99,29 @@ func TestFaultOnOneOfLikeClusters(t *testing.T) {
 	acknowledge(t, m, report(server, facts, fleettest.Epoch)...)
 	if e := explainCall(t, m.State(), readAllOn); e.Verdict == response.VerdictRefused {
 		t.Errorf("the call is %s", describeCall(e))
+	}
+}
+
+// TestKubernetesNameWithoutDNSCapture checks that a Kubernetes name needs DNS capture only if the service runs on
+// another cluster.
+func TestKubernetesNameWithoutDNSCapture(t *testing.T) {
+	var got []string
+	for n := range 2 {
+		m, cluster := newStore(t, func(i *intents) { i.group.Placements[1].Clusters = fleettest.ClusterRefs(n) }), fleettest.ClusterPath(n)
+		facts := healthyFacts(m.State(), cluster)
+		facts.Meshes[0].DNSCapture = false
+		for _, w := range facts.Kubernetes.Workloads {
+			w.Pods[0].DNSCapture = false
+		}
+		acknowledge(t, m, report(cluster, facts, fleettest.Epoch)...)
+		examiner := &health.CallExaminer{State: m.State(), CanSee: readAllOn, Report: func(cluster intent.Path) *health.Report { return reportOf(m.State(), cluster) }}
+		for _, host := range []string{"svc0.shop", "svc0.shop.mesh.internal"} {
+			e := explainQuestion(t, examiner, traffic.Question{Client: "client", Host: host})
+			got = append(got, fmt.Sprint(e.Verdict, " ", e.Cause))
+		}
+	}
+	if want := "[allowed Client unknown NoDNSCapture refused NoDNSCapture refused NoDNSCapture]"; fmt.Sprint(got) != want {
+		t.Errorf("the local and the remote calls are %v, want %s", got, want)
 	}
 }
 

@@ -447,6 +447,68 @@ Route catalog/canary: {match: [{path: {exact: /items/6}}], split: [{weight: 90, 
 	s.ask("frontend admin", "allowed Client")
 }
 
+// TestWhyKubernetesNames checks that the answer is about the name that the app calls, which doesn't always
+// behave like the global name.
+func TestWhyKubernetesNames(t *testing.T) {
+	s := newWhySession(t)
+	s.confirm()
+	s.ask("frontend http://catalog.shop:8080/items/7", "allowed Client")
+	for question, want := range map[string]string{
+		"catalog.shop GET /items/7": "allowed Client", "catalog.shop.svc:8080 GET /items/7": "allowed Client", "Catalog.shop.svc.cluster.local. GET /items/7": "allowed Client",
+		"http://catalog:8080/items/7?full=1": "allowed Client", "http://catalog.shop:8080/items/7 DELETE": "refused NoMatchingRule",
+		"postgres://user:secret@catalog.shop/items": "unknown DependsOnRequest", "https://pay.example.com/charges": "unknown UndeclaredHost",
+	} {
+		s.check("frontend "+question, want)
+	}
+	s.ask("stock catalog.shop", "refused NotAClient")
+	s.callers("catalog.shop")
+	for _, mistake := range []string{"http://catalog.shop/items", "catalgo.shop.svc", "catalgo:8080", "catalog-0.catalog.shop.svc.cluster.local"} {
+		if got := s.print("frontend " + mistake); got.Code != cli.ExitUsage && got.Code != cli.ExitRefused || got.Stdout != "" {
+			t.Errorf("why frontend %s: %+v", mistake, got)
+		}
+	}
+
+	s.deliver("Cluster shop-1: {clusterDomain: shop.internal, trustDomain: shop-1.example}")
+	s.ask("frontend catalog.shop.svc.cluster.local GET /items/7", "refused UnknownName")
+	s.check("frontend catalog.shop.svc.shop.internal GET /items/7", "allowed Client")
+	s.check("frontend catalog.shop.svc GET /items/7", "allowed Client")
+
+	// Calls to the Kubernetes name of a headless service don't fail over.
+	s.deliver("Group prod: {placements: [{apps: [catalog], clusters: [center, shop-1]}, {apps: [frontend], clusters: [shop-1]}]}")
+	reached := func(name string) (clusters []string) {
+		for _, d := range s.check("frontend "+name, "allowed Client").Destinations {
+			clusters = append(clusters, d.Cluster)
+		}
+		return clusters
+	}
+	s.deliver("Service catalog: {port: 8080, protocol: HTTP, scope: fleet, clients: [frontend]}")
+	got := [][]string{reached("catalog.shop")}
+	s.deliver("Service catalog: {port: 8080, protocol: HTTP, scope: fleet, headless: true, clients: [frontend]}")
+	got = append(got, reached("catalog.shop"), reached("catalog"))
+	if want := "[[edge/shop-1 edge/center] [edge/shop-1] [edge/shop-1 edge/center]]"; fmt.Sprint(got) != want {
+		t.Errorf("the calls reach %v, want %s", got, want)
+	}
+
+	s.deliver(`Group prod: {placements: [{apps: [catalog], clusters: [center]}, {apps: [frontend], clusters: [shop-1]}]}
+Service catalog: {port: 8443, protocol: TLS, clients: [frontend]}
+Route catalog/stable: {split: [{weight: 100, version: {labels: {version: v1}}}]}`)
+	s.ask("frontend catalog.shop", "unknown Condition")
+	s.check("frontend catalog.shop.svc.shop.internal", "allowed Client")
+}
+
+// TestWhyNamesakes has two groups use one Kubernetes name for different services on different clusters.
+func TestWhyNamesakes(t *testing.T) {
+	s := newWhySession(t)
+	s.write("Group lab: {namespace: shop, apps: {mock: {labels: {app: mock}}}, placements: [{apps: [mock, tool], clusters: [shop-2]}]}")
+	mustRun(t, `{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: mock, project: shop, group: lab},
+		spec: {serviceName: catalog, globalName: mock.example.internal, port: 8080, protocol: HTTP, clients: [tool]}}`, s.env, "apply", "--confirm", "-f", "-")
+	s.confirm()
+	got := []string{s.check("tool catalog.shop", "allowed Client").Service.Name(), s.check("frontend catalog.shop GET /items/7", "allowed Client").Service.Name()}
+	if want := []string{"mock", "catalog"}; !slices.Equal(got, want) {
+		t.Errorf("the name leads to %v, want %v", got, want)
+	}
+}
+
 func TestWhyExternalServices(t *testing.T) {
 	s := newWhySession(t)
 	s.confirm()

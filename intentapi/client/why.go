@@ -11,7 +11,7 @@ import (
 // Question describes a call. Only Client and Service are required.
 type Question struct {
 	Client       string // APP or GROUP/APP
-	Service      string // the path of a service or an external service, or a host name
+	Service      string // the path of a service or an external service, a host name with an optional port, or a URL
 	Cluster      string // the client's cluster, as provider/cluster
 	Port         int
 	Method, Path string

@@ -405,8 +405,9 @@ components:
       in: query
       required: true
       description: >-
-        The path of a service or an external service, or a host name. The host name is either a service's global name or
-        a host outside the mesh.
+        The path of a service or an external service, a host name with an optional port, or a URL. The host name is a
+        service's global name, its Kubernetes name in any form, or a host outside the mesh. The path of an HTTP URL
+        replaces the parameter `path`, and `method` then defaults to GET.
       schema: { type: string }
     callCluster:
       name: cluster
@@ -3105,7 +3106,7 @@ components:
         identity: { type: string, description: 'The app''s namespace and service account. The service account is * if no intent specifies it.' }
         cluster: { type: string, description: 'The client''s cluster.' }
         service: { type: string, description: 'The path of the service or external service. Omitted for an undeclared host.' }
-        host: { type: string, description: 'The global name of the service, or the host outside the mesh.' }
+        host: { type: string, description: 'The host name in the query, or else the global name of the service.' }
         port: { type: integer, description: 'The called port.' }
         protocol: { type: string, description: 'The protocol of the port.' }
         method: { type: string, description: 'The HTTP method, if proxies can see it.' }
@@ -3164,7 +3165,7 @@ components:
       additionalProperties: false
       properties:
         service: { type: string, description: 'The path of the service or external service.' }
-        host: { type: string, description: 'The global name of the service, or the host outside the mesh.' }
+        host: { type: string, description: 'The host name in the query, or else the global name of the service.' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         callers:
           type: array

@@ -114,12 +114,52 @@ func (r *CallerRoutes) OfCaller(caller Caller, port intent.ServicePort) []CallRo
 	case !p.IsInMesh:
 		return readRoutes(p, nil, caller, p.Host, p.Endpoints, port)
 	}
-	entries := slices.Concat(p.Entries, p.GatewayEntries) // With some settings, the entry for the global name is one of the gateway entries.
-	at := slices.IndexFunc(entries, func(e Entry) bool { return e.VisibleTo == caller.Namespace && e.Host == p.Host })
-	if at < 0 {
+	e := p.entryOf(caller)
+	if e == nil {
 		return nil
 	}
-	return readRoutes(p, entries[at].Routes, caller, p.Host, entries[at].Endpoints, port)
+	return readRoutes(p, e.Routes, caller, p.Host, e.Endpoints, port)
+}
+
+// OfKubernetesName is like [CallerRoutes.OfCaller], for calls to r.OwnHost. On a cluster that doesn't run the
+// service, that name is an alias for the global name, unless [CallerRoutes.HasNameConflict].
+func (r *CallerRoutes) OfKubernetesName(caller Caller, port intent.ServicePort) []CallRoute {
+	p := r.plan
+	if !p.IsLocal || !p.IsInMesh || p.Ambient.IsServed() {
+		return r.OfCaller(caller, port)
+	}
+	servers := []Endpoint{p.localEndpoint()}
+	if e := p.entryOf(caller); e != nil { // routes may send the calls to the global name
+		servers = e.Endpoints
+	}
+	return readRoutes(p, p.Routes, caller, p.KubernetesHost, servers, port)
+}
+
+// HasNameConflict reports whether another service's Kubernetes name keeps this service from having an alias.
+func (r *CallerRoutes) HasNameConflict() bool { return r.plan.NameConflict != "" }
+
+// ServerNames returns the server names to which a routing rule applies, if caller connects to port under the
+// name r.OwnHost. The result is empty unless a rule routes TLS connections on that port.
+func (r *CallerRoutes) ServerNames(caller Caller, port intent.ServicePort) []string {
+	table := r.plan.Routes
+	if e := r.plan.entryOf(caller); e != nil && !r.plan.IsLocal {
+		table = e.Routes
+	}
+	if table == nil || !port.Protocol.IsTLS() || connectionRule(r.plan.rules) == defaultRule {
+		return nil
+	}
+	return table.Hosts
+}
+
+// entryOf returns the entry for the global name that caller sees, or nil.
+func (p *service) entryOf(caller Caller) *Entry {
+	// With some settings, the entry for the global name is one of the gateway entries.
+	for _, e := range slices.Concat(p.Entries, p.GatewayEntries) {
+		if e.VisibleTo == caller.Namespace && e.Host == p.Host {
+			return &e
+		}
+	}
+	return nil
 }
 
 // NamedServers returns the pattern of the service's per-cluster names, and the clusters that caller can reach

@@ -20,7 +20,8 @@
 //	loss.go           reports the protection that a write removes from pods; policydiff.go finds the pods,
 //	                  and protection.go compares their policies
 //	explanation.go    explains one call, and callers.go all calls to a service; subject.go resolves the question,
-//	                  query.go looks up acknowledged configurations, and suggestion.go proposes a fix
+//	                  kubernetesname.go finds a service by its Kubernetes name, query.go looks up
+//	                  acknowledged configurations, and suggestion.go proposes a fix
 //	trace.go          traces a call: hops.go to the service's cluster, decision.go through its policies,
 //	                  and external.go out of the mesh; request.go matches requests
 //	sentence.go       formats the results as text; clustergroup.go names the clusters

@@ -21,6 +21,8 @@ type departure struct {
 	table       *plan.CallerRoutes // nil if the cluster's configuration doesn't contain the service or its port
 	unevaluated []response.Unevaluated
 	hiddenBy    intent.Path // the group whose sidecarScope hides the service from the client's proxy, or ""
+
+	usesKubernetesService bool // see [Leg]
 }
 
 // serviceIn returns the service in st that describes the called port, or nil.
@@ -81,6 +83,11 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 		return []plan.CallRoute{{Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{{t.cluster}}, TLSMode: tlsMode}}}}
 	}
 	isAmbient := !plane.HasSidecars()
+	if name, domain := t.kubernetesName, clusterSpec(t.latest, t.cluster).ClusterDomain; name != nil && cmp.Or(name.domain, domain) != domain {
+		fix := fmt.Sprintf("Call %s.%s.svc.%s or %s instead.", name.service, name.namespace, domain, t.known.Host(t.service))
+		d.name = t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, t.cluster, fix, "%s doesn't resolve on %s, whose cluster domain is %s", t.host, t.cluster.ShortClusterName(), domain))
+		return d
+	}
 	if service == nil {
 		spec := t.service.ServiceSpec()
 		d.unevaluated = append(s.unevaluatedForHost(from, hostUse{host: t.host}), s.unevaluatedAtProxy(from, false)...)
@@ -99,6 +106,14 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 	}
 	host := r.Host
 	d.table, d.routes = r, r.OfCaller(who, port)
+	if t.kubernetesName != nil {
+		if len(d.routes) > 0 && r.HasNameConflict() {
+			d.routes, d.name = nil, t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, service.Path, "Call "+r.Host+" instead.",
+				"%s doesn't lead to the service on %s, because another service there has the same Kubernetes name", t.host, t.cluster.ShortClusterName()))
+			return d
+		}
+		host, d.routes, d.usesKubernetesService = r.OwnHost, r.OfKubernetesName(who, port), isLocal
+	}
 	if who.Client == "" && isLocal {
 		if len(d.routes) == 0 {
 			host, d.routes = r.OwnHost, r.OfOthers(who.Namespace, port)
@@ -118,6 +133,9 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 		return d
 	}
 	d.name = t.newHop(response.HopName, t.cluster, passes("%s resolves the service as %s", &t.app, host))
+	if accepted := r.ServerNames(who, port); t.kubernetesName != nil && len(accepted) > 0 && !slices.Contains(accepted, t.host) {
+		d.name.Outcome = unknown(response.CauseCondition, d.routes[0].Rule, "Call "+r.OwnHost+" instead.", "the route on TLS port %d applies only if the server name is %s", port.Port, joinOr(accepted))
+	}
 	if d.hiddenBy != "" {
 		d.name.Message = fmt.Sprintf("sidecarScope hides %s from the proxy of %s, which passes the call on unchanged", host, &t.app)
 	}
@@ -173,7 +191,11 @@ func (t *trace) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient b
 		return atRoute(t.outOfScope(c))
 	case !isClient:
 		o := t.explainUndeclared(c.state, c.service)
-		o.Message += ", so it has no route to " + r.Host
+		host := r.Host
+		if t.kubernetesName != nil {
+			host = t.host
+		}
+		o.Message += ", so it has no route to " + host
 		return t.newHop(response.HopName, t.cluster, o)
 	case !slices.ContainsFunc(servers, hasGateway):
 		fix := t.editFix("Add a gateway with an address to the cluster's gateways", servers[0])
@@ -333,7 +355,7 @@ func (t *trace) divideServers(clusters []intent.Path, isNeeded bool) (kinds [][]
 // arrive adds the hops on the destination cluster to the destination, and returns the deciding hop.
 func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destination, requests []request) response.Hop {
 	server := intent.ParseClusterName(to.Cluster)
-	s, leg := t.graphBuilderOn(server), Leg{To: server}
+	s, leg := t.graphBuilderOn(server), Leg{To: server, UsesKubernetesService: d.usesKubernetesService}
 	isReached := true
 	if server != t.cluster {
 		o := t.passGateway(d, s, share, server)

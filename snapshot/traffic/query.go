@@ -29,6 +29,9 @@ type Leg struct {
 	From, To intent.Path    // To is "" if the call reaches no cluster
 	Service  *intent.Object // the service or external service, or nil
 	Port     int
+	// UsesKubernetesService means that the app calls the Kubernetes name of a service that runs on its cluster.
+	// The Kubernetes Service then resolves the name, instead of the sidecar.
+	UsesKubernetesService bool
 
 	// These fields describe the calling app. AppLabel and Account are "" if no intent specifies them.
 	Group                             intent.Path

@@ -19,7 +19,7 @@ import (
 type Question struct {
 	Client       string      // an app or a client of the service, optionally prefixed with "group/"; or [response.AnyClient]
 	Service      intent.Path // a service or external service, which may have been deleted; "" if Host is set
-	Host         string
+	Host         string      // a service's global name or Kubernetes name, or a host outside the mesh
 	Cluster      intent.Path // the client's cluster; may be "" if the client runs on only one
 	Port         int         // 0 for the service's main port
 	Method, Path string      // set both or neither
@@ -35,6 +35,8 @@ type subject struct {
 	app     workload
 	cluster intent.Path
 	request request
+
+	kubernetesName *kubernetesName // nil unless host is the service's Kubernetes name
 }
 
 func (s *subject) isExternal() bool {
@@ -111,6 +113,11 @@ func (in *callQuery) findService(q *Question) (*subject, error) {
 				s.service = o
 			}
 		}
+		if s.service == nil {
+			if err := in.findKubernetesService(s, q); err != nil {
+				return nil, err
+			}
+		}
 	} else if in.canAskAbout(s.known, q.Service, q) {
 		s.known = in.lastStateWith(q.Service)
 		s.service = s.known.Get(q.Service)
@@ -126,7 +133,7 @@ func (in *callQuery) findService(q *Question) (*subject, error) {
 		s.host, s.port = spec.ExternalServiceName, intent.ServicePort{Port: cmp.Or(q.Port, spec.Port), Protocol: spec.Protocol}
 		return s, nil
 	}
-	s.host = s.known.Host(s.service)
+	s.host = cmp.Or(q.Host, s.known.Host(s.service))
 	number, others := cmp.Or(q.Port, s.service.ServiceSpec().Port), []string(nil)
 	for _, part := range append([]*intent.Object{s.service}, s.known.IntentsOfService(s.service)...) {
 		if !in.canAskAbout(s.known, part.Path, q) {
@@ -173,6 +180,11 @@ func (in *callQuery) newSubject(q *Question) (*subject, error) {
 		if s.cluster, err = s.onlyCluster(); err != nil {
 			return nil, err
 		}
+		if s.kubernetesName != nil { // the name may belong to another service on that cluster
+			onCluster := *q
+			onCluster.Cluster = s.cluster
+			return in.newSubject(&onCluster)
+		}
 	}
 	if in.latest.Get(s.cluster) == nil {
 		return nil, intent.Errorf(intent.NotFound, "%s not found", document.Name(s.cluster))
@@ -184,8 +196,8 @@ func (in *callQuery) newSubject(q *Question) (*subject, error) {
 	if s.isExternal() {
 		in.findExternalService(s)
 	}
-	if labels := strings.Split(s.host, "."); s.service == nil && len(labels) > 2 && labels[2] == "svc" {
-		return nil, intent.Errorf(intent.Malformed, "%s is a Kubernetes service name, not an external host: specify the service's name instead", s.host)
+	if err := checkExternalHost(s.host); s.service == nil && err != nil {
+		return nil, err
 	}
 	if !s.port.Protocol.IsHTTP() { // proxies see no requests
 		s.request = request{}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -20,8 +21,9 @@ const whyLong = `Explain whether an app may call a service. The answer shows the
 changes, and, for a refused call, a document or command that would allow it.
 
 CLIENT is the name of an app, which need not be a declared client of the service. Write GROUP/APP if several groups have
-an app with that name. SERVICE is the name of a service or an external service, or a host name. To list everyone who may
-call a service, use --callers and specify only SERVICE.
+an app with that name. SERVICE is the name of a service or an external service, or the address that the app calls: a
+host name such as catalog.shop or api.example.com, with an optional port, or a URL. The method of a URL with a path
+defaults to GET. To list everyone who may call a service, use --callers and specify only SERVICE.
 
 The answer is based on the configuration that each cluster has acknowledged. If a cluster has not acknowledged any, the
 command shows what the intents would do, and exits with the code for an unknown result. The result is also unknown if it
@@ -44,13 +46,15 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 		Short: "Explain whether a call is allowed, and why",
 		Long:  whyLong,
 		Example: "  meshwright why frontend catalog --on shop-2 GET /items/7\n" +
-			"  meshwright why frontend api.example.com --port 443\n" +
+			"  meshwright why frontend http://catalog.shop:8080/items/7 DELETE\n" +
+			"  meshwright why frontend api.example.com:443\n" +
 			"  meshwright why --callers catalog",
 		Args: func(_ *cobra.Command, args []string) error {
+			isURLWithMethod := len(args) == 3 && strings.Contains(args[1], "://")
 			switch {
 			case listsCallers && len(args) != 1:
 				return errors.New("with --callers, specify only the service")
-			case !listsCallers && len(args) != 2 && len(args) != 4:
+			case !listsCallers && len(args) != 2 && len(args) != 4 && !isURLWithMethod:
 				return errors.New("specify a client and a service, and optionally a method and a path: `meshwright why frontend catalog GET /items`")
 			}
 			return nil
@@ -70,8 +74,11 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 				q.Client, args = args[0], args[1:]
 			}
 			q.Service = args[0]
-			if len(args) == 3 {
-				q.Method, q.Path = args[1], args[2]
+			if len(args) > 1 {
+				q.Method = args[1]
+			}
+			if len(args) > 2 {
+				q.Path = args[2]
 			}
 			if err := resolveQuestion(cmd.Context(), resolver, &q); err != nil {
 				return err
@@ -109,6 +116,9 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 	return resolver.AddTo(cmd)
 }
 
+// urlCredentials matches the user name and password in a pasted URL, which the hub must not receive.
+var urlCredentials = regexp.MustCompile(`://[^/]*@`)
+
 // resolveQuestion replaces the cluster and service names in q with the full names that the REST API expects. A name
 // that contains a dot and matches no service is treated as a host name.
 func resolveQuestion(ctx context.Context, resolver *cli.Resolver, q *client.Question) error {
@@ -119,9 +129,13 @@ func resolveQuestion(ctx context.Context, resolver *cli.Resolver, q *client.Ques
 		}
 		q.Cluster = cluster.ClusterName()
 	}
+	if strings.Contains(q.Service, ":") || strings.HasSuffix(q.Service, ".") { // no service has such a name
+		q.Service = urlCredentials.ReplaceAllString(q.Service, "://")
+		return nil
+	}
 	service, err := resolver.Find(ctx, resolver.Reference(intent.KindService, q.Service))
 	if client.IsNotFound(err) {
-		if strings.Contains(q.Service, ".") && !strings.Contains(q.Service, "/") && q.Client != "" {
+		if strings.Contains(q.Service, ".") && !strings.Contains(q.Service, "/") {
 			return nil
 		}
 		if external, other := resolver.Find(ctx, resolver.Reference(intent.KindExternalService, q.Service)); !client.IsNotFound(other) {

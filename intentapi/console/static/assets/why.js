@@ -17,7 +17,7 @@ const fullName = (path) => describePath(path).fullName;
 function findService(text, paths) {
   const found = paths.filter((path) => `/${fullName(path)}`.endsWith(`/${text}`));
   if (found.length > 1) throw new Error(`several services have this name: specify one of ${found.map(fullName).join(', ')}`);
-  if (!found.length && !text.includes('.')) throw new Error(`service "${text}" not found, or you don't have permission to read it`);
+  if (!found.length && !/[.:]/.test(text)) throw new Error(`service "${text}" not found, or you don't have permission to read it`);
   return found[0] ?? text;
 }
 

@@ -1,0 +1,88 @@
+package traffic
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// A kubernetesName is a host of the form SERVICE.NAMESPACE, SERVICE.NAMESPACE.svc or SERVICE.NAMESPACE.svc.DOMAIN.
+type kubernetesName struct {
+	service, namespace string
+	domain             string // "" if the caller's DNS search path supplies it
+}
+
+// parseKubernetesName returns nil if host doesn't have the form of a Kubernetes name.
+func parseKubernetesName(host string) *kubernetesName {
+	labels := strings.SplitN(host, ".", 4)
+	if len(labels) < 2 || len(labels) > 2 && labels[2] != "svc" {
+		return nil
+	}
+	name := &kubernetesName{service: labels[0], namespace: labels[1]}
+	if len(labels) == 4 {
+		name.domain = labels[3]
+	}
+	return name
+}
+
+// findKubernetesService sets the subject's service to the service whose Kubernetes name is q.Host, if there is
+// one. Groups on different clusters may use the same name, so it prefers a service that runs on the client's
+// cluster, and then a service that has clients there.
+func (in *callQuery) findKubernetesService(s *subject, q *Question) error {
+	host := q.Host
+	if !strings.Contains(host, ".") {
+		namespace, err := in.namespaceOfClient(s.known, q)
+		if err != nil {
+			return err
+		}
+		host += "." + namespace
+	}
+	name := parseKubernetesName(host)
+	if name == nil {
+		return nil
+	}
+
+	var candidates []*intent.Object
+	for p := range s.known.Lookup(state.ByService, name.namespace+"/"+name.service) {
+		if in.canAskAbout(s.known, p, q) {
+			candidates = append(candidates, s.known.Get(p))
+		}
+	}
+	if len(candidates) == 0 {
+		return nil
+	}
+	local := slices.IndexFunc(candidates, func(o *intent.Object) bool { return contains(s.known.ServerClusters(o), q.Cluster) })
+	called := slices.IndexFunc(candidates, func(o *intent.Object) bool { return contains(s.known.ServiceClusters(o), q.Cluster) })
+	s.service, s.kubernetesName = candidates[max(0, called)], name
+	if local >= 0 {
+		s.service = candidates[local]
+	}
+	return nil
+}
+
+// namespaceOfClient returns the namespace in which the client's DNS search path looks up a name without dots.
+func (in *callQuery) namespaceOfClient(st *state.State, q *Question) (string, error) {
+	if cmp.Or(q.Client, response.AnyClient) == response.AnyClient {
+		return "", intent.Errorf(intent.Malformed, "the name %s depends on the client's namespace: specify %[1]s.NAMESPACE", q.Host)
+	}
+	app, err := in.findApp(&subject{known: st}, q.Client)
+	return st.Namespace(app.group), err
+}
+
+// checkExternalHost returns an error if host, which no intent declares, resolves only inside a cluster.
+func checkExternalHost(host string) error {
+	const advice = "run `meshwright get services` to list the services"
+	switch labels := strings.Split(host, "."); {
+	case len(labels) == 1:
+		return intent.Errorf(intent.NotFound, "no service in the client's namespace has the Kubernetes name %s: %s", host, advice)
+	case len(labels) > 2 && labels[2] == "svc":
+		return intent.Errorf(intent.NotFound, "no service has the Kubernetes name %s: %s", host, advice)
+	case len(labels) > 3 && labels[3] == "svc":
+		return intent.Errorf(intent.Malformed, "%s names a single pod, which only callers in the pod's cluster can reach: ask about %s instead", host, strings.Join(labels[1:], "."))
+	}
+	return nil
+}
