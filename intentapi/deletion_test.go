@@ -213,7 +213,10 @@ func TestViewsOfOfflineCluster(t *testing.T) {
 	want := &response.PendingChanges{AcknowledgedRevision: confirmed, Intents: []intent.Path{servicePath}, Calls: dryRun.Traffic}
 	diff(t, "behind", want, pending())
 	had.Note = fmt.Sprintf("this graph shows the calls at revision %s, the last revision that acme/edge-2 acknowledged; the cluster's status lists the pending changes", confirmed)
-	diff(t, "the calls that it has", had, graph(ofCaller))
+	var e response.Explanation // edge-1 has received the deletion, so the call fails
+	parseInto(t, s.must(200, "GET", whyBasket, "").body, &e)
+	had.Calls[0].Ways[0].Outcomes[0].Outcome = e.Outcome
+	diff(t, "the calls that it has", []any{had, response.VerdictRefused}, []any{graph(ofCaller), e.Verdict})
 	diff(t, "the fleet's graph", "this graph shows the calls that the stored intents allow, but they have not been acknowledged by acme/edge-2; specify a cluster to see the calls that are in effect there", graph("").Note)
 
 	s.visit("edge-2")

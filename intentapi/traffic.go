@@ -17,7 +17,7 @@ import (
 )
 
 // getTraffic returns the call graph. For the fleet it is based on the stored intents, and for one cluster on
-// the revision that the cluster has acknowledged.
+// the revision that the cluster has acknowledged. The outcomes are always those of [getExplanation].
 func getTraffic(r *request) (*rest.Response, error) {
 	cluster, err := r.clusterParameter()
 	if err != nil {
@@ -30,6 +30,10 @@ func getTraffic(r *request) (*rest.Response, error) {
 	q := traffic.Query{Path: r.pathParameter(), Cluster: cluster, CanSee: r.CanSee}
 	st, note := r.trafficSource(cluster)
 	graph, err := traffic.NewGraph(r.Context, st, q)
+	if err == nil {
+		in, _ := r.queryContext()
+		err = traffic.AddOutcomes(r.Context, in, graph, cluster)
+	}
 	if err == nil {
 		graph.Note = note
 		if wantsDrawing {

@@ -1,9 +1,14 @@
 package intentapi_test
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -29,6 +34,7 @@ func TestTraffic(t *testing.T) {
 		"calls": [{"from":"`+web+`","identity":"shop/web","to":"`+basket+`","host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","intent":"`+servicePath+`","ways":[
 			{"clusters":["acme/edge-2"],"possible":true,"gateways":["eastwest"],
 			 "summary":["GET /basket/* is allowed","goes to acme/edge-1","uses mutual TLS","passes through an east-west gateway"],
+			 "outcomes":[{"clusters":["acme/edge-2"],"verdict":"unknown","cause":"DependsOnRequest","message":"GET /basket/* is allowed","decidedBy":"`+clientPath+`","fix":"Specify a method and a path."}],
 			 "access":[{"allow":[{"methods":["GET"],"paths":["/basket/*"]}]}],
 			 "routes":[{"shares":[{"weight":100,"clusters":[["acme/edge-1"]],"tls":"MUTUAL"}]}]}]}]}`)
 	for _, query := range []string{"", "?path=" + groupPath, "?path=/v2/projects/", "?path=" + servicePath, "?cluster=acme/edge-1", "?cluster=acme/edge-2"} {
@@ -48,6 +54,38 @@ func TestTraffic(t *testing.T) {
 	diff(t, "lost calls", "calls from production/web on acme/edge-2 to basket.shop.mesh.internal:8080 fail", texts(outage["calls"]))
 	diff(t, "a cluster without services", parse(t, `{"cluster":"acme/edge-2","services":[],"calls":[]}`), s.must(200, "GET", clustersPath+"/edge-2/outage", "").decoded(t))
 	s.must(404, "GET", clustersPath+"/edge-9/outage", "")
+}
+
+// TestTrafficShowsHealth checks that the graphs and the list of callers agree with /v2/why about a call that
+// the intents allow.
+func TestTrafficShowsHealth(t *testing.T) {
+	t.Parallel()
+	s := start(t)
+	s.fleet()
+	for _, name := range []string{"edge-1", "edge-2"} {
+		s.acknowledgeAll(s.connect(name, clusters.AgentProtocol), name)
+		s.reportFacts(name, healthyFacts)
+	}
+	for want, facts := range map[string]string{
+		"unknown DependsOnRequest": healthyFacts,
+		"refused NoReadyPod":       strings.Replace(healthyFacts, `"hasReadyPod":true,"pods"`, `"pods"`, 1),
+		"unknown ProxyOutOfSync":   withProxyProblem(intent.ProxyRejecting, "a"),
+	} {
+		s.reportFacts("edge-1", facts)
+		var e response.Explanation
+		parseInto(t, s.must(200, "GET", whyBasket, "").body, &e)
+		diff(t, "why", want, fmt.Sprint(e.Verdict, " ", e.Cause))
+
+		for _, query := range []string{"", "?cluster=acme/edge-1", "?cluster=acme/edge-2"} {
+			var g response.Traffic
+			parseInto(t, s.must(200, "GET", "/v2/traffic"+query, "").body, &g)
+			diff(t, "the graph"+query, []response.ClusterOutcome{{Clusters: []string{"acme/edge-2"}, Outcome: e.Outcome}}, g.Calls[0].Ways[0].Outcomes)
+		}
+		var callers response.Callers
+		parseInto(t, s.must(200, "GET", "/v2/callers?service="+servicePath, "").body, &callers)
+		i := slices.IndexFunc(callers.Callers, func(c response.CallerAccess) bool { return c.Client == e.Client })
+		diff(t, "the callers", e.Outcome, callers.Callers[i].Outcome)
+	}
 }
 
 // TestTrafficAccess checks that callers see only the calls to services that they may read.

@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/clusters/delivery"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
@@ -45,29 +46,30 @@ func getExplanation(r *request) (*rest.Response, error) {
 	case !strings.HasPrefix(q.Path, "/") || len(q.Path) > maxCallPathBytes || strings.ContainsAny(q.Path, " #") || field.CheckText(q.Path) != "":
 		return nil, rest.InvalidParameter("path", "must be a request path, such as /items/7, of at most "+strconv.Itoa(maxCallPathBytes)+" bytes")
 	}
-	return r.inquire(func(in traffic.QueryContext) (any, error) {
-		examiner := r.Delivery.NewCallExaminer(r.Context, r.State, r.CanSee)
-		in.Examine = examiner.Examine
-		e, err := traffic.Explain(r.Context, in, q)
-		if err != nil {
-			return nil, err
-		}
-		for i, c := range e.Clusters {
-			e.Clusters[i].Health = examiner.Report(intent.ParseClusterName(c.Cluster)).Condition("")
-		}
-		return e, nil
-	})
+	in, examiner := r.queryContext()
+	e, err := traffic.Explain(r.Context, in, q)
+	if err != nil {
+		return nil, err
+	}
+	for i, c := range e.Clusters {
+		e.Clusters[i].Health = examiner.Report(intent.ParseClusterName(c.Cluster)).Condition("")
+	}
+	return &rest.Response{Status: http.StatusOK, Body: e}, nil
 }
 
-// getCallers lists who may call a service. It does not use the clusters' facts, because one row can represent
-// many clusters.
+// getCallers lists who may call a service.
 func getCallers(r *request) (*rest.Response, error) {
 	q, err := r.serviceQuestion()
 	if err != nil {
 		return nil, err
 	}
 	q.Path = "" // the rows cover all requests
-	return r.inquire(func(in traffic.QueryContext) (any, error) { return traffic.ListCallers(r.Context, in, q) })
+	in, _ := r.queryContext()
+	callers, err := traffic.ListCallers(r.Context, in, q)
+	if errors.Is(err, traffic.ErrTooLarge) {
+		return nil, problem.New(http.StatusUnprocessableEntity, "the service has too many callers to list; specify a client, a cluster and a port")
+	}
+	return &rest.Response{Status: http.StatusOK, Body: callers}, err
 }
 
 // serviceQuestion reads the service, the port and the callers' cluster from the query. If the service is a
@@ -115,19 +117,16 @@ func parseAddress(address string, q *traffic.Question) bool {
 	return field.CheckHost(q.Host) == ""
 }
 
-// inquire calls ask with the request's query context, and returns the result as the response.
-func (r *request) inquire(ask func(traffic.QueryContext) (any, error)) (*rest.Response, error) {
-	body, err := ask(traffic.QueryContext{
-		State: r.State, CanSee: r.CanSee,
+// queryContext returns the sources for explaining calls, and the examiner that applies the clusters' facts to them.
+func (r *request) queryContext() (traffic.QueryContext, *health.CallExaminer) {
+	examiner := r.Delivery.NewCallExaminer(r.Context, r.State, r.CanSee)
+	return traffic.QueryContext{
+		State: r.State, CanSee: r.CanSee, Examine: examiner.Examine, FactKeys: examiner.Keys,
 		Confirmed: func(clusters ...intent.Path) map[intent.Path]intent.Revision {
 			return r.Delivery.Acknowledged(r.Context, r.State, clusters...)
 		},
 		ExplainUnknown: func(cluster intent.Path, confirmed intent.Revision) string {
 			return delivery.ExplainUnknownRevision(r.State, cluster, confirmed)
 		},
-	})
-	if errors.Is(err, traffic.ErrTooLarge) {
-		return nil, problem.New(http.StatusUnprocessableEntity, "the service has too many callers to list; specify a client, a cluster and a port")
-	}
-	return &rest.Response{Status: http.StatusOK, Body: body}, err
+	}, examiner
 }

@@ -36,6 +36,22 @@ type Outcome struct {
 	Fix       string      `json:"fix,omitempty"`       // complete sentences
 }
 
+// IsPassable reports whether the call is allowed, or whether nothing but its method and path can refuse it.
+func (o *Outcome) IsPassable() bool {
+	return o.Verdict == VerdictAllowed || o.Verdict == VerdictUnknown && o.Cause == CauseDependsOnRequest
+}
+
+// Severity orders outcomes: it is 0 for a passable call, 1 for any other unknown verdict, and 2 for a refused call.
+func (o *Outcome) Severity() int {
+	switch {
+	case o.IsPassable():
+		return 0
+	case o.Verdict == VerdictRefused:
+		return 2
+	}
+	return 1
+}
+
 // A Destination is one path that a call may take.
 type Destination struct {
 	Cluster    string            `json:"cluster,omitempty"` // empty if the call reaches no cluster
@@ -79,7 +95,7 @@ type PendingCall struct {
 }
 
 // Callers lists who may call a service. Each row holds the outcome of an [Explanation] without a method or
-// path. Outcomes are based only on configuration, not on the clusters' facts.
+// path.
 type Callers struct {
 	Service       intent.Path    `json:"service"`
 	Host          string         `json:"host"`

@@ -62,8 +62,8 @@ type Call struct {
 
 // Way describes access and routing for the callers in a set of clusters.
 type Way struct {
-	Clusters []string `json:"clusters"` // the callers' clusters; empty if the caller is not placed on any cluster
-	Possible bool     `json:"possible"`
+	Clusters []string `json:"clusters"`           // the callers' clusters; empty if the caller is not placed on any cluster
+	Possible bool     `json:"possible"`           // whether the configuration lets any call succeed; see also Outcomes
 	Summary  []string `json:"summary"`            // a readable summary of the other fields, such as "GET /items is allowed"
 	Problems []string `json:"problems,omitempty"` // the reasons why calls fail
 	Access   []Access `json:"access,omitempty"`   // has several elements if access varies by serving cluster
@@ -74,6 +74,16 @@ type Way struct {
 	DecidedBy []string `json:"decidedBy,omitempty"`
 	// NotEvaluated lists the objects with unknown effects, which may make the other fields inaccurate.
 	NotEvaluated []Unevaluated `json:"notEvaluated,omitempty"`
+
+	// Outcomes says whether the calls really succeed, the worst outcome first. Each of Clusters appears in one
+	// outcome.
+	Outcomes []ClusterOutcome `json:"outcomes,omitempty"`
+}
+
+// A ClusterOutcome is the outcome of an [Explanation] without a method or path, for the callers in some clusters.
+type ClusterOutcome struct {
+	Clusters []string `json:"clusters"`
+	Outcome
 }
 
 // Unevaluated is an object whose effect on some calls is not known.

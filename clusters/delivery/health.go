@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"context"
+	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -24,10 +25,18 @@ func (o *Observer) Health(ctx context.Context, st *state.State, cluster intent.P
 // NewCallExaminer returns a CallExaminer for use within a single request.
 func (o *Observer) NewCallExaminer(ctx context.Context, st *state.State, canSee func(intent.Path, ...intent.Path) bool) *health.CallExaminer {
 	reports := map[intent.Path]*health.Report{}
-	return &health.CallExaminer{State: st, CanSee: canSee, Report: func(cluster intent.Path) *health.Report {
-		if reports[cluster] == nil {
-			reports[cluster] = o.Health(ctx, st, cluster)
+	load := func(clusters ...intent.Path) {
+		missing := slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { return reports[cluster] != nil })
+		if len(missing) == 0 {
+			return
 		}
+		v := o.newView(ctx, st, missing...)
+		for _, cluster := range missing {
+			reports[cluster] = v.healthOf(cluster, new(v.xdsStatus(cluster)))
+		}
+	}
+	return &health.CallExaminer{State: st, CanSee: canSee, Load: load, Report: func(cluster intent.Path) *health.Report {
+		load(cluster)
 		return reports[cluster]
 	}}
 }

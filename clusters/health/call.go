@@ -20,6 +20,8 @@ import (
 type CallExaminer struct {
 	State  *state.State
 	Report func(cluster intent.Path) *Report
+	// Load prepares the reports of many clusters at once, which is faster than calling Report for each.
+	Load func(clusters ...intent.Path)
 	// CanSee reports whether the reader is allowed to see the effects of intents on cluster.
 	CanSee func(cluster intent.Path, intents ...intent.Path) bool
 }
@@ -287,7 +289,7 @@ func (c *examinedCall) failHop(e effect) {
 	}
 	hop, o := &c.destination.Hops[i], c.outcomeOf(e)
 	isDecisive := hop.Verdict == response.VerdictUnknown && o.Verdict == response.VerdictRefused && hop.Cause != response.CauseNotEvaluated
-	if hop.Verdict == response.VerdictAllowed || isDecisive {
+	if hop.IsPassable() || isDecisive {
 		hop.Cluster, hop.Outcome = e.report.cluster.ClusterName(), o
 	}
 }

@@ -28,10 +28,21 @@ type box struct {
 
 // arrow leads from a caller to the app that it calls.
 type arrow struct {
-	from, to   int // indexes into diagram.boxes
-	lines      []string
-	gateways   []string // one line for each gateway that the calls pass through
-	isPossible bool
+	from, to                  int // indexes into diagram.boxes
+	lines                     []string
+	gateways                  []string // one line for each gateway that the calls pass through
+	works, fails, isUncertain bool     // whether any of the calls is allowed, refused or unknown
+}
+
+// verdict is refused if all of the arrow's calls fail, and allowed if all of them work.
+func (a *arrow) verdict() response.Verdict {
+	switch {
+	case a.isUncertain || a.works && a.fails:
+		return response.VerdictUnknown
+	case a.fails:
+		return response.VerdictRefused
+	}
+	return response.VerdictAllowed
 }
 
 // maxLines limits the lines of an arrow's label, not counting the gateways.
@@ -105,9 +116,14 @@ func (a *arrow) add(c *response.Call, from, to box) {
 		service += " by cluster"
 	}
 	lines := []string{service}
-	isPossible, isEvaluated := false, true
+	var works, fails, isUncertain bool
+	isEvaluated := true
 	for _, w := range c.Ways {
-		isPossible, isEvaluated = isPossible || w.Possible, isEvaluated && len(w.NotEvaluated) == 0
+		isEvaluated = isEvaluated && len(w.NotEvaluated) == 0
+		for _, o := range w.Outcomes {
+			works, fails = works || o.IsPassable(), fails || o.Verdict == response.VerdictRefused
+			isUncertain = isUncertain || o.Verdict == response.VerdictUnknown && !o.IsPassable()
+		}
 		for _, access := range w.Access {
 			for _, p := range access.Allow {
 				if text := traffic.DescribePermission(&p); text != "" && !slices.Contains(lines, text) {
@@ -122,12 +138,19 @@ func (a *arrow) add(c *response.Call, from, to box) {
 			}
 		}
 	}
-	if !isEvaluated {
-		lines = []string{service + " not evaluated"}
-	} else if !isPossible {
+	switch {
+	case fails && (works || isUncertain):
+		lines[0] += " partly refused"
+	case fails:
 		lines = []string{service + " refused"}
+	case !isEvaluated:
+		lines = []string{service + " not evaluated"}
+	case isUncertain:
+		lines[0] += " unknown"
 	}
-	a.isPossible = a.isPossible || isPossible
+	if !isByName { // these calls are always unknown, and share their arrow with the calls to the global name
+		a.works, a.fails, a.isUncertain = a.works || works, a.fails || fails, a.isUncertain || isUncertain
+	}
 	a.lines = append(a.lines, lines...)
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/golden"
@@ -15,8 +16,22 @@ import (
 
 // TestDiagrams renders the fleet in testdata/fleet.yaml in each format, and compares the results with golden files.
 func TestDiagrams(t *testing.T) {
-	g, err := traffic.NewGraph(t.Context(), fleettest.ReadFleet(t, "testdata/fleet.yaml"), traffic.Query{})
+	st := fleettest.ReadFleet(t, "testdata/fleet.yaml")
+	g, err := traffic.NewGraph(t.Context(), st, traffic.Query{})
 	if err != nil {
+		t.Fatal(err)
+	}
+	inSync := traffic.QueryContext{
+		State: st, CanSee: func(intent.Path, ...intent.Path) bool { return true },
+		Confirmed: func(clusters ...intent.Path) map[intent.Path]intent.Revision {
+			revisions := map[intent.Path]intent.Revision{}
+			for _, cluster := range clusters {
+				revisions[cluster] = st.Revision()
+			}
+			return revisions
+		},
+	}
+	if err := traffic.AddOutcomes(t.Context(), inSync, g, ""); err != nil {
 		t.Fatal(err)
 	}
 	svg, err := SVG(g)
@@ -25,6 +40,26 @@ func TestDiagrams(t *testing.T) {
 	}
 	for file, got := range map[string]string{"../../docs/images/calls.svg": svg, "testdata/calls.dot": DOT(g), "testdata/calls.mermaid": Mermaid(g)} {
 		golden.Check(t, file, got)
+	}
+}
+
+// TestOutcomes checks that an arrow shows the outcomes of a call that the configuration allows.
+func TestOutcomes(t *testing.T) {
+	works := response.Outcome{Verdict: response.VerdictUnknown, Cause: response.CauseDependsOnRequest}
+	fails, doubtful := response.Outcome{Verdict: response.VerdictRefused}, response.Outcome{Verdict: response.VerdictUnknown}
+	for want, outcomes := range map[string][]response.ClusterOutcome{
+		`"stock:80"`: {{Outcome: works}},
+		`"stock:80 refused", style=dashed, color=red`:               {{Outcome: fails}},
+		`"stock:80 partly refused", style=dotted, color=darkorange`: {{Outcome: fails}, {Outcome: works}},
+		`"stock:80 unknown", style=dotted, color=darkorange`:        {{Outcome: doubtful}, {Outcome: works}},
+	} {
+		got := DOT(&response.Traffic{
+			Nodes: []response.TrafficNode{{ID: "till"}, {ID: "stock"}},
+			Calls: []response.Call{{From: "till", To: "stock", Host: "stock.shop", Port: 80, Ways: []response.Way{{Possible: true, Outcomes: outcomes}}}},
+		})
+		if !strings.Contains(got, "n0 -> n1 [label="+want+"]") {
+			t.Errorf("want an arrow with %s, got:\n%s", want, got)
+		}
 	}
 }
 

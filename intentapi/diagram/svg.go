@@ -16,7 +16,8 @@ import (
 const style = `.graph{background:#fff}text{font-family:system-ui,'Segoe UI','Liberation Sans',Helvetica,Arial,sans-serif;font-size:11.5px;fill:#52606d}
 .name{font-size:15px;font-weight:600;fill:#1c2733}.node rect{fill:#f3f5f7;stroke:#8795a3;stroke-width:1.5;stroke-dasharray:4 3}
 .node.app rect{fill:#fff;stroke:#3b6ea5;stroke-dasharray:none}.arrow rect{fill:#fff}.arrow path{fill:none;stroke:#3b6ea5;stroke-width:1.4}
-.arrow.refused path{stroke:#c0392b;stroke-dasharray:5 4}#tip{fill:#3b6ea5}#tip-refused{fill:#c0392b}`
+.arrow.refused path{stroke:#c0392b;stroke-dasharray:5 4}#tip{fill:#3b6ea5}#tip-refused{fill:#c0392b}
+.arrow.unknown path{stroke:#b9770e;stroke-dasharray:2 3}#tip-unknown{fill:#b9770e}`
 
 // SVG returns the drawing of the call graph as an SVG file. It fails if the graph is too large.
 func SVG(g *response.Traffic) (string, error) {
@@ -55,7 +56,7 @@ func Draw(g *response.Traffic) (*response.SVGElement, error) {
 		return nil, err
 	}
 
-	children := []response.SVGElement{{Name: "defs", Children: []response.SVGElement{drawTip("tip"), drawTip("tip-refused")}}}
+	children := []response.SVGElement{{Name: "defs", Children: []response.SVGElement{drawTip("tip"), drawTip("tip-refused"), drawTip("tip-unknown")}}}
 	for i, a := range d.arrows {
 		arrow := drawArrow(a, at.routes[i], at.labels[i])
 		arrow.Attributes["data-from"], arrow.Attributes["data-to"] = d.boxes[a.from].id, d.boxes[a.to].id
@@ -83,8 +84,8 @@ func drawTip(id string) response.SVGElement {
 
 func drawArrow(a arrow, route []point, label rect) response.SVGElement {
 	class, tip := "arrow", "url(#tip)"
-	if !a.isPossible {
-		class, tip = "arrow refused", "url(#tip-refused)"
+	if verdict := string(a.verdict()); verdict != string(response.VerdictAllowed) {
+		class, tip = "arrow "+verdict, "url(#tip-"+verdict+")"
 	}
 	children := []response.SVGElement{{Name: "path", Attributes: attributes{"d": pathData(route), "marker-end": tip}}, drawRect(label)}
 	for i, line := range a.lines {

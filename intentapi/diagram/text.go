@@ -20,10 +20,7 @@ func DOT(g *response.Traffic) string {
 		fmt.Fprintf(&out, "  n%d [label=%s]\n", i, quote(b.title, b.subtitle))
 	}
 	for _, a := range d.arrows {
-		style := ""
-		if !a.isPossible {
-			style = ", style=dashed, color=red"
-		}
+		style := map[response.Verdict]string{response.VerdictRefused: ", style=dashed, color=red", response.VerdictUnknown: ", style=dotted, color=darkorange"}[a.verdict()]
 		fmt.Fprintf(&out, "  n%d -> n%d [label=%s%s]\n", a.from, a.to, quote(a.lines...), style)
 	}
 	out.WriteString("}\n")
@@ -44,7 +41,7 @@ func Mermaid(g *response.Traffic) string {
 	}
 	for _, a := range d.arrows {
 		line := "-->"
-		if !a.isPossible {
+		if a.verdict() != response.VerdictAllowed {
 			line = "-.->"
 		}
 		fmt.Fprintf(&out, "  n%d %s|%s| n%d\n", a.from, line, quote(a.lines...), a.to)

@@ -2942,7 +2942,25 @@ components:
       additionalProperties: false
       properties:
         clusters: { $ref: '#/components/schemas/Strings', description: 'The callers'' clusters, or the name of an entry in `clusterGroups`.' }
-        possible: { type: boolean, description: 'Whether any call succeeds.' }
+        possible: { type: boolean, description: 'Whether the configuration lets any call succeed. See `outcomes` for whether calls really do.' }
+        outcomes:
+          type: array
+          description: >-
+            The outcomes that /v2/why returns without a method and a path, the worst first. Each of the callers' clusters
+            appears in one outcome. A message may name one of several equivalent clusters. The verdict is unknown for
+            clusters that were not evaluated, and for possible calls that /v2/why can't explain, such as calls from
+            outside the mesh.
+          items:
+            type: object
+            required: [clusters, verdict, message]
+            additionalProperties: false
+            properties:
+              clusters: { $ref: '#/components/schemas/Strings', description: 'The callers'' clusters, or the name of an entry in `clusterGroups`.' }
+              verdict: { $ref: '#/components/schemas/Verdict' }
+              cause: { $ref: '#/components/schemas/Cause' }
+              message: { type: string, description: 'A human-readable explanation.' }
+              decidedBy: { type: string, description: 'The path of the intent, IstioResource or cluster that determines the verdict, if the caller may read it.' }
+              fix: { type: string, description: 'A suggested command or edit.' }
         summary: { $ref: '#/components/schemas/Strings', description: 'A human-readable summary of the other fields, such as "GET /items is allowed".' }
         problems: { $ref: '#/components/schemas/Strings', description: 'Why calls are not possible.' }
         access:

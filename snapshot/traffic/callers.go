@@ -11,12 +11,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// maxCallerTraces limits the number of calls that one ListCallers request evaluates.
+// maxCallerTraces limits the number of calls that are evaluated for a list of callers or a graph.
 const maxCallerTraces = 5000
 
 // ListCallers reports who may call the service in q, from q.Cluster or, if that is empty, from any cluster. It
-// explains the calls of every declared client, and the calls of other apps unless they are refused. It returns
-// the same errors as [Explain], and [ErrTooLarge].
+// explains the calls of every declared client, and the calls of other apps unless the intents refuse them. It
+// returns the same errors as [Explain], and [ErrTooLarge].
 func ListCallers(ctx context.Context, sources QueryContext, q Question) (*response.Callers, error) {
 	in := newCallQuery(sources)
 	service, err := in.findService(&q)
@@ -43,7 +43,8 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 		}
 	}
 	out, traces := &response.Callers{Service: service.service.Path, Host: service.host, Callers: []response.CallerAccess{}}, 0
-	for _, c := range in.findCandidates(service, states, servers) {
+	candidates := in.findCandidates(service, states, servers)
+	for _, c := range candidates {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
@@ -58,6 +59,8 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 		if traces > maxCallerTraces {
 			return nil, ErrTooLarge
 		}
+		kinds, tooMany := in.divideByFacts(kinds, max(len(kinds), minTracesPerWay, maxCallerTraces/(len(candidates)*len(ports))))
+		rest = append(rest, tooMany...)
 		for _, q.Port = range ports {
 			s, err := in.findService(&q)
 			if err != nil {
@@ -143,12 +146,15 @@ func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *c
 			key.pending = e.Pending.Outcome
 		}
 		isRefused := intended.result.Verdict == response.VerdictRefused && (e.Verdict == response.VerdictRefused || e.Cause == response.CauseNotAcknowledged)
+		if isRefused && !c.isDeclared && in.Examine != nil { // an app that is refused only because of a fault may call again soon
+			isRefused = (&trace{callQuery: in, subject: &s, assumed: in.latest, skipsFacts: true}).run().result.Verdict == response.VerdictRefused
+		}
 		if c.isDeclared || !isRefused {
 			add(key, kind)
 		}
 	}
 	if len(rest) > 0 {
-		add(rowKey{actual: unknown(response.CauseTooManyClusters, "", "Specify a single cluster.", "these clusters have too many different revisions")}, rest)
+		add(rowKey{actual: tooManyClusters}, rest)
 	}
 	for _, key := range order {
 		row := response.CallerAccess{Client: c.app.fullName(), Identity: key.identity, Port: service.port.Port, Outcome: key.actual}

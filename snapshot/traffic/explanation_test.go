@@ -77,6 +77,9 @@ func TestExplanationsAgreeWithGraph(t *testing.T) {
 				t.Fatalf("%s: the callers of %s: %v", name, service.Path, err)
 			}
 		}
+		if err := AddOutcomes(t.Context(), callQueryOf(st, nil), g, ""); err != nil {
+			t.Fatal(err)
+		}
 		for _, call := range g.Calls {
 			group, app, isApp := strings.Cut(call.From, "/apps/")
 			if !isApp || strings.HasPrefix(call.Host, response.AnyInstance) {
@@ -93,6 +96,12 @@ func TestExplanationsAgreeWithGraph(t *testing.T) {
 						continue
 					}
 					verdicts[e.Verdict]++
+					i := slices.IndexFunc(way.Outcomes, func(o response.ClusterOutcome) bool {
+						return slices.Contains(response.ExpandClusters(o.Clusters, g.ClusterGroups), cluster)
+					})
+					if i < 0 || way.Outcomes[i].Verdict != e.Verdict || way.Outcomes[i].Cause != e.Cause {
+						t.Errorf("%s: %+v is %+v, and the graph has the outcomes %+v", name, q, e.Outcome, way.Outcomes)
+					}
 					isAtRoute := slices.Contains([]response.Cause{response.CauseAborted, response.CauseRedirected, response.CauseNoEndpoints}, e.Cause) && e.DecidedBy.Kind() == intent.KindRoutingRule
 					isAllowedEverywhere := way.Possible && !slices.ContainsFunc(way.Access, func(a response.Access) bool { return !allowsAny(&a) })
 					if e.Verdict == response.VerdictAllowed && (!way.Possible || len(way.NotEvaluated) > 0) || e.Verdict == response.VerdictRefused && isAllowedEverywhere && !isAtRoute {

@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/document"
@@ -22,6 +23,9 @@ type QueryContext struct {
 	// Examine is called for each destination before the verdict is derived from its hops. It may modify the
 	// hops, and returns notes. It may be nil.
 	Examine func(Leg, *response.Destination) []string
+	// FactKeys returns a key for each of clusters. Examine has the same effect on calls from equivalent clusters
+	// that have equal keys. It may be nil.
+	FactKeys func(clusters ...intent.Path) map[intent.Path]string
 }
 
 // A Leg is a call from one cluster to another, or within one cluster.
@@ -55,6 +59,7 @@ type callQuery struct {
 	latest *state.State // includes the changes of all rollouts that are not rolling back
 
 	revisions     map[intent.Path]intent.Revision
+	factKeys      map[intent.Path]string
 	states        map[intent.Revision]*state.State
 	evidence      map[intent.Path]response.ClusterEvidence
 	graphBuilders map[*state.State]*graphBuilder
@@ -70,6 +75,7 @@ func newCallQuery(in QueryContext) *callQuery {
 	return &callQuery{
 		QueryContext: in, latest: withRollouts(in.State), revisions: map[intent.Path]intent.Revision{}, states: map[intent.Revision]*state.State{in.State.Revision(): in.State},
 		evidence: map[intent.Path]response.ClusterEvidence{}, graphBuilders: map[*state.State]*graphBuilder{}, services: map[serviceKey]*serviceCalls{},
+		factKeys: map[intent.Path]string{},
 	}
 }
 
@@ -165,6 +171,39 @@ func (in *callQuery) divideByAcknowledged(clusters []intent.Path) (kinds [][]int
 	}
 	return in.refine(kinds, in.latest), rest
 }
+
+// loadFactKeys looks up the keys of clusters' facts.
+func (in *callQuery) loadFactKeys(clusters []intent.Path) {
+	missing := slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { _, ok := in.factKeys[cluster]; return ok })
+	if in.FactKeys != nil {
+		maps.Copy(in.factKeys, in.FactKeys(missing...))
+	}
+}
+
+// divideByFacts splits groups of calling clusters into clusters whose facts are also equivalent. If that results in
+// more than limit groups, it returns the largest groups, and the other clusters in rest.
+func (in *callQuery) divideByFacts(groups [][]intent.Path, limit int) (kinds [][]intent.Path, rest []intent.Path) {
+	in.loadFactKeys(slices.Concat(groups...))
+	for _, group := range groups {
+		indexes := map[string]int{}
+		for _, cluster := range group {
+			i, isKnown := indexes[in.factKeys[cluster]]
+			if !isKnown {
+				i, kinds = len(kinds), append(kinds, nil)
+				indexes[in.factKeys[cluster]] = i
+			}
+			kinds[i] = append(kinds[i], cluster)
+		}
+	}
+	if len(kinds) <= limit {
+		return kinds, nil
+	}
+	slices.SortStableFunc(kinds, func(a, b []intent.Path) int { return len(b) - len(a) })
+	return kinds[:limit], slices.Concat(kinds[limit:]...)
+}
+
+// tooManyClusters is the outcome of the calls from clusters that a list or a graph does not evaluate.
+var tooManyClusters = unknown(response.CauseTooManyClusters, "", "Specify a single cluster.", "these clusters were not evaluated, because too many clusters differ in their revisions or their health")
 
 // refine splits groups into clusters that are also equivalent in st. The result is sorted by path.
 func (in *callQuery) refine(groups [][]intent.Path, st *state.State) (kinds [][]intent.Path) {

@@ -184,8 +184,8 @@ func combine(all []response.Hop) response.Hop {
 		hop := all[rejection]
 		hop.Verdict, hop.Message = response.VerdictUnknown, "some of the calls are refused: "+hop.Message
 		return hop
-	case doubt >= 0:
-		return all[doubt]
+	case doubt >= 0: // a doubt about the path must not be hidden behind a doubt about the request
+		return all[max(doubt, slices.IndexFunc(all, func(h response.Hop) bool { return !h.IsPassable() }))]
 	}
 	return all[0]
 }

@@ -54,7 +54,7 @@ func TestFixCluster(t *testing.T) {
 	p.see("catalog.shop.mesh.internal")
 	p.checkAccessibility("services")
 	p.click("Graph")
-	p.seeAllowedCall("frontend → catalog.shop.mesh.internal:8080")
+	p.seeCall("frontend → catalog.shop.mesh.internal:8080", "Some requests")
 	p.checkAccessibility("graph")
 	p.click("Activity")
 	p.see("Changed the service catalog")

@@ -24,10 +24,10 @@ func (p *page) seeServices(want ...string) {
 	})
 }
 
-// seeAllowedCall waits until the Graph page lists a call as allowed.
-func (p *page) seeAllowedCall(call string) {
+// seeCall waits until the Graph page lists a call with a verdict.
+func (p *page) seeCall(call, verdict string) {
 	p.t.Helper()
-	p.do("the allowed call "+call, "[...document.querySelectorAll('[aria-label=Calls] tr')].find((e) => e.cells[0].textContent === "+js(call)+" && e.cells[2].textContent === 'Allowed')", "")
+	p.do("the call "+call, "[...document.querySelectorAll('[aria-label=Calls] tr')].find((e) => e.cells[0].textContent === "+js(call)+" && e.cells[2].textContent === '"+verdict+"')", "")
 }
 
 // TestServices finds a service in the list and in the graph, and reads its page.
@@ -49,7 +49,7 @@ func TestServices(t *testing.T) {
 	p.fill("Filter", "frontend")
 	p.seeServices(catalogRow)
 	p.click("Graph")
-	p.seeAllowedCall("frontend → catalog.shop.mesh.internal:8080")
+	p.seeCall("frontend → catalog.shop.mesh.internal:8080", "Some requests")
 
 	wait.Until(t, "the Tab key to reach the box of the catalog", func() error {
 		p.run(chromedp.KeyEvent(kb.Tab))

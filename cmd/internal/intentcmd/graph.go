@@ -15,7 +15,10 @@ const graphLong = `Draw a graph of the allowed calls between apps.
 Each box is an app. Each arrow shows the caller's permissions and the gateways that the call passes through. If you
 specify a group or a project, only the calls from and to its apps are drawn.
 
-The graph is based on the stored intents. With --cluster, it is based on the last revision that the cluster
+An arrow also shows the verdict of "meshwright why": it is dashed and red if its calls fail, and dotted and orange if
+only some of them fail or the verdict is unknown.
+
+The calls come from the stored intents. With --cluster, they come from the last revision that the cluster
 acknowledged, and a note on standard error tells you if the cluster is behind.
 
 The default format is SVG. Use -o mermaid for Markdown, or -o dot for Graphviz. The REST API provides the same graph

@@ -13,6 +13,9 @@ export function verdictBadge(verdict) {
   return h(`span.badge.${color}`, icon(sign), sentence(verdict));
 }
 
+/** Returns the badge for the outcome of a call without a method and a path. */
+export const outcomeBadge = ({ verdict, cause }) => (cause === 'DependsOnRequest' ? h('span.badge.InSync', icon('check'), 'Some requests') : verdictBadge(verdict));
+
 /** Formats a message from the hub as a sentence. A message that starts with an app's name is not capitalized. */
 export const describe = (message) => message.replace(/^(the|an?|no|its?|by|some|only|calls|mutual|client|service|route|rule|accesspoint) /, sentence).replace(/[^.]$/, '$&.');
 
@@ -30,7 +33,7 @@ function callerRow(row, { service, clusterGroups = [] }) {
     h('th', { scope: 'row' }, client === anyClient ? 'Any other app' : h('a', { href: whyURL({ client, service, cluster: cluster && shortName(cluster), port }) }, client)),
     h('td', row.clusters.map((name) => (groupOf(name) ? clusterGroup(groupOf(name), name) : h('div', shortName(name))))),
     h('td', port),
-    h('td', row.cause === 'DependsOnRequest' ? h('span.badge.InSync', icon('check'), 'Some requests') : verdictBadge(row.verdict)),
+    h('td', outcomeBadge(row)),
     h('td.words', describe(message), pending && h('p.faint', 'After the pending changes: ', describe(pending.message))));
 }
 
@@ -39,5 +42,5 @@ export function callersPanel(answer) {
   return panel('Callers', answer.callers.length
     ? table(`Callers of ${answer.host}`, ['Client', 'Clusters', 'Port', 'Verdict', 'Reason'], answer.callers.map((row) => callerRow(row, answer)))
     : h('p.faint', 'This service has no callers.'),
-  h('p.hint', 'This table is based on the configuration that the clusters have acknowledged. Select a client to also check the facts that the clusters report.'));
+  h('p.hint', 'This table is based on the configuration that the clusters have acknowledged, and on the facts that they report. Select a client to see each hop of its call.'));
 }

@@ -1,10 +1,12 @@
 // The Graph page: a drawing and a list of the calls between apps. The hub lays out the drawing.
 
 import { get } from './api.js';
+import { describe, outcomeBadge } from './callers.js';
 import { qualifiedName, shortName } from './clusternames.js';
 import { compareNames, count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
-import { fleet, onFleetChange } from './fleetstate.js';
+import { fleet } from './fleetstate.js';
 import { groupSelect, serviceURL } from './intents.js';
+import { keepCurrent } from './table.js';
 
 const minReadableScale = 0.7; // a drawing that doesn't fit at this scale scrolls sideways
 
@@ -46,19 +48,15 @@ function interactiveDrawing({ drawing, nodes, calls }) {
   return root;
 }
 
-function wayBadge({ possible, notEvaluated }) {
-  if (notEvaluated) return h('span.badge.Pending', icon('warning'), 'Not evaluated');
-  return possible ? h('span.badge.InSync', icon('check'), 'Allowed') : h('span.badge.Rejected', icon('cross'), 'Fails');
-}
-
 /** Returns a table with one row for each call, or several rows if the call differs between clusters. */
 function callTable({ nodes, calls }) {
   const names = new Map(nodes.map(({ id, name }) => [id, name]));
-  return table('Calls', ['Call', 'From', 'Result', 'Details'], calls.flatMap((call) => call.ways.map((way) => h('tr',
+  return table('Calls', ['Call', 'From', 'Result', 'Details'], calls.flatMap((call) => call.ways.flatMap((way) => way.outcomes.map((outcome) => h('tr',
     h('th', { scope: 'row' }, `${names.get(call.from)} → `, h('a', { href: serviceURL(call.intent) }, `${call.host}:${call.port}`)),
-    h('td', way.clusters.map(shortName).join(', '), call.identity && h('div.hint', `as ${call.identity}`)),
-    h('td', wayBadge(way)),
-    h('td.words.faint', [...way.summary, ...(way.problems ?? [])].join(', '))))));
+    h('td', outcome.clusters.map(shortName).join(', '), call.identity && h('div.hint', `as ${call.identity}`)),
+    h('td', outcomeBadge(outcome)),
+    h('td.words', outcome.verdict !== 'allowed' && outcome.cause !== 'DependsOnRequest' && h('p', describe(outcome.message)),
+      h('span.faint', [...way.summary, ...(way.problems ?? [])].join(', '))))))));
 }
 
 /** Returns a cluster group whose members are rendered only when it is expanded, because there may be thousands. */
@@ -89,46 +87,41 @@ export async function render({ main, query, signal }) {
       zoom.textContent = isFitted ? 'Zoom in' : 'Fit to width';
     };
     setFitted(isFitted);
-    return h('div.panel', h('p.legend', h('span', 'Point at an app to highlight its calls. A dashed red arrow is a call that fails.'), zoom), region);
+    return h('div.panel', h('p.legend', h('span', 'Point at an app to highlight its calls. A dashed red arrow is a call that fails. A dotted orange arrow fails in part, or is unknown.'), zoom), region);
   };
 
   let shown;
-  let hasNote = false;
   const filters = () => new URLSearchParams(Object.entries({ path: group.value, cluster: cluster.value }).filter(([, value]) => value));
+  let applied = filters(); // excludes text that the user is still typing
   const load = async () => {
-    const parameters = filters();
-    if (cluster.value) parameters.set('cluster', qualifiedName(cluster.value));
+    const requested = applied;
+    const parameters = new URLSearchParams(requested);
+    if (parameters.has('cluster')) parameters.set('cluster', qualifiedName(parameters.get('cluster')));
     parameters.set('drawing', true);
     try {
       const graph = await get(`/v2/traffic?${parameters}`, signal);
       const text = JSON.stringify(graph);
-      if (text === shown) return;
+      if (text === shown || requested !== applied) return;
       shown = text;
-      hasNote = Boolean(graph.note);
       summary.textContent = graph.calls.length ? `${count(graph.calls.length, 'call')} between ${count(graph.nodes.length, 'app or host', 'apps and hosts')}`
         : 'There are no calls, because no service has a client.';
-      fill(content, hasNote && h('p.notice.warned', icon('warning'), h('span', `${sentence(graph.note)}.`)),
+      fill(content, graph.note && h('p.notice.warned', icon('warning'), h('span', `${sentence(graph.note)}.`)),
         graph.calls.length > 0 && [drawingPanel(graph), panel('Calls', callTable(graph))],
         graph.clusterGroups && panel('Cluster groups', graph.clusterGroups.map(groupItem)));
     } catch (error) {
-      if (signal.aborted) return;
+      if (signal.aborted || requested !== applied) return;
       shown = null;
       fill(summary);
       fill(content, failure(error));
     }
   };
   const applyFilters = () => {
-    history.replaceState(null, '', filters().size ? `?${filters()}` : location.pathname);
+    applied = filters();
+    history.replaceState(null, '', applied.size ? `?${applied}` : location.pathname);
     load();
   };
   group.addEventListener('change', applyFilters);
   cluster.addEventListener('change', applyFilters);
   cluster.addEventListener('focus', () => fill(clusters, [...fleet.clusters.keys()].sort(compareNames).map((value) => h('option', { value }))), { once: true });
-  let { revision } = fleet;
-  onFleetChange(() => {
-    if (fleet.revision === revision && !hasNote) return; // a cluster that is behind can catch up without a new revision
-    ({ revision } = fleet);
-    load();
-  }, signal);
-  await load();
+  await keepCurrent(load, signal); // the outcomes change without a new revision
 }

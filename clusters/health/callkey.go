@@ -1,0 +1,71 @@
+package health
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// Keys returns a string for each of clusters. If two clusters have the same configuration and equal keys, their
+// facts have the same effect on the calls that they make, so only one of them needs to be examined.
+func (x *CallExaminer) Keys(clusters ...intent.Path) map[intent.Path]string {
+	x.Load(clusters...)
+	keys, failing := make(map[intent.Path]string, len(clusters)), x.failingTrustDomains()
+	for _, cluster := range clusters {
+		keys[cluster] = x.Report(cluster).callKey()
+		if record := x.State.Get(cluster); record != nil && failing[record.ClusterSpec().TrustDomain] {
+			keys[cluster] += record.ClusterSpec().TrustDomain
+		}
+	}
+	return keys
+}
+
+// failingTrustDomains returns the trust domains of the callers whose calls keep failing, according to the callees.
+// The callers' own facts don't show such failures.
+func (x *CallExaminer) failingTrustDomains() map[string]bool {
+	failing := map[string]bool{}
+	for record := range x.State.List(intent.KindCluster, "") {
+		if facts := x.State.Facts(record.Path).Facts; facts != nil {
+			for _, call := range facts.FailedCalls {
+				isFromOtherDomain := call.TrustDomain != record.ClusterSpec().TrustDomain
+				if call.IsPersistent && call.Reason != intent.FailureAudited && isFromOtherDomain {
+					failing[call.TrustDomain] = true
+				}
+			}
+		}
+	}
+	return failing
+}
+
+// callKey is more detailed than [Report.Key], because stale findings, wrong service accounts, probes, and the pods'
+// data planes can affect a call without affecting the cluster's health.
+func (r *Report) callKey() string {
+	var key strings.Builder
+	fmt.Fprintln(&key, r.isCurrent, r.facts == nil)
+	for _, f := range r.findings {
+		if f.affectsHealth() || f.check == checkServiceAccount {
+			fmt.Fprint(&key, f.level, f.isTotal, f.onlyAllows, f.identity())
+		}
+		if f.check == checkServiceAccount || f.check == checkTrustDomain { // the message names the actual identity
+			key.WriteString(f.message)
+		}
+	}
+	if r.facts == nil || r.facts.Kubernetes == nil {
+		return key.String()
+	}
+
+	for _, p := range r.facts.Probes {
+		if p.Cluster != "" {
+			fmt.Fprintln(&key, p.Cluster, p.Result.IsSuccess())
+		}
+	}
+	for _, w := range r.facts.Kubernetes.Workloads {
+		for _, p := range w.Pods {
+			if p.DataPlane == intent.Ambient {
+				fmt.Fprintln(&key, w.Workload, len(w.Pods))
+			}
+		}
+	}
+	return key.String()
+}
