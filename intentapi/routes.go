@@ -58,6 +58,7 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: "/v2/traffic"}, getTraffic},
 		{rest.Route{Method: "GET", Template: "/v2/why"}, getExplanation},
 		{rest.Route{Method: "GET", Template: "/v2/callers"}, getCallers},
+		{rest.Route{Method: "GET", Template: "/v2/calls"}, getAppCalls},
 		{rest.Route{Method: "POST", Template: "/v2/apply"}, applyDocuments},
 		{rest.Route{Method: "POST", Template: "/v2/delete"}, deleteDocuments},
 		{rest.Route{Method: "GET", Template: "/v2/documents/{kind}"}, listDocuments},

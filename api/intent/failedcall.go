@@ -9,6 +9,9 @@ const MaxFailedCalls = 200
 // reported.
 const FailedCallRefresh = 15 * time.Minute
 
+// RecentFailedCallAge is how long after its last known failure a call may still be failing.
+const RecentFailedCallAge = FailedCallRefresh + 5*time.Minute
+
 // FailedCallFacts summarize the calls that the proxies of one workload have reported, and that failed in the
 // same way.
 type FailedCallFacts struct {

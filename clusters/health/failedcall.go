@@ -15,13 +15,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-const (
-	// A call that has stopped failing remains persistent for up to three minutes, and the agent may need another
-	// minute to report the change.
-	callGrace = 4 * time.Minute
-	// recentCallAge is how long after its last known failure an allowed call causes a warning.
-	recentCallAge = intent.FailedCallRefresh + 5*time.Minute
-)
+// A call that has stopped failing remains persistent for up to three minutes, and the agent may need another
+// minute to report the change.
+const callGrace = 4 * time.Minute
 
 // A failedCall is an entry of the agent's summary, matched with the intents. See docs/design/evidence.md.
 type failedCall struct {
@@ -252,7 +248,7 @@ func (c *failedCall) judge(v *Evaluator, cluster intent.Path, clockSkew time.Dur
 	counts := []intent.FailureReason{
 		intent.FailureDenied, intent.FailurePlaintext, intent.FailureHandshake, intent.FailureNoEndpoint, intent.FailureNoConnection, intent.FailureNoRoute,
 	}
-	isRecent := c.IsPersistent || v.now.Sub(c.LastSeen.Add(-clockSkew)) < recentCallAge
+	isRecent := c.IsPersistent || v.now.Sub(c.LastSeen.Add(-clockSkew)) < intent.RecentFailedCallAge
 	if c.allowedBy == "" || !slices.Contains(counts, c.Reason) || !isRecent {
 		return response.LevelInfo
 	}

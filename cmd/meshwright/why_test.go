@@ -243,7 +243,7 @@ func TestWhyNewcomer(t *testing.T) {
 	s.ask("frontend catalog DELETE /items/7", "unknown NotAcknowledged")
 	s.callers("catalog")
 	for _, mistake := range []string{
-		"frontend", "frontend catalog GET", "--callers frontend catalog", "frontend catalgo", "fronted catalog", "frontend catalog --on shop-9",
+		"frontend --port 80", "fronted", "frontend catalog GET", "--callers frontend catalog", "frontend catalgo", "fronted catalog", "frontend catalog --on shop-9",
 		"frontend catalog --port 81", "frontend catalog GET items", "frontend catalog * /", "test/frontend catalog",
 	} {
 		if got := s.print(mistake); got.Code != cli.ExitUsage && got.Code != cli.ExitRefused || got.Stdout != "" {
@@ -507,6 +507,30 @@ func TestWhyNamesakes(t *testing.T) {
 	if want := []string{"mock", "catalog"}; !slices.Equal(got, want) {
 		t.Errorf("the name leads to %v, want %v", got, want)
 	}
+}
+
+// TestWhyApp lists the declared calls of an app.
+func TestWhyApp(t *testing.T) {
+	s := newWhySession(t)
+	list := func(app string, want int) {
+		t.Helper()
+		if got := s.print(app); got.Code != want {
+			t.Errorf("why %s exits with %d, want %d", app, got.Code, want)
+		}
+	}
+	list("frontend", 81)
+	s.deliver(`ExternalService maps: {app: frontend, externalServiceName: maps.example.com, port: 443, protocol: HTTPS}
+Service admin: {port: 80, protocol: HTTP, ports: [{port: 5432, protocol: TCP}], clients: [{name: frontend, allow: [GET /]}]}`)
+	list("frontend --on shop-1", 0)
+	list("catalog", 81)
+	s.deliver("Service stock: {port: 80, protocol: HTTP, clients: [frontend]}")
+	list("frontend", 80)
+
+	// shop-1 has not received the revocation.
+	s.run("delete client stock/frontend")
+	s.run("delete client catalog/frontend --cascade")
+	s.confirm("center", "shop-2")
+	list("frontend", 80)
 }
 
 func TestWhyExternalServices(t *testing.T) {

@@ -36,3 +36,9 @@ func (c *Client) Callers(ctx context.Context, q Question) (callers response.Call
 	err = c.Get(ctx, "/v2/callers", q.query(), &callers)
 	return callers, err
 }
+
+// AppCalls lists the calls of the app q.Client on q.Cluster. It ignores the other fields of q.
+func (c *Client) AppCalls(ctx context.Context, q Question) (calls response.AppCalls, err error) {
+	err = c.Get(ctx, "/v2/calls", newQuery(map[string]string{"app": q.Client, "cluster": q.Cluster}), &calls)
+	return calls, err
+}

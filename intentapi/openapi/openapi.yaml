@@ -392,6 +392,12 @@ components:
       in: query
       description: 'Include the drawing that the web console shows.'
       schema: { type: boolean }
+    callApp:
+      name: app
+      in: query
+      required: true
+      description: 'The app. Use GROUP/APP or PROJECT/GROUP/APP if the name is ambiguous.'
+      schema: { type: string }
     callClient:
       name: client
       in: query
@@ -3152,16 +3158,7 @@ components:
         clusters:
           type: array
           description: 'The configuration against which each cluster was evaluated, starting with the client''s cluster.'
-          items:
-            type: object
-            required: [cluster, revision, current, health]
-            additionalProperties: false
-            properties:
-              cluster: { type: string, description: 'The cluster, as provider/cluster.' }
-              revision: { type: integer, description: 'The revision that the cluster has acknowledged, or 0.' }
-              current: { type: boolean, description: 'Whether the cluster has its current configuration.' }
-              message: { type: string, description: 'Why the cluster''s configuration is unknown. In that case, the cluster is evaluated against the latest intents.' }
-              health: { $ref: '#/components/schemas/HealthCondition' }
+          items: { $ref: '#/components/schemas/ClusterEvidence' }
         pending:
           type: object
           description: >-
@@ -3177,6 +3174,44 @@ components:
             fix: { type: string, description: 'A suggested command or edit.' }
             hops: { type: array, items: { $ref: '#/components/schemas/Hop' }, description: 'The hops that change.' }
         notes: { $ref: '#/components/schemas/Strings', description: 'Assumptions and limitations that apply to this explanation.' }
+    ClusterEvidence:
+      type: object
+      required: [cluster, revision, current, health]
+      additionalProperties: false
+      properties:
+        cluster: { type: string, description: 'The cluster, as provider/cluster.' }
+        revision: { type: integer, description: 'The revision that the cluster has acknowledged, or 0.' }
+        current: { type: boolean, description: 'Whether the cluster has its current configuration.' }
+        message: { type: string, description: 'Why the cluster''s configuration is unknown. In that case, the cluster is evaluated against the latest intents.' }
+        health: { $ref: '#/components/schemas/HealthCondition' }
+    AppCalls:
+      type: object
+      required: [app, cluster, verdict, calls, failedCalls, reporting, clusters]
+      additionalProperties: false
+      properties:
+        app: { type: string, description: 'The app, as PROJECT/GROUP/APP.' }
+        cluster: { type: string, description: 'The app''s cluster.' }
+        verdict: { $ref: '#/components/schemas/Verdict', description: 'The worst verdict of the app''s declared calls and recently failed calls. A call that is limited to some requests counts as allowed. Unknown if there are no such calls.' }
+        calls:
+          type: array
+          description: 'The calls that the intents declare, the worst first.'
+          items:
+            type: object
+            required: [service, host, port, verdict, message]
+            additionalProperties: false
+            properties:
+              service: { type: string, description: 'The path of the service or external service.' }
+              host: { type: string, description: 'The global name of the service, or the host outside the mesh.' }
+              port: { type: integer, description: 'The called port.' }
+              verdict: { $ref: '#/components/schemas/Verdict' }
+              cause: { $ref: '#/components/schemas/Cause' }
+              message: { type: string, description: 'A human-readable explanation.' }
+              decidedBy: { type: string, description: 'The path of the intent, IstioResource or cluster that determines the verdict, if the caller may read it.' }
+              fix: { type: string, description: 'A suggested command or edit.' }
+              pending: { $ref: '#/components/schemas/Outcome', description: 'The outcome after the pending changes, if it differs.' }
+        failedCalls: { type: array, items: { $ref: '#/components/schemas/FailedCall' }, description: 'The calls from and to the app that proxies have reported, most severe first. An empty list does not prove that no call fails.' }
+        reporting: { type: string, enum: [Current, Stale, 'Off'], description: 'Whether the app''s cluster reports failed calls. Stale means that its agent is offline.' }
+        clusters: { type: array, items: { $ref: '#/components/schemas/ClusterEvidence' }, description: 'The evaluated clusters, starting with the app''s cluster.' }
     Callers:
       type: object
       required: [service, host, callers]

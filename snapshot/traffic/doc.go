@@ -22,7 +22,7 @@
 //	explanation.go    explains one call, and callers.go all calls to a service; subject.go resolves the question,
 //	                  kubernetesname.go finds a service by its Kubernetes name, query.go looks up
 //	                  acknowledged configurations, and suggestion.go proposes a fix
-//	graphoutcome.go   explains each call of a graph
+//	graphoutcome.go   explains each call of a graph, and appcalls.go each call of an app
 //	trace.go          traces a call: hops.go to the service's cluster, decision.go through its policies,
 //	                  and external.go out of the mesh; request.go matches requests
 //	sentence.go       formats the results as text; clustergroup.go names the clusters

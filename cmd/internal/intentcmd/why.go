@@ -1,6 +1,7 @@
 package intentcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,6 +26,9 @@ an app with that name. SERVICE is the name of a service or an external service, 
 host name such as catalog.shop or api.example.com, with an optional port, or a URL. The method of a URL with a path
 defaults to GET. To list everyone who may call a service, use --callers and specify only SERVICE.
 
+If you don't know which call fails, specify only CLIENT. The command then lists the app's declared calls, and the calls
+from and to the app that proxies have reported as failed or refused. The exit code is that of the worst call.
+
 The answer is based on the configuration that each cluster has acknowledged. If a cluster has not acknowledged any, the
 command shows what the intents would do, and exits with the code for an unknown result. The result is also unknown if it
 depends on a token, a header, or an object that Meshwright can't evaluate, such as an EnvoyFilter.
@@ -42,10 +46,11 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 	var q client.Question
 	var listsCallers bool
 	cmd := &cobra.Command{
-		Use:   "why CLIENT SERVICE [METHOD PATH]",
+		Use:   "why CLIENT [SERVICE [METHOD PATH]]",
 		Short: "Explain whether a call is allowed, and why",
 		Long:  whyLong,
-		Example: "  meshwright why frontend catalog --on shop-2 GET /items/7\n" +
+		Example: "  meshwright why frontend --on shop-2\n" +
+			"  meshwright why frontend catalog --on shop-2 GET /items/7\n" +
 			"  meshwright why frontend http://catalog.shop:8080/items/7 DELETE\n" +
 			"  meshwright why frontend api.example.com:443\n" +
 			"  meshwright why --callers catalog",
@@ -54,8 +59,10 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 			switch {
 			case listsCallers && len(args) != 1:
 				return errors.New("with --callers, specify only the service")
-			case !listsCallers && len(args) != 2 && len(args) != 4 && !isURLWithMethod:
-				return errors.New("specify a client and a service, and optionally a method and a path: `meshwright why frontend catalog GET /items`")
+			case !listsCallers && len(args) == 1 && q.Port != 0:
+				return errors.New("--port requires a service")
+			case len(args) == 0 || len(args) > 4 || len(args) == 3 && !isURLWithMethod:
+				return errors.New("specify a client, optionally a service, and optionally a method and a path: `meshwright why frontend catalog GET /items`")
 			}
 			return nil
 		},
@@ -73,12 +80,8 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 			if !listsCallers {
 				q.Client, args = args[0], args[1:]
 			}
-			q.Service = args[0]
-			if len(args) > 1 {
-				q.Method = args[1]
-			}
-			if len(args) > 2 {
-				q.Path = args[2]
+			for i, field := range []*string{&q.Service, &q.Method, &q.Path}[:len(args)] {
+				*field = args[i]
 			}
 			if err := resolveQuestion(cmd.Context(), resolver, &q); err != nil {
 				return err
@@ -93,6 +96,13 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 					return err
 				}
 				return cli.PrintValue(cmd.OutOrStdout(), format, callers, func(w io.Writer) { writeCallers(w, &callers) })
+			}
+			if len(args) == 0 {
+				calls, err := c.AppCalls(cmd.Context(), q)
+				if err != nil {
+					return err
+				}
+				return cmp.Or(cli.PrintValue(cmd.OutOrStdout(), format, calls, func(w io.Writer) { writeAppCalls(w, &calls) }), cli.VerdictError(calls.Verdict))
 			}
 			e, err := c.Why(cmd.Context(), q)
 			if err != nil {
@@ -129,7 +139,7 @@ func resolveQuestion(ctx context.Context, resolver *cli.Resolver, q *client.Ques
 		}
 		q.Cluster = cluster.ClusterName()
 	}
-	if strings.Contains(q.Service, ":") || strings.HasSuffix(q.Service, ".") { // no service has such a name
+	if q.Service == "" || strings.Contains(q.Service, ":") || strings.HasSuffix(q.Service, ".") { // no service has such a name
 		q.Service = urlCredentials.ReplaceAllString(q.Service, "://")
 		return nil
 	}
@@ -250,18 +260,25 @@ func writeOutcome(w io.Writer, o *response.Outcome) {
 func writeCallers(w io.Writer, callers *response.Callers) {
 	cli.WriteRow(w, "CLIENT", "IDENTITY", "CLUSTERS", "PORT", "VERDICT", "DETAIL")
 	for _, c := range callers.Callers {
-		name, verdict, detail := c.Client, string(c.Verdict), c.Message
+		name := c.Client
 		if name == response.AnyClient {
 			name = "any other app"
 		}
-		switch {
-		case c.Cause == response.CauseDependsOnRequest:
-			verdict = "some calls"
-		case c.Cause == response.CauseNotAcknowledged && c.Pending != nil:
-			detail = c.Pending.Message + " (according to the intents; a cluster has not acknowledged them yet)"
-		case c.Pending != nil:
-			detail += "; after the pending changes, " + c.Pending.Message
-		}
+		verdict, detail := describeOutcome(&c.Outcome, c.Pending)
 		cli.WriteRow(w, name, c.Identity, intent.FormatClusters(c.Clusters...), c.Port, verdict, detail)
 	}
+}
+
+// describeOutcome returns the table cells for a call without a method and a path. pending may be nil.
+func describeOutcome(o, pending *response.Outcome) (verdict, detail string) {
+	verdict, detail = string(o.Verdict), o.Message
+	switch {
+	case o.Cause == response.CauseDependsOnRequest:
+		verdict = "some calls"
+	case o.Cause == response.CauseNotAcknowledged && pending != nil:
+		detail = pending.Message + " (according to the intents; a cluster has not acknowledged them yet)"
+	case pending != nil:
+		detail += "; after the pending changes, " + pending.Message
+	}
+	return verdict, detail
 }

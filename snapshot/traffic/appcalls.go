@@ -1,0 +1,102 @@
+package traffic
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+)
+
+// ListAppCalls explains each call that the intents declare for the app q.Client on q.Cluster. It leaves the
+// verdict and the failed calls of the result empty. If q is invalid, it returns an [intent.Error].
+func ListAppCalls(ctx context.Context, sources QueryContext, q Question) (out *response.AppCalls, err error) {
+	in := newCallQuery(sources)
+	caller := &subject{known: in.latest, cluster: q.Cluster}
+	if caller.app, err = in.findApp(caller, q.Client); err != nil {
+		return nil, err
+	}
+	if caller.cluster == "" {
+		if caller.cluster, err = caller.onlyCluster(); err != nil {
+			return nil, err
+		}
+	}
+	if in.State.Get(caller.cluster) == nil {
+		return nil, intent.Errorf(intent.NotFound, "%s not found", document.Name(caller.cluster))
+	}
+
+	out = &response.AppCalls{
+		App: caller.app.fullName(), Cluster: caller.cluster.ClusterName(),
+		Calls: []response.DeclaredCall{}, Clusters: []response.ClusterEvidence{in.evidenceOf(caller.cluster)},
+	}
+	// An app may still make a call that has been revoked.
+	for _, service := range sorted.Unique(append(caller.app.calledIn(in.latest), caller.app.calledIn(in.acknowledgedState(caller.cluster))...)) {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		in.addDeclaredCalls(out, Question{Client: out.App, Service: service, Cluster: caller.cluster})
+	}
+	slices.SortStableFunc(out.Calls, func(a, b response.DeclaredCall) int { return cmp.Compare(b.Severity(), a.Severity()) })
+	return out, nil
+}
+
+// calledIn returns the services and external services that st declares the app to call.
+func (w *workload) calledIn(st *state.State) (services []intent.Path) {
+	clients := slices.Collect(st.List(intent.KindClient, w.group))
+	for p := range st.CrossGroupClients(w.group) {
+		clients = append(clients, st.Get(p))
+	}
+	for _, client := range clients {
+		if w.isAppOf(client) {
+			services = append(services, client.Path.Service())
+		}
+	}
+	for o := range st.List(intent.KindExternalService, w.group) {
+		if o.ExternalServiceSpec().App == w.name {
+			services = append(services, o.Path)
+		}
+	}
+	return services
+}
+
+// addDeclaredCalls adds a call for each port of q.Service. It adds none if the user may not ask about the service.
+func (in *callQuery) addDeclaredCalls(out *response.AppCalls, q Question) {
+	service, err := in.findService(&q)
+	if err != nil {
+		return
+	}
+	ports := []intent.ServicePort{service.port}
+	if !service.isExternal() {
+		ports = service.service.ServiceSpec().AllPorts()
+	}
+
+	for _, port := range ports {
+		q.Port = port.Port
+		s, err := in.newSubject(&q)
+		if err != nil {
+			return
+		}
+		e, intended := in.explain(s)
+		if len(ports) > 1 && intended.result.Cause == response.CauseNoMatchingRule { // the client is declared for other ports
+			continue
+		}
+		if in.isForeign(s) {
+			e = redactExplanation(e)
+		}
+
+		call := response.DeclaredCall{Service: e.Service, Host: e.Host, Port: e.Port, Outcome: e.Outcome}
+		if e.Pending != nil && e.Pending.Outcome != e.Outcome {
+			call.Pending = &e.Pending.Outcome
+		}
+		out.Calls = append(out.Calls, call)
+		for _, c := range e.Clusters {
+			if !slices.ContainsFunc(out.Clusters, func(other response.ClusterEvidence) bool { return other.Cluster == c.Cluster }) {
+				out.Clusters = append(out.Clusters, c)
+			}
+		}
+	}
+}
