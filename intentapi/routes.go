@@ -59,6 +59,7 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: "/v2/why"}, getExplanation},
 		{rest.Route{Method: "GET", Template: "/v2/callers"}, getCallers},
 		{rest.Route{Method: "GET", Template: "/v2/calls"}, getAppCalls},
+		{rest.Route{Method: "GET", Template: "/v2/audited-calls"}, getAuditedCalls},
 		{rest.Route{Method: "POST", Template: "/v2/apply"}, applyDocuments},
 		{rest.Route{Method: "POST", Template: "/v2/delete"}, deleteDocuments},
 		{rest.Route{Method: "GET", Template: "/v2/documents/{kind}"}, listDocuments},

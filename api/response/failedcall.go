@@ -20,6 +20,7 @@ type FailedCall struct {
 	Service intent.Path `json:"service,omitempty"` // empty if no intent declares the destination
 	Host    string      `json:"host,omitempty"`
 	Port    int         `json:"port,omitempty"`
+	PodPort int         `json:"podPort,omitempty"` // the port at which an incoming call arrived
 	Method  string      `json:"method,omitempty"`
 	Path    string      `json:"path,omitempty"` // see [intent.FailedCallKey]
 

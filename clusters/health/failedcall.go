@@ -381,10 +381,14 @@ func (r *Report) FailedCalls(canSee func(intent.Path) bool) []response.FailedCal
 			continue
 		}
 		message, fix := c.describe()
+		podPort := 0
+		if c.IsIncoming {
+			podPort = c.Port
+		}
 		out = append(out, response.FailedCall{
 			Cluster: r.cluster.ClusterName(), Reporter: c.reporterApp.String(), IsIncoming: c.IsIncoming,
 			Client: c.client.String(), Identity: c.identity(), Source: c.source(),
-			Service: c.service, Host: c.Host, Port: cmp.Or(c.port, c.Port), Method: c.Method, Path: c.Path,
+			Service: c.service, Host: c.Host, Port: cmp.Or(c.port, c.Port), PodPort: podPort, Method: c.Method, Path: c.Path,
 			Reason: c.Reason, Level: c.level, Message: message, Fix: fix,
 			Count: c.Count, FirstSeen: c.FirstSeen.Add(-r.clockSkew), LastSeen: c.LastSeen.Add(-r.clockSkew),
 		})

@@ -26,3 +26,9 @@ func (c *Client) Outage(ctx context.Context, cluster intent.Path) (outage respon
 	err = c.Get(ctx, string(cluster)+"/outage", nil, &outage)
 	return outage, err
 }
+
+// AuditedCalls returns the undeclared calls to the audited services of a group, as reported by all clusters.
+func (c *Client) AuditedCalls(ctx context.Context, group intent.Path) (calls response.AuditedCalls, err error) {
+	err = c.Get(ctx, "/v2/audited-calls", newQuery(map[string]string{"path": string(group)}), &calls)
+	return calls, err
+}

@@ -392,6 +392,12 @@ components:
       in: query
       description: 'Include the drawing that the web console shows.'
       schema: { type: boolean }
+    auditedGroup:
+      name: path
+      in: query
+      required: true
+      description: 'The path of the group.'
+      schema: { type: string }
     callApp:
       name: app
       in: query
@@ -3212,6 +3218,28 @@ components:
         failedCalls: { type: array, items: { $ref: '#/components/schemas/FailedCall' }, description: 'The calls from and to the app that proxies have reported, most severe first. An empty list does not prove that no call fails.' }
         reporting: { type: string, enum: [Current, Stale, 'Off'], description: 'Whether the app''s cluster reports failed calls. Stale means that its agent is offline.' }
         clusters: { type: array, items: { $ref: '#/components/schemas/ClusterEvidence' }, description: 'The evaluated clusters, starting with the app''s cluster.' }
+    AuditedCalls:
+      type: object
+      required: [calls, current, stale, 'off']
+      additionalProperties: false
+      properties:
+        calls:
+          type: array
+          description: 'An entry for each caller and port, at most 1,000. The calls that most clusters report come first.'
+          items:
+            type: object
+            required: [app, podPort, clusters]
+            additionalProperties: false
+            properties:
+              app: { type: string, description: 'The called app.' }
+              podPort: { type: integer, description: 'The called port of the app''s pods.' }
+              namespace: { type: string, description: 'The caller''s namespace. Omitted for callers without an identity.' }
+              serviceAccount: { type: string, description: 'The caller''s service account. Omitted for callers without an identity.' }
+              clusters: { type: integer, description: 'The number of clusters that have reported such calls.' }
+        omitted: { type: integer, description: 'The number of entries beyond the limit.' }
+        current: { type: integer, description: 'The number of clusters that run an audited service of the group, and report calls.' }
+        stale: { type: integer, description: 'The number of such clusters whose agent is offline, so that recent calls are missing.' }
+        'off': { type: integer, description: 'The number of clusters that run an audited service of the group, but report no calls or may have ambient pods.' }
     Callers:
       type: object
       required: [service, host, callers]
@@ -3613,6 +3641,7 @@ components:
         service: { type: string, description: 'The path of the called service, if it is known.' }
         host: { type: string, description: 'The destination of an outgoing call, if the proxy knows the name.' }
         port: { type: integer }
+        podPort: { type: integer, description: 'The port of the pod at which an incoming call arrived.' }
         method: { type: string }
         path: { type: string, description: 'The first two segments of the request path. An asterisk replaces an ID, and any further segments.' }
         reason: { type: string, description: 'Denied, Audited, Plaintext, Handshake, NoEndpoint, NoConnection, NoRoute, Reset, Timeout, Overflow or Other.' }

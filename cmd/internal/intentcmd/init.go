@@ -1,10 +1,15 @@
 package intentcmd
 
 import (
+	"cmp"
+	"context"
 	"os"
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/input"
 	"github.com/meshwright/meshwright/cmd/internal/scaffold"
@@ -12,21 +17,25 @@ import (
 
 const initLong = `Generate Group and Service documents from the workloads and Kubernetes Services of one namespace.
 
-The command reads rendered manifests or the output of kubectl get, and does not contact the hub. TODO comments in the
-output mark what it could not determine.
+The command reads rendered manifests or the output of kubectl get. TODO comments in the output mark what it could not
+determine.
 
-Each service starts with "authorization: audit", so its sidecars log undeclared callers instead of refusing them. Run
-the command again with --audit-log to add those callers as clients. See docs/tasks/init.md.`
+Each service starts with "authorization: audit", so its sidecars record undeclared callers instead of refusing them.
+To add those callers as clients, run the command again with --audited-calls, which asks the hub about all clusters, or
+with --audit-log, which reads the sidecars' logs. The command contacts the hub only with --audited-calls. See
+docs/tasks/init.md.`
 
-func newInit() *cobra.Command {
+func newInit(conn *cli.Connection) *cobra.Command {
 	var files input.Input
 	var options scaffold.Options
 	var auditLog string
+	var asksHub bool
 	cmd := &cobra.Command{
 		Use:   "init -f FILE",
 		Short: "Generate documents from Kubernetes manifests",
 		Long:  initLong,
 		Example: "  helm template orders ./chart | meshwright init -f - -n shop --cluster shop-1 >shop.yaml\n" +
+			"  meshwright init -f manifests.yaml --cluster shop-1 --audited-calls\n" +
 			"  meshwright init -f manifests.yaml --cluster shop-1 --audit-log proxies.log",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -49,9 +58,17 @@ func newInit() *cobra.Command {
 				options.AuditLog = file
 			}
 
+			var hubErr error // unlike the other errors of Generate, it is not a usage error
+			if asksHub {
+				options.AuditedCalls = func(group string) (calls response.AuditedCalls, _ error) {
+					calls, hubErr = readAuditedCalls(cmd.Context(), conn, options.Project, group)
+					return calls, hubErr
+				}
+			}
+
 			documents, warnings, err := scaffold.Generate(objects, options)
 			if err != nil {
-				return cli.Usagef("%w", err)
+				return cmp.Or(hubErr, cli.Usagef("%w", err))
 			}
 			cli.PrintWarnings(cmd.ErrOrStderr(), warnings)
 			_, err = cmd.OutOrStdout().Write(documents)
@@ -65,5 +82,18 @@ func newInit() *cobra.Command {
 	flags.StringVarP(&options.Group, "group", "g", "", "The name of the generated `group`. Defaults to the namespace.")
 	flags.StringSliceVar(&options.Clusters, "cluster", nil, "A `cluster` that runs the apps. Can be repeated.")
 	flags.StringVar(&auditLog, "audit-log", "", "A `file` with sidecar logs. The callers in its audit lines are added as clients.")
-	return cmd
+	flags.BoolVar(&asksHub, "audited-calls", false, "Add the callers that the fleet's sidecars have reported to the hub as clients.")
+	return conn.AddTo(cmd)
+}
+
+func readAuditedCalls(ctx context.Context, conn *cli.Connection, project, group string) (response.AuditedCalls, error) {
+	path, err := cli.NewResolver(conn, response.WithoutDeleted).Find(ctx, document.Reference{Kind: intent.KindGroup, Name: group, Project: project})
+	if err != nil {
+		return response.AuditedCalls{}, err
+	}
+	c, err := conn.Open()
+	if err != nil {
+		return response.AuditedCalls{}, err
+	}
+	return c.AuditedCalls(ctx, path)
 }

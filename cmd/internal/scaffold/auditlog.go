@@ -51,12 +51,12 @@ func (g *group) addClients(log io.Reader) error {
 func (g *group) addClient(c call) {
 	server := g.apps[c.app]
 	if server == nil {
-		g.todos.add("The log shows calls to app %s, which is not in the manifests.", c.app)
+		g.todos.add("The audit shows calls to app %s, which is not in the manifests.", c.app)
 		return
 	}
 	services := server.servicesAt(c.port)
 	if len(services) == 0 {
-		g.todos.add("The log shows calls to port %d of app %s, which is not the targetPort of any service.", c.port, c.app)
+		g.todos.add("The audit shows calls to port %d of app %s, which is not the targetPort of any service.", c.port, c.app)
 	}
 
 	callers := g.appsWithAccount(c.account)
@@ -70,7 +70,7 @@ func (g *group) addClient(c call) {
 			s.todos.add("The app called itself from another cluster. To allow that, add the app as a client and set peers: allow.")
 		default:
 			if len(callers) > 1 {
-				s.todos.add("Several apps use service account %s, so the log doesn't show which of them called. All were added.", c.account)
+				s.todos.add("Several apps use service account %s, so the audit doesn't show which of them called. All were added.", c.account)
 			}
 			for _, caller := range callers {
 				s.clients = append(s.clients, caller.name)

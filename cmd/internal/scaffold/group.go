@@ -15,6 +15,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/response"
 )
 
 // Options contains the settings that can't be derived from the manifests.
@@ -24,6 +25,9 @@ type Options struct {
 	Namespace string    // default: the only namespace in the manifests
 	Clusters  []string  // the clusters on which all apps are placed
 	AuditLog  io.Reader // the logs of sidecars, or nil
+
+	// AuditedCalls asks the hub for the audited calls to a group in Project. It may be nil.
+	AuditedCalls func(group string) (response.AuditedCalls, error)
 }
 
 // group collects the apps of one namespace.
@@ -36,7 +40,7 @@ type group struct {
 
 // Generate returns a YAML stream with one Group, and a Service in audit mode for each supported Kubernetes
 // Service.
-// It also returns a warning for each Kubernetes Service that it skipped.
+// It also returns a warning for each Kubernetes Service that it skipped, and for each gap in the audited calls.
 func Generate(objects []unstructured.Unstructured, options Options) (documents []byte, warnings []string, err error) {
 	m, err := decodeManifests(objects, options.Namespace)
 	if err != nil {
@@ -57,6 +61,13 @@ func Generate(objects []unstructured.Unstructured, options Options) (documents [
 		if err := g.addClients(options.AuditLog); err != nil {
 			return nil, nil, fmt.Errorf("read the audit log: %w", err)
 		}
+	}
+	if options.AuditedCalls != nil {
+		summary, err := options.AuditedCalls(cmp.Or(options.Group, g.namespace))
+		if err != nil {
+			return nil, nil, err
+		}
+		g.addReportedClients(&summary)
 	}
 	documents, err = g.marshal(options)
 	return documents, g.warnings, err

@@ -1,5 +1,5 @@
-# TODO: The log shows calls to app gone, which is not in the manifests.
-# TODO: The log shows calls to port 9090 of app catalog, which is not the targetPort of any service.
+# TODO: The audit shows calls to app gone, which is not in the manifests.
+# TODO: The audit shows calls to port 9090 of app catalog, which is not the targetPort of any service.
 apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: shop, project: shop}
@@ -41,7 +41,7 @@ spec:
   targetPort: 8080
   clients: [web]
 ---
-# TODO: Several apps use service account default, so the log doesn't show which of them called. All were added.
+# TODO: Several apps use service account default, so the audit doesn't show which of them called. All were added.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: catalog-headless, project: shop, group: shop}

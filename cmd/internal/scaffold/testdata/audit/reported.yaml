@@ -1,0 +1,69 @@
+# TODO: Callers were reported by 9 of the 10 clusters that run an audited service. Each agent keeps a limited number of
+#       records, for at most 24 hours and only until it restarts, so check for infrequent callers.
+# TODO: The clients may be incomplete: callers are missing from 1 of 10 clusters, which don't report calls. Reports
+#       require an agent, sidecars, and reportFailedCalls in the cluster record.
+# TODO: The clients may be incomplete: recent callers are missing from 2 of 10 clusters, whose agents are offline.
+# TODO: The clients may be incomplete: the hub lists at most 1000 callers, and omitted 5 more.
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: shop, project: shop}
+spec:
+  apps:
+    carts:
+      labels: {app: carts}
+      serviceAccount: default
+    catalog:
+      labels: {app: catalog}
+      serviceAccount: catalog
+    intruder:
+      labels: {app: intruder}
+      serviceAccount: intruder
+    orders:
+      labels: {app: orders}
+      serviceAccount: default
+    web:
+      labels: {app: web}
+      serviceAccount: web
+  namespace: shop
+  placements:
+  - apps: [carts, catalog, intruder, orders, web]
+    clusters: [shop-1]
+---
+# TODO: Port 8080 was called without an Istio identity. Add sidecars to the callers, or allow their addresses with
+#       cidrs.
+# TODO: The caller with service account bank/intruder is not in this group. To allow it, add a client with its app and
+#       group.
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: catalog, project: shop, group: shop}
+spec:
+  port: 80
+  protocol: HTTP
+  authorization: audit
+  targetPort: 8080
+  clients: [web]
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: catalog-headless, project: shop, group: shop}
+spec:
+  app: catalog
+  port: 80
+  protocol: HTTP
+  authorization: audit
+  headless: true
+  ports:
+  - {port: 7000, protocol: TCP, targetPort: 7000}
+  targetPort: 8080
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: web, project: shop, group: shop}
+spec:
+  port: 80
+  protocol: HTTP
+  authorization: audit
+  targetPort: 8080
+# warning: callers are missing from 1 of 10 clusters, which don't report calls. Reports require an agent, sidecars, and reportFailedCalls in the cluster record
+# warning: recent callers are missing from 2 of 10 clusters, whose agents are offline
+# warning: the hub lists at most 1000 callers, and omitted 5 more
