@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"regexp"
 	"slices"
 	"time"
 
@@ -52,11 +53,23 @@ func (n *namespace) selectPods(s selector) (out []*pod) {
 	return out
 }
 
-// podsOf returns the pods of a workload. A Job, such as a Helm hook, often has the labels of its
-// app, but is a part of a service only if the Service selects it.
+// podsOf returns the pods of a workload. A Job, such as a Helm hook or a backup, often has the labels of its app.
+// It is a part of a service only if the Service selects it. It is a client only if a CronJob has created it, and
+// the app has no other kind of pod.
 func (n *namespace) podsOf(w intent.Workload) []*pod {
-	return slices.DeleteFunc(n.selectPods(selectorOf(w)), func(p *pod) bool { return p.isJob && w.Service != "" && !n.isBehindService(w, p) })
+	pods := n.selectPods(selectorOf(w))
+	hasOnlyJobs := !slices.ContainsFunc(pods, func(p *pod) bool { return !p.isJob })
+	return slices.DeleteFunc(pods, func(p *pod) bool {
+		if w.Service != "" {
+			return p.isJob && !n.isBehindService(w, p)
+		}
+		return p.isJob && (!hasOnlyJobs || !cronJobLabel.MatchString(p.labels.Value()))
+	})
 }
+
+// cronJobLabel matches the [labelSet] of a CronJob's pod. Kubernetes names such a Job after its scheduled time, in
+// minutes since 1970.
+var cronJobLabel = regexp.MustCompile(`,job-name=[^,]+-\d{8},`)
 
 func (n *namespace) isBehindService(w intent.Workload, p *pod) bool {
 	s := n.services[w.Service]

@@ -87,6 +87,29 @@ func TestPodsOfService(t *testing.T) {
 	}
 }
 
+// TestPodsOfClient checks which Jobs count as a client. Each pod's service account identifies the pod.
+func TestPodsOfClient(t *testing.T) {
+	const (
+		server  = "{metadata: {labels: {app: web}}, spec: {serviceAccountName: server}}"
+		hook    = "{metadata: {labels: {app: web, job-name: migrate-2}}, spec: {serviceAccountName: hook}}"
+		nightly = "{metadata: {labels: {app: web, job-name: report-29453760}}, spec: {serviceAccountName: nightly}}"
+	)
+	for name, c := range map[string]struct{ pods, want []string }{
+		"a hook beside a Deployment":    {[]string{server, hook}, []string{"server"}},
+		"a CronJob beside a Deployment": {[]string{server, nightly}, []string{"server"}},
+		"a hook before the Deployment":  {[]string{hook}, nil},
+		"a CronJob and its hook":        {[]string{hook, nightly}, []string{"nightly"}},
+	} {
+		var got []string
+		for _, p := range newNamespace("", nil, nil, summarize[podObject](t, c.pods...)).podsOf(intent.Workload{Selector: "app=web"}) {
+			got = append(got, p.facts.ServiceAccount)
+		}
+		if diff := cmp.Diff(c.want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}
+
 func TestIstiodOfTenant(t *testing.T) {
 	pods := summarize[podObject](t, "metadata: {namespace: apps, labels: {app: istiod}}", "metadata: {namespace: istio-system, labels: {app: istiod}}")
 	if !slices.Equal(withoutImpostors(pods, nil), pods[1:]) {
