@@ -125,6 +125,8 @@ type WorkloadFacts struct {
 	// ForeignPolicies are the policies that apply to a service's or gateway's pods but were not created by
 	// Meshwright.
 	ForeignPolicies []PolicyFacts `json:"foreignPolicies,omitempty"`
+	// HasManagedAllow is true if an ALLOW policy from Meshwright applies to the pods as well as a foreign ALLOW policy.
+	HasManagedAllow bool `json:"hasManagedAllow,omitempty"`
 }
 
 // A ProxyProblem describes the proxies of a workload that don't use istiod's current configuration.
@@ -155,6 +157,11 @@ type PolicyFacts struct {
 	Name      string `json:"name"`
 	Action    string `json:"action,omitempty"`   // for an AuthorizationPolicy: ALLOW, DENY or CUSTOM
 	HasRules  bool   `json:"hasRules,omitempty"` // an AuthorizationPolicy without rules matches no request
+
+	// Ports are the only ports on which the rules can match. The list is empty if they may match on any port.
+	Ports []int `json:"ports,omitempty"`
+	// IsUnconditional is true if the rules match every request to those ports.
+	IsUnconditional bool `json:"isUnconditional,omitempty"`
 }
 
 // PodFacts describe one or more pods that share the same properties.
@@ -224,6 +231,9 @@ func DecodeClusterFacts(text []byte) (*ClusterFacts, error) {
 		}
 		for _, w := range k.Workloads {
 			lengths = append(lengths, len(w.Pods), len(w.Proxies), len(w.ForeignPolicies))
+			for _, p := range w.ForeignPolicies {
+				lengths = append(lengths, len(p.Ports))
+			}
 			if s := w.Service; s != nil {
 				lengths = append(lengths, len(s.Ports), len(s.Addresses), len(s.NodeAddresses), len(s.Overlaps))
 				for _, p := range s.Ports {

@@ -14,15 +14,19 @@ type policyTarget struct {
 	waypoint string // the value of waypointLabel on its Service or namespace
 }
 
-// foreignPolicies returns the policies that apply to the target but are not managed by Meshwright.
-func (t policyTarget) foreignPolicies(seen istiod.Observation) (out []intent.PolicyFacts) {
+// foreignPolicies returns the policies that apply to the target but are not managed by Meshwright, and the value
+// of [intent.WorkloadFacts.HasManagedAllow].
+func (t policyTarget) foreignPolicies(seen istiod.Observation) (out []intent.PolicyFacts, hasManagedAllow bool) {
+	applies := func(p istiod.Policy) bool {
+		return t.isSubjectTo(p, slices.ContainsFunc(seen.Meshes, func(m istiod.MeshConfig) bool { return m.RootNamespace == p.Namespace }))
+	}
+	hasAllow := false
 	for _, p := range seen.ForeignPolicies {
-		isInRoot := slices.ContainsFunc(seen.Meshes, func(m istiod.MeshConfig) bool { return m.RootNamespace == p.Namespace })
-		if t.isSubjectTo(p, isInRoot) {
-			out = append(out, p.PolicyFacts)
+		if applies(p) {
+			out, hasAllow = append(out, p.PolicyFacts), hasAllow || p.Action == "ALLOW"
 		}
 	}
-	return distinct(out)
+	return distinct(out), hasAllow && slices.ContainsFunc(seen.ManagedAllows, applies)
 }
 
 func (t policyTarget) isSubjectTo(p istiod.Policy, isInRoot bool) bool {

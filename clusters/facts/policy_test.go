@@ -32,8 +32,13 @@ func TestForeignPolicies(t *testing.T) {
 		if err := yaml.UnmarshalStrict([]byte("[{"+policy+"}]"), &seen.ForeignPolicies); err != nil {
 			t.Fatal(err)
 		}
-		if got := len(target.foreignPolicies(seen)) > 0; got != want {
-			t.Errorf("%s: applies is %t, want %t", policy, got, want)
+		if got, _ := target.foreignPolicies(seen); len(got) > 0 != want {
+			t.Errorf("%s: got %v, want applies to be %t", policy, got, want)
+		}
+
+		seen.ManagedAllows, seen.ForeignPolicies = seen.ForeignPolicies, []istiod.Policy{{PolicyFacts: intent.PolicyFacts{Namespace: "root", Action: "ALLOW"}}}
+		if _, got := target.foreignPolicies(seen); got != want {
+			t.Errorf("%s: as a managed policy, applies is %t, want %t", policy, got, want)
 		}
 	}
 }

@@ -165,7 +165,7 @@ func (r *Reader) readWorkload(c *cluster, w intent.Workload, seen istiod.Observa
 	if s := n.services[w.Service]; s != nil {
 		target.waypoint = cmp.Or(s.Metadata.Labels[waypointLabel], target.waypoint)
 	}
-	out.ForeignPolicies = target.foreignPolicies(seen)
+	out.ForeignPolicies, out.HasManagedAllow = target.foreignPolicies(seen)
 	return out
 }
 

@@ -119,6 +119,17 @@ func TestFindings(t *testing.T) {
 			f.service.ForeignPolicies = []intent.PolicyFacts{{Kind: kind, Namespace: "shop", Name: "local", Action: action, HasRules: hasRules}}
 		}
 	}
+	defaultDeny := intent.PolicyFacts{Kind: "AuthorizationPolicy", Namespace: "istio-system", Name: "default-deny", Action: "ALLOW"}
+	onPort := func(action string, port int, isUnconditional bool) intent.PolicyFacts {
+		return intent.PolicyFacts{Kind: "AuthorizationPolicy", Namespace: "shop", Name: "port", Action: action, HasRules: true, Ports: []int{port}, IsUnconditional: isUnconditional}
+	}
+	policies := func(list ...intent.PolicyFacts) func(*facts) {
+		return func(f *facts) { f.service.ForeignPolicies = list }
+	}
+	ingress := func(i *intents) {
+		local(i)
+		i.server.Gateways[0].Role, i.service.ExternalSupport, i.service.ExternalName = intent.Ingress, true, "shop.example"
+	}
 	var out, calls strings.Builder
 	for _, c := range []struct {
 		name    string
@@ -183,10 +194,7 @@ func TestFindings(t *testing.T) {
 		{"a gateway at a node port", nodePort, func(f *facts) {
 			f.gateway.Service = &intent.ServiceFacts{NodeAddresses: []string{"10.0.0.1", "10.0.0.2"}, Ports: []intent.PortFacts{{Port: 15443, NodePort: 31443}}}
 		}},
-		{"an ingress gateway without a port", func(i *intents) {
-			local(i)
-			i.server.Gateways[0].Role, i.service.ExternalSupport, i.service.ExternalName = intent.Ingress, true, "shop.example"
-		}, func(f *facts) { f.gateway.Service.Ports = []intent.PortFacts{{Port: 443}} }},
+		{"an ingress gateway without a port", ingress, func(f *facts) { f.gateway.Service.Ports = []intent.PortFacts{{Port: 443}} }},
 		{"an egress gateway without a ready pod", func(i *intents) {
 			local(i)
 			i.server.Gateways[0].Role = intent.Egress
@@ -264,6 +272,27 @@ func TestFindings(t *testing.T) {
 		{"a foreign DENY policy", nil, policy("AuthorizationPolicy", "DENY", true)},
 		{"a default-deny policy", nil, policy("AuthorizationPolicy", "ALLOW", false)},
 		{"a default-deny policy at an open service", isOpen, policy("AuthorizationPolicy", "ALLOW", false)},
+		{"an ALLOW policy for a metrics port", nil, policies(onPort("ALLOW", 9090, false))},
+		{"an ALLOW policy for the service's port", nil, policies(onPort("ALLOW", 8080, false))},
+		{"an ALLOW policy for a target port that the intent lacks", noTargetPort, func(f *facts) {
+			f.service.Service.Ports[0].TargetPorts, f.service.ForeignPolicies = []int{9090}, []intent.PolicyFacts{onPort("ALLOW", 9090, false)}
+		}},
+		{"a DENY policy for an admin port", nil, policies(onPort("DENY", 9090, false))},
+		{"a DENY policy for an open port", func(i *intents) { i.service.OpenPorts = []int{9090} }, policies(onPort("DENY", 9090, false))},
+		{"an ALLOW policy for a metrics port of an open service", isOpen, policies(onPort("ALLOW", 9090, false))},
+		{"a default-deny policy at an audited service", func(i *intents) { i.service.Authorization = intent.AuthorizeAudit }, policies(defaultDeny)},
+		{"a default-deny policy, and an ALLOW policy for all callers of an open service", isOpen, policies(defaultDeny, onPort("ALLOW", 8080, true))},
+		{"a default-deny policy, and an ALLOW policy for some callers of an open service", isOpen, policies(defaultDeny, onPort("ALLOW", 8080, false))},
+		{"a default-deny policy, and a managed ALLOW policy for an open service", isOpen, func(f *facts) {
+			f.service.ForeignPolicies, f.service.HasManagedAllow = []intent.PolicyFacts{defaultDeny}, true
+		}},
+		{"a default-deny policy at an east-west gateway", nil, func(f *facts) { f.gateway.ForeignPolicies = []intent.PolicyFacts{defaultDeny} }},
+		{"a default-deny policy at an ingress gateway", ingress, func(f *facts) { f.gateway.ForeignPolicies = []intent.PolicyFacts{defaultDeny} }},
+		{"a default-deny policy, and an ALLOW policy for an ingress gateway", ingress, func(f *facts) {
+			all := onPort("ALLOW", 0, true)
+			all.Ports = nil
+			f.gateway.ForeignPolicies = []intent.PolicyFacts{defaultDeny, all}
+		}},
 		{"a foreign PeerAuthentication", nil, policy("PeerAuthentication", "", false)},
 		{"a CA that is valid for a year", nil, func(f *facts) { f.mesh.CAExpiry = fleettest.Epoch.AddDate(1, 0, 0) }},
 		{"a CA that expires soon", nil, func(f *facts) { f.mesh.CAExpiry = fleettest.Epoch.AddDate(0, 0, 7) }},

@@ -24,6 +24,21 @@ func (e *checks) checkGateways() {
 	}
 }
 
+// gatewayPorts returns the ports at which callers reach a gateway.
+func gatewayPorts(g *intent.Gateway) []int {
+	ports := []int{g.Ports.HTTPS}
+	switch g.Role {
+	case intent.EastWest:
+		ports = []int{g.Ports.TLS}
+	case intent.Ingress:
+		ports = append(ports, g.Ports.HTTP)
+		for _, m := range g.TCPPorts {
+			ports = append(ports, m.Port)
+		}
+	}
+	return ports
+}
+
 func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
 	g := w.gateway
 	name := g.Namespace + "/" + g.Name
@@ -40,18 +55,8 @@ func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
 	case f.Service.MissesPods:
 		e.add(response.LevelError, checkGateway, w, install, "The Service of gateway %s selects none of the pods with the label %s.", name, f.Workload.Selector)
 	}
-	ports := []int{g.Ports.HTTPS}
-	switch g.Role {
-	case intent.EastWest:
-		ports = []int{g.Ports.TLS}
-	case intent.Ingress:
-		ports = append(ports, g.Ports.HTTP)
-		for _, m := range g.TCPPorts {
-			ports = append(ports, m.Port)
-		}
-	}
 	usesNodePort := false
-	for _, port := range ports {
+	for _, port := range gatewayPorts(g) {
 		i := slices.IndexFunc(f.Service.Ports, func(p intent.PortFacts) bool { return p.Port == port || p.NodePort == port })
 		// An east-west gateway also listens on the default port, to which a router may forward the recorded port.
 		if i < 0 && g.Role == intent.EastWest && slices.ContainsFunc(f.Service.Ports, func(p intent.PortFacts) bool { return p.Port == plan.DefaultTLSPort }) {

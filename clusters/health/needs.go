@@ -69,6 +69,7 @@ type workload struct {
 
 	// These fields are set only for a service.
 	ports      []intent.ServicePort
+	openPorts  []int
 	isHeadless bool
 	isEnforced bool // its policies refuse callers that are not clients
 }
@@ -266,7 +267,7 @@ func serviceWorkload(st *state.State, group, service *intent.Object) *workload {
 	return &workload{
 		Workload: intent.Workload{Namespace: st.Namespace(service.Path), Selector: st.PodLabels(service), Service: spec.ServiceName},
 		intents:  [][]intent.Path{{service.Path}}, group: group.Path, account: group.GroupSpec().ServiceAccounts[spec.App], isInMesh: spec.HasSidecar(),
-		ports: spec.AllPorts(), isHeadless: intent.MergeServiceSpecs(st.IntentsOfService(service)).Headless,
+		ports: spec.AllPorts(), openPorts: spec.OpenPorts, isHeadless: intent.MergeServiceSpecs(st.IntentsOfService(service)).Headless,
 		isEnforced: spec.Authorization != intent.AuthorizeOpen && spec.Authorization != intent.AuthorizeAudit,
 	}
 }

@@ -30,26 +30,3 @@ func (e *checks) checkProxies(w *workload, f *intent.WorkloadFacts) {
 		}
 	}
 }
-
-// checkForeignPolicies reports the security policies that apply to a workload but are not managed by
-// Meshwright. The hub cannot see their rules. See
-// https://istio.io/latest/docs/reference/config/security/authorization-policy/.
-func (e *checks) checkForeignPolicies(w *workload, f *intent.WorkloadFacts) {
-	for _, p := range f.ForeignPolicies {
-		level, effect := response.LevelUnknown, "may refuse declared calls"
-		isAllow := p.Action == "ALLOW"
-		switch {
-		case p.Kind == "RequestAuthentication":
-			level, effect = response.LevelWarning, "may change which tokens are valid"
-		case p.Kind == "PeerAuthentication":
-			effect = "may override the mutual TLS mode"
-		case !p.HasRules && (w.isEnforced || !isAllow):
-			continue // a default-deny policy changes nothing for pods that already have an allowlist
-		case isAllow && w.isEnforced:
-			level, effect = response.LevelError, "may allow callers that no intent allows"
-		}
-		e.add(level, checkForeignPolicy, w, "Delete the policy, or manage it with Meshwright: see `meshwright import --help`.",
-			"%s %s/%s is not managed by Meshwright. It applies to the pods with the label %s, and %s.", p.Kind, p.Namespace, p.Name, describePods(w.Workload), effect,
-		).onlyAllows = level == response.LevelError
-	}
-}

@@ -81,6 +81,7 @@ func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, e
 	found, unused, fields := map[*resource.Resource]bool{}, map[*resource.Resource]finding{}, map[*resource.Resource]string{}
 	extraneous := map[response.ObjectRef]string{}
 	var policies []Policy
+	managed := allowTargets{}
 	var checksum uint64
 	err = i.pages.eachObject(ctx, func(o Object) {
 		group, _, _ := strings.Cut(o.APIVersion, "/")
@@ -96,6 +97,7 @@ func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, e
 			}
 			return
 		}
+		managed.add(t, &o)
 		checksum += uint64(crc32.ChecksumIEEE([]byte(name + " " + o.Metadata.ResourceVersion)))
 		if sent == nil || !slices.Contains(target.types(), t) {
 			if reason != "" {
@@ -115,6 +117,10 @@ func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, e
 		return false, err
 	}
 	i.fields, i.extraneous, i.policies, i.checksum = fields, extraneous, policies, checksum
+	i.managed = nil
+	if slices.ContainsFunc(policies, func(p Policy) bool { return p.Action == "ALLOW" }) {
+		i.managed = managed
+	}
 	var kinds map[string]bool
 	for _, t := range target.types() {
 		for sent := range target.Snapshot.XDSResources(t.ID).All() {

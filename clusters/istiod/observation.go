@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 )
 
 // An Observation describes the istiods' settings, their proxies, and the policies that Meshwright does not
@@ -15,6 +17,9 @@ type Observation struct {
 	Proxies         map[string]ProxyStatus // by POD.NAMESPACE
 	Meshes          []MeshConfig
 	ForeignPolicies []Policy // may contain duplicates
+	// ManagedAllows are the namespaces, selectors and targets of Meshwright's own ALLOW policies, in no particular
+	// order. They are listed only if there is a foreign ALLOW policy, whose effect depends on them.
+	ManagedAllows []Policy
 	// Err says why some istiods are missing from the observation.
 	Err error
 }
@@ -39,6 +44,7 @@ func (r *Reader) observe(ctx context.Context, asked []*istiod, proxies map[strin
 	}
 	for _, i := range asked {
 		out.ForeignPolicies = append(out.ForeignPolicies, i.policies...)
+		out.ManagedAllows = slices.AppendSeq(out.ManagedAllows, maps.Values(i.managed))
 		if c, err := i.readMeshConfig(ctx); err != nil {
 			out.Err = errors.Join(out.Err, fmt.Errorf("istiod at %s: %w", i.address, err))
 		} else {

@@ -43,7 +43,8 @@ func TestObservation(t *testing.T) {
 		Version:         compareTarget(t, target, recorded).Observation.Version, // objects that Meshwright does not manage don't affect the version
 		Proxies:         map[string]istiod.ProxyStatus{"web-1.shop": {IsSynced: true}, "web-2.shop": {}},
 		Meshes:          []istiod.MeshConfig{{Release: "unknown", CA: istiod.CA{RootExpiry: time.Unix(1.8e9, 0)}}},
-		ForeignPolicies: []istiod.Policy{{PolicyFacts: intent.PolicyFacts{Kind: authorization, Namespace: "shop", Name: "x", Action: "ALLOW", HasRules: true}}},
+		ForeignPolicies: []istiod.Policy{{PolicyFacts: intent.PolicyFacts{Kind: authorization, Namespace: "shop", Name: "x", Action: "ALLOW", HasRules: true, IsUnconditional: true}}},
+		ManagedAllows:   []istiod.Policy{{PolicyFacts: intent.PolicyFacts{Namespace: "shop"}}}, // the extraneous policy
 	}
 	if diff := cmp.Diff(want, compareTarget(t, target, livedIn).Observation); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

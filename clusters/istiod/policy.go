@@ -3,6 +3,8 @@ package istiod
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -26,7 +28,7 @@ func parsePolicy(t *resource.Type, o *Object) (Policy, bool) {
 		TargetRef  *TargetRef
 		TargetRefs []TargetRef
 		Action     string
-		Rules      []struct{}
+		Rules      []rule
 	}
 	if !t.IsSecurityPolicy() {
 		return Policy{}, false
@@ -39,8 +41,75 @@ func parsePolicy(t *resource.Type, o *Object) (Policy, bool) {
 
 	if t.ID == resource.AuthorizationPolicy {
 		p.Action, p.HasRules = cmp.Or(spec.Action, "ALLOW"), len(spec.Rules) > 0
+		p.Ports, p.IsUnconditional = summarizeRules(spec.Rules)
 		isDryRun, _ := strconv.ParseBool(o.Metadata.Annotations[resource.DryRunAnnotation])
 		return p, p.Action != "AUDIT" && !isDryRun
 	}
 	return p, t.ID == resource.RequestAuthentication || len(p.Selector) > 0
+}
+
+// A rule is a rule of an AuthorizationPolicy.
+type rule struct {
+	From []struct{}
+	To   []struct{ Operation map[string][]string }
+	When []struct {
+		Key    string
+		Values []string
+	}
+}
+
+// ports returns the only ports on which the rule can match, or nil if it may match on any port.
+func (r rule) ports() (out []string) {
+	for _, condition := range r.When {
+		if condition.Key == "destination.port" && len(condition.Values) > 0 {
+			return condition.Values
+		}
+	}
+	for _, to := range r.To {
+		if len(to.Operation["ports"]) == 0 {
+			return nil
+		}
+		out = append(out, to.Operation["ports"]...)
+	}
+	return out
+}
+
+// isUnconditional reports whether the rule depends on nothing but the ports that its operations list.
+func (r rule) isUnconditional() bool {
+	for _, to := range r.To {
+		if len(to.Operation) != 1 || len(to.Operation["ports"]) == 0 {
+			return false
+		}
+	}
+	return len(r.From)+len(r.When) == 0
+}
+
+// summarizeRules returns the values of the fields Ports and IsUnconditional of [intent.PolicyFacts].
+func summarizeRules(rules []rule) (ports []int, isUnconditional bool) {
+	isUnconditional, matchesAnyPort := len(rules) > 0, false
+	for _, r := range rules {
+		isUnconditional, matchesAnyPort = isUnconditional && r.isUnconditional(), matchesAnyPort || r.ports() == nil
+		for _, text := range r.ports() {
+			port, _ := strconv.Atoi(text) // Istio has validated the number
+			ports = append(ports, port)
+		}
+	}
+	slices.Sort(ports)
+	switch ports = slices.Compact(ports); {
+	case matchesAnyPort:
+		return nil, isUnconditional
+	case len(ports) > intent.MaxFactValues:
+		return nil, false
+	}
+	return ports, isUnconditional
+}
+
+// allowTargets collects the distinct sets of workloads to which ALLOW policies apply. A service has a policy for
+// each of its clients.
+type allowTargets map[string]Policy
+
+func (a allowTargets) add(t *resource.Type, o *Object) {
+	if p, ok := parsePolicy(t, o); ok && p.Action == "ALLOW" {
+		a[fmt.Sprint(p.Namespace, p.Selector, p.TargetRefs)] = Policy{intent.PolicyFacts{Namespace: p.Namespace}, p.Selector, p.TargetRefs}
+	}
 }

@@ -80,9 +80,10 @@ type istiod struct {
 	ca            CA
 	metricsReadAt time.Time
 
-	target     Target   // the target that this istiod's objects were last compared with
-	checksum   uint64   // the checksum of its objects from Meshwright
-	policies   []Policy // the policies that Meshwright does not manage
+	target     Target       // the target that this istiod's objects were last compared with
+	checksum   uint64       // the checksum of its objects from Meshwright
+	policies   []Policy     // the policies that Meshwright does not manage
+	managed    allowTargets // see [Observation.ManagedAllows]
 	readAt     time.Time
 	readTime   time.Duration // how long it took to list its objects
 	failure    error         // why its objects could not be read the last time, or nil
