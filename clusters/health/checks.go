@@ -55,6 +55,7 @@ var (
 	checkServiceAccount    = &check{name: "ServiceAccount", summary: "pods run under the wrong service account", hop: response.HopTLS, cause: response.CauseServiceAccount}
 	checkService           = &check{name: "Service", summary: "a Kubernetes Service is missing or differs from its intent", hop: response.HopRoute, cause: response.CauseNoKubernetesService}
 	checkTargetPort        = &check{name: "TargetPort", summary: "a Service's target port does not match its intent", hop: response.HopRoute, cause: response.CauseWrongPort, mayAllow: true}
+	checkClosedPort        = &check{name: "ClosedPort", summary: "openPorts lists a Service's port instead of the pods' port"}
 	checkPortName          = &check{name: "PortName", summary: "a port's protocol does not match its intent", hop: response.HopRoute, cause: response.CauseWrongPort}
 )
 

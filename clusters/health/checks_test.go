@@ -130,6 +130,12 @@ func TestFindings(t *testing.T) {
 		local(i)
 		i.server.Gateways[0].Role, i.service.ExternalSupport, i.service.ExternalName = intent.Ingress, true, "shop.example"
 	}
+	withPort := func(port, target int) func(*facts) {
+		return func(f *facts) {
+			f.service.Service.Ports = append(f.service.Service.Ports, intent.PortFacts{Port: port, TargetPorts: []int{target}, Protocol: "HTTP"})
+		}
+	}
+	opens := func(ports ...int) func(*intents) { return func(i *intents) { i.service.OpenPorts = ports } }
 	var out, calls strings.Builder
 	for _, c := range []struct {
 		name    string
@@ -255,6 +261,19 @@ func TestFindings(t *testing.T) {
 		{"gRPC at a port for HTTP/1.1", func(i *intents) { i.service.Protocol = "GRPC" }, func(*facts) {}},
 		{"TCP at a port for HTTP", func(i *intents) { i.service.Protocol = "TCP" }, func(*facts) {}},
 		{"a port that bypasses the sidecar", nil, func(f *facts) { f.service.Service.Ports[0].BypassesProxy = true }},
+		{"a port that the intent closes", nil, withPort(443, 9443)},
+		{"a port that an open service closes to plaintext", isOpen, withPort(443, 9443)},
+		{"another port of an audited service", func(i *intents) { i.service.Authorization = intent.AuthorizeAudit }, withPort(443, 9443)},
+		{"an open port", opens(9443), withPort(443, 9443)},
+		{"an open port with the Service's number", opens(443), withPort(443, 9443)},
+		{"an open port with both numbers", opens(443, 9443), withPort(443, 9443)},
+		{"a second Service port for the declared pod port", nil, withPort(80, 8080)},
+		{"the sidecar's metrics port", nil, withPort(15020, 15020)},
+		{"a port that another intent of the service declares", func(i *intents) {
+			other := fleettest.ServiceSpec(0)
+			other.Port, other.TargetPort = 81, 9090
+			i.more = []intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 1), other)}
+		}, withPort(81, 9090)},
 		{"a headless Service", nil, func(f *facts) { f.service.Service.IsHeadless = true }},
 		{"a Service of the same name at the client", nil, func(f *facts) { f.client.Kubernetes.Namespaces[0].OtherServices = []string{"other", "svc0"} }},
 		{"an app that is not deployed yet", nil, func(f *facts) { f.service.Pods, f.service.Service = nil, nil }},
@@ -278,7 +297,7 @@ func TestFindings(t *testing.T) {
 			f.service.Service.Ports[0].TargetPorts, f.service.ForeignPolicies = []int{9090}, []intent.PolicyFacts{onPort("ALLOW", 9090, false)}
 		}},
 		{"a DENY policy for an admin port", nil, policies(onPort("DENY", 9090, false))},
-		{"a DENY policy for an open port", func(i *intents) { i.service.OpenPorts = []int{9090} }, policies(onPort("DENY", 9090, false))},
+		{"a DENY policy for an open port", opens(9090), policies(onPort("DENY", 9090, false))},
 		{"an ALLOW policy for a metrics port of an open service", isOpen, policies(onPort("ALLOW", 9090, false))},
 		{"a default-deny policy at an audited service", func(i *intents) { i.service.Authorization = intent.AuthorizeAudit }, policies(defaultDeny)},
 		{"a default-deny policy, and an ALLOW policy for all callers of an open service", isOpen, policies(defaultDeny, onPort("ALLOW", 8080, true))},

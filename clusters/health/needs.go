@@ -72,6 +72,7 @@ type workload struct {
 	openPorts  []int
 	isHeadless bool
 	isEnforced bool // its policies refuse callers that are not clients
+	isStrict   bool // its pods refuse plaintext
 }
 
 // call represents all calls from one app to those services of another app that have the same scope.
@@ -269,6 +270,7 @@ func serviceWorkload(st *state.State, group, service *intent.Object) *workload {
 		intents:  [][]intent.Path{{service.Path}}, group: group.Path, account: group.GroupSpec().ServiceAccounts[spec.App], isInMesh: spec.HasSidecar(),
 		ports: spec.AllPorts(), openPorts: spec.OpenPorts, isHeadless: intent.MergeServiceSpecs(st.IntentsOfService(service)).Headless,
 		isEnforced: spec.Authorization != intent.AuthorizeOpen && spec.Authorization != intent.AuthorizeAudit,
+		isStrict:   spec.HasSidecar() && spec.TLSMode() == intent.TLSMutual && !spec.IsAudited(),
 	}
 }
 

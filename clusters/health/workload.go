@@ -161,6 +161,56 @@ func (e *checks) checkService(w *workload, f *intent.WorkloadFacts) {
 			found.port = want.Port
 		}
 	}
+	if w.isInMesh && (w.isEnforced || w.isStrict) {
+		e.checkClosedPorts(w, name, s.Ports)
+	}
+}
+
+// sidecarPorts are the ports on which a sidecar serves its own health and metrics. No policy applies to them.
+var sidecarPorts = []int{15020, 15021, 15090}
+
+// checkClosedPorts looks for the ports of a Service that no intent lists. Charts often have ports that nobody
+// calls, so a closed port is an error only if openPorts shows that the user meant to open it.
+func (e *checks) checkClosedPorts(w *workload, service string, ports []intent.PortFacts) {
+	isTarget := func(number int) bool {
+		return slices.ContainsFunc(ports, func(p intent.PortFacts) bool { return slices.Contains(p.TargetPorts, number) })
+	}
+	for _, p := range ports {
+		for _, target := range p.TargetPorts {
+			if target == 0 || p.BypassesProxy || slices.Contains(sidecarPorts, target) {
+				continue
+			}
+			switch isClosed := !w.listsPort(w.Service, p.Port, target) && !e.isListedByOthers(w, p.Port, target); {
+			case slices.Contains(w.openPorts, p.Port) && !isTarget(p.Port):
+				fix := fmt.Sprintf("Replace %d with %d in openPorts.", p.Port, target)
+				if !isClosed {
+					fix = fmt.Sprintf("Remove %d from openPorts, unless the pods also listen on that port.", p.Port)
+				}
+				e.add(errorIf(isClosed), checkClosedPort, w, fix,
+					"openPorts lists %d, but it takes pod ports, and port %d of Service %s targets pod port %d, so the entry doesn't open that port.", p.Port, p.Port, service, target).port = p.Port
+			case isClosed:
+				e.add(response.LevelWarning, checkClosedPort, w, fmt.Sprintf("If the port is in use, add it to the intent's ports, or add %d to openPorts to let anyone call it.", target),
+					"Port %d of Service %s targets pod port %d, which no intent lists, so callers such as the API server or Prometheus are refused.", p.Port, service, target).port = p.Port
+			}
+		}
+	}
+}
+
+// listsPort reports whether the workload's intent declares or opens a port of a Service, which has the given target.
+func (w *workload) listsPort(service string, port, target int) bool {
+	return slices.Contains(w.openPorts, target) ||
+		slices.ContainsFunc(w.ports, func(p intent.ServicePort) bool {
+			return p.PodPort() == target || w.Service == service && p.Port == port
+		})
+}
+
+// isListedByOthers reports whether another service with the same pods lists a port of w's Service.
+func (e *checks) isListedByOthers(w *workload, port, target int) bool {
+	return slices.ContainsFunc(e.apps, func(a placedApp) bool {
+		return slices.ContainsFunc(a.workloads, func(other *workload) bool {
+			return other.Namespace == w.Namespace && other.listsPort(w.Service, port, target) && intent.AreNestedLabels(w.Selector, other.Selector)
+		})
+	})
 }
 
 // checkLabels compares the pods that receive a service's calls with the pods that its policies select.
