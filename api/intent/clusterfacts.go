@@ -120,6 +120,10 @@ type WorkloadFacts struct {
 
 	// IsStarting is true if no pod is ready yet, but a recently created pod has not failed.
 	IsStarting bool `json:"isStarting,omitempty"`
+	// Waypoint is set if the Service is attached to a waypoint that has no ready pod.
+	Waypoint Outage `json:"waypoint,omitempty"`
+	// Ztunnel is set if a ready ambient pod runs on a Kubernetes node that has no ready ztunnel.
+	Ztunnel Outage `json:"ztunnel,omitempty"`
 	// Proxies has at most one entry for each kind of problem.
 	Proxies []ProxyProblem `json:"proxies,omitempty"`
 	// ForeignPolicies are the policies that apply to a service's or gateway's pods but were not created by
@@ -128,6 +132,16 @@ type WorkloadFacts struct {
 	// HasManagedAllow is true if an ALLOW policy from Meshwright applies to the pods as well as a foreign ALLOW policy.
 	HasManagedAllow bool `json:"hasManagedAllow,omitempty"`
 }
+
+// An Outage describes a proxy that serves a workload from another pod, and is not ready.
+type Outage string
+
+// Valid values of [Outage].
+const (
+	OutageStarting Outage = "Starting" // the proxy's pod was created or was ready recently
+	OutagePartial  Outage = "Partial"  // some of the workload's pods still have a proxy
+	OutageTotal    Outage = "Total"
+)
 
 // A ProxyProblem describes the proxies of a workload that don't use istiod's current configuration.
 type ProxyProblem struct {

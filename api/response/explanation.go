@@ -196,8 +196,8 @@ const (
 	CauseNoReadyPod          Cause = "NoReadyPod"          // the service has no ready pod
 	CauseNoKubernetesService Cause = "NoKubernetesService" // the Service is absent, lacks the port, or selects other pods
 	CauseWrongPort           Cause = "WrongPort"           // the Service port's target or protocol differs from the intent
-	CauseGatewayDown         Cause = "GatewayDown"         // the east-west gateway lacks a ready pod, its Service or its port
-	CauseNoSidecar           Cause = "NoSidecar"           // the pods at one end are not in the mesh
+	CauseGatewayDown         Cause = "GatewayDown"         // the east-west gateway lacks a ready pod, its Service or its port, or the waypoint lacks a ready pod
+	CauseNoSidecar           Cause = "NoSidecar"           // the pods at one end are not in the mesh, or their ztunnel is not ready
 	CauseDifferentRoots      Cause = "DifferentRoots"      // the two meshes don't trust each other's root CA
 	CauseTrustDomain         Cause = "TrustDomain"         // a mesh's trust domain differs from its cluster record, or the mesh refuses the client's trust domain
 	CauseServiceAccount      Cause = "ServiceAccount"      // the service account of the pods at one end differs from their intent

@@ -76,6 +76,10 @@ type cluster struct {
 	nodeAddresses []string
 	labels        map[string]namespaceLabels // for all namespaces
 	namespaces    map[string]*namespace      // the workloads' namespaces
+
+	// otherZtunnels includes the ztunnels outside the system namespaces. Some distributions install ztunnel
+	// there, but these pods may also be impostors, so they can only show that a node has a ztunnel.
+	otherZtunnels map[string][]*pod
 }
 
 // readCluster returns the objects that the workloads depend on. It continues after an error, so that all watches keep running.
@@ -87,6 +91,13 @@ func (v *view) readCluster(ctx context.Context, workloads []intent.Workload, mes
 			c.istiods = append(c.istiods, *p.istiod)
 		} else {
 			c.ztunnels[p.node] = append(c.ztunnels[p.node], p)
+		}
+	}
+
+	c.otherZtunnels = map[string][]*pod{}
+	for _, p := range istioPods {
+		if p != nil && p.istiod == nil {
+			c.otherZtunnels[p.node] = append(c.otherZtunnels[p.node], p)
 		}
 	}
 

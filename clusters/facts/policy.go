@@ -7,6 +7,9 @@ import (
 	"github.com/meshwright/meshwright/clusters/istiod"
 )
 
+// gatewayNameLabel is on the pods of a Gateway API gateway, such as a waypoint.
+const gatewayNameLabel = "gateway.networking.k8s.io/gateway-name"
+
 // A policyTarget is a service or a gateway to which security policies may apply.
 type policyTarget struct {
 	intent.Workload
@@ -42,7 +45,7 @@ func (t policyTarget) isSubjectTo(p istiod.Policy, isInRoot bool) bool {
 		case "Service":
 			return isLocal && hasWaypoint && ref.Name == t.Service
 		case "Gateway":
-			return isLocal && (ref.Name == t.waypoint || t.hasLabels(map[string]string{"gateway.networking.k8s.io/gateway-name": ref.Name}))
+			return isLocal && (ref.Name == t.waypoint || t.hasLabels(map[string]string{gatewayNameLabel: ref.Name}))
 		case "GatewayClass":
 			return isInRoot && hasWaypoint && ref.Name == "istio-waypoint"
 		}

@@ -98,6 +98,8 @@ func (c *examinedCall) selectAtClient() {
 		case checkInjection: // on the service's own cluster, the Kubernetes name works without a proxy
 			e.hops = []response.HopKind{response.HopName, response.HopRoute}
 			e.failsAll = f.isTotal && c.server != nil && (c.isRemote || c.Judge("", "").Verdict == response.VerdictRefused)
+		case checkZtunnel:
+			e.failsAll = f.isTotal
 		case checkDNSCapture:
 			lacksCapture := func(p intent.PodFacts) bool { return !p.DNSCapture && p.DataPlane == intent.Sidecar }
 			if c.UsesKubernetesService || len(pods) > 0 && !slices.ContainsFunc(pods, lacksCapture) {
@@ -175,7 +177,7 @@ func (c *examinedCall) selectAtServer() {
 			applies = applies && c.State.Get(c.From).ClusterSpec().TrustDomain != c.State.Get(c.To).ClusterSpec().TrustDomain
 		case checkInjection:
 			e.hops, e.failsAll = []response.HopKind{response.HopTLS, response.HopPolicy}, f.isTotal && c.isRemote
-		case checkHBONE:
+		case checkHBONE, checkWaypoint: // only the calls of ambient pods are affected
 			callers := c.client.podsOf(intent.Workload{Namespace: c.Namespace, Selector: c.AppLabel})
 			applies = applies && !c.isRemote && !c.hasSidecars() && !all(callers, func(p intent.PodFacts) bool { return p.DataPlane == intent.Sidecar })
 			e.failsAll = f.isTotal && all(callers, func(p intent.PodFacts) bool { return p.DataPlane == intent.Ambient })

@@ -47,6 +47,8 @@ var (
 	checkProxySync         = &check{name: "ProxySync", summary: "a proxy has not received the configuration from istiod", cause: response.CauseProxyOutOfSync, mayAllow: true}
 	checkProxyRejection    = &check{name: "ProxyRejection", summary: "a proxy rejects its configuration", cause: response.CauseProxyOutOfSync, mayAllow: true}
 	checkProxyRoot         = &check{name: "ProxyRoot", summary: "pods have certificates from different root CAs", hop: response.HopTLS, cause: response.CauseDifferentRoots}
+	checkWaypoint          = &check{name: "Waypoint", summary: "a waypoint has no ready pod", cause: response.CauseGatewayDown}
+	checkZtunnel           = &check{name: "Ztunnel", summary: "a Kubernetes node with ambient pods has no ready ztunnel", cause: response.CauseNoSidecar}
 	checkForeignPolicy     = &check{name: "ForeignPolicy", summary: "a security policy that Meshwright does not manage applies", cause: response.CauseForeignPolicy, mayAllow: true}
 	checkInjection         = &check{name: "Injection", summary: "traffic bypasses the proxy", cause: response.CauseNoSidecar, mayAllow: true}
 	checkHBONE             = &check{name: "HBONE", summary: "sidecars don't accept calls from ambient pods", hop: response.HopTLS, cause: response.CauseMisconfigured}

@@ -136,6 +136,12 @@ func TestFindings(t *testing.T) {
 		}
 	}
 	opens := func(ports ...int) func(*intents) { return func(i *intents) { i.service.OpenPorts = ports } }
+	ambient := func(change func(*facts)) func(*facts) {
+		return func(f *facts) {
+			f.service.Pods[0].DataPlane, f.caller.Pods[0].DataPlane = intent.Ambient, intent.Ambient
+			change(f)
+		}
+	}
 	var out, calls strings.Builder
 	for _, c := range []struct {
 		name    string
@@ -229,6 +235,13 @@ func TestFindings(t *testing.T) {
 		{"ambient pods call ambient pods with an HTTP rule", migratingWithRule, func(f *facts) {
 			f.service.Pods[0].DataPlane, f.caller.Pods[0].DataPlane = intent.Ambient, intent.Ambient
 		}},
+		{"a waypoint without a ready pod", migratingWithRule, ambient(func(f *facts) { f.service.Waypoint = intent.OutageTotal })},
+		{"a waypoint that is restarting", migratingWithRule, ambient(func(f *facts) { f.service.Waypoint = intent.OutageStarting })},
+		{"a waypoint without a ready pod, and a caller with a sidecar", migratingWithRule, func(f *facts) { f.service.Waypoint = intent.OutageTotal }},
+		{"a waypoint label on a Service with sidecars", local, func(f *facts) { f.service.Waypoint = intent.OutageTotal }},
+		{"no ztunnel for the service", migrating, ambient(func(f *facts) { f.service.Ztunnel = intent.OutageTotal })},
+		{"no ztunnel for some of the service's pods", migrating, ambient(func(f *facts) { f.service.Ztunnel = intent.OutagePartial })},
+		{"no ztunnel for the client", migrating, ambient(func(f *facts) { f.caller.Ztunnel = intent.OutageTotal })},
 		{"other service accounts", nil, func(f *facts) {
 			f.service.Pods[0].ServiceAccount, f.caller.Pods[0].ServiceAccount = "default", "default"
 		}},

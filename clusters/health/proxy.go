@@ -30,3 +30,22 @@ func (e *checks) checkProxies(w *workload, f *intent.WorkloadFacts) {
 		}
 	}
 }
+
+// checkAmbientProxies checks that the proxies that run outside a workload's pods are ready.
+func (e *checks) checkAmbientProxies(w *workload, f *intent.WorkloadFacts, plane intent.DataPlane) {
+	add := func(outage intent.Outage, c *check, fix, format string, args ...any) {
+		switch outage {
+		case "":
+		case intent.OutageStarting:
+			e.add(response.LevelProgressing, c, w, fix, format, args...)
+		default:
+			e.add(response.LevelError, c, w, fix, format, args...).isTotal = outage == intent.OutageTotal
+		}
+	}
+	add(f.Ztunnel, checkZtunnel, "Check the ztunnel DaemonSet, and the events and logs of its pods.",
+		"Pods with the label %s run on a Kubernetes node that has no ready ztunnel, so their calls fail.", describePods(w.Workload))
+	if plane.HasZtunnel() { // sidecars bypass a waypoint
+		add(f.Waypoint, checkWaypoint, fmt.Sprintf("Check the waypoint's Deployment and pods, which `kubectl -n %s get deployments,pods -l gateway.istio.io/managed` lists.", w.Namespace),
+			"The waypoint of Service %s/%s has no ready pod, so calls from ambient pods fail.", w.Namespace, w.Service)
+	}
+}

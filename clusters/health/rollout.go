@@ -15,7 +15,7 @@ import (
 func (v *Evaluator) Problems(cluster intent.Path) (hashes []uint32) {
 	r := v.Report(cluster, true)
 	for _, f := range r.findings {
-		isStarting := f.level == response.LevelProgressing && (f.check == checkPods || f.check == checkGateway)
+		isStarting := f.level == response.LevelProgressing && slices.Contains([]*check{checkPods, checkGateway, checkWaypoint, checkZtunnel}, f.check)
 		if f.level == response.LevelError || isStarting || f.call != nil { // a warning about failed calls may become an error
 			hashes = append(hashes, r.hash(f))
 		}

@@ -48,6 +48,7 @@ func (e *checks) checkWorkload(w *workload, plane intent.DataPlane) {
 		e.checkInjection(w, f.Pods, plane)
 		e.checkAccounts(w, f.Pods)
 		e.checkProxies(w, f)
+		e.checkAmbientProxies(w, f, plane)
 	}
 	if w.isInMesh && isService {
 		e.checkForeignPolicies(w, f)

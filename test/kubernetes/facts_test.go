@@ -101,7 +101,7 @@ func TestFacts(t *testing.T) {
 					Workload: intent.Workload{Namespace: "istio-system", Selector: "istio=entry", Service: "entry", IsGateway: true},
 					Service:  &intent.ServiceFacts{Ports: []intent.PortFacts{{Port: 443, NodePort: 31444, TargetPorts: []int{443}, Protocol: "HTTPS"}}, Addresses: []string{"192.0.2.2", "lb.example"}},
 				},
-				{Workload: intent.Workload{Namespace: "shop", Selector: "app=till"}, HasReadyPod: true, Pods: []intent.PodFacts{{ServiceAccount: "default", DataPlane: intent.Ambient}}},
+				{Workload: intent.Workload{Namespace: "shop", Selector: "app=till"}, HasReadyPod: true, Ztunnel: intent.OutageTotal, Pods: []intent.PodFacts{{ServiceAccount: "default", DataPlane: intent.Ambient}}},
 				{
 					Workload: intent.Workload{Namespace: "shop", Selector: "app=catalog", Service: "web"}, HasReadyPod: true, Pods: catalogPods,
 					Service: &intent.ServiceFacts{Ports: []intent.PortFacts{{Port: 80, TargetPorts: []int{80}, Protocol: "GRPC-WEB"}}, MissesPods: true, HasOtherPods: true},
@@ -161,6 +161,7 @@ func TestFacts(t *testing.T) {
 		}
 	}
 	expectPods(false, true, 3)
+	k.Workloads[3].Ztunnel = "" // only ready pods need a ztunnel
 	check("during a rolling update")
 	setStatus(shop+"/pods/catalog-2", "Running", "False")
 	expectPods(false, true, 4, 5)
