@@ -118,8 +118,11 @@ type WorkloadFacts struct {
 	HasReadyPod bool          `json:"hasReadyPod,omitempty"`
 	Service     *ServiceFacts `json:"service,omitempty"` // nil if the Service does not exist
 
-	// IsStarting is true if no pod is ready yet, but a recently created pod has not failed.
+	// IsStarting is true if no pod is ready yet, but a recently created pod has not failed, or StalledController
+	// has had little time to create a pod.
 	IsStarting bool `json:"isStarting,omitempty"`
+	// StalledController names a controller, such as replicaset/web-5d8f, that should run pods of a service that has none.
+	StalledController string `json:"stalledController,omitempty"`
 	// Waypoint is set if the Service is attached to a waypoint that has no ready pod.
 	Waypoint Outage `json:"waypoint,omitempty"`
 	// Ztunnel is set if a ready ambient pod runs on a Kubernetes node that has no ready ztunnel.

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 
 	"k8s.io/client-go/rest"
@@ -20,7 +21,7 @@ const (
 	maxPageBytes   = 256 << 20
 )
 
-// apiServer reads objects of Kubernetes' core API. Unlike client-go, it decodes one object of a list
+// apiServer reads Kubernetes objects. Unlike client-go, it decodes one object of a list
 // at a time, and only the fields that the caller declares. A page of pods has megabytes.
 type apiServer struct {
 	client *http.Client
@@ -38,11 +39,14 @@ func newAPIServer(config *rest.Config) (*apiServer, error) {
 	return &apiServer{client: client, url: base, watches: map[string]*watch{}}, err
 }
 
-// read gets path, which is relative to /api/v1, and passes the response body to decode.
+// read gets path, which is relative to /api/v1 unless it starts with a slash, and passes the response body to decode.
 func (s *apiServer) read(ctx context.Context, path string, query url.Values, timeout time.Duration, decode func(*json.Decoder) error) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	u := s.url.JoinPath("api/v1", path)
+	if strings.HasPrefix(path, "/") {
+		u = s.url.JoinPath(path)
+	}
 	u.RawQuery = query.Encode()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
 	if err != nil {

@@ -34,6 +34,7 @@ const retryPeriod = time.Minute
 type Reader struct {
 	apiServer *apiServer // nil if the agent has no access to the API server
 	proxies   proxyTracker
+	stalls    stallTracker
 	roots     *rootHistory
 	prober    *prober
 	receiver  receiver
@@ -149,6 +150,7 @@ func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFact
 		}
 	}
 	r.proxies.prune(now)
+	addError(out, "the agent can't read why a service has no pods", r.stalls.addStalledControllers(ctx, v, k.Workloads, now))
 	out.Kubernetes = k
 }
 

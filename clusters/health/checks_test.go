@@ -215,6 +215,10 @@ func TestFindings(t *testing.T) {
 		}, func(f *facts) { f.gateway.HasReadyPod = false }},
 
 		{"no pods", nil, func(f *facts) { f.service.Pods, f.caller.Pods = nil, nil }},
+		{"pods that can't be created", nil, func(f *facts) { f.service.Pods, f.service.StalledController = nil, "replicaset/server-1" }},
+		{"pods that are about to be created", nil, func(f *facts) {
+			f.service.Pods, f.service.StalledController, f.service.IsStarting = nil, "replicaset/server-1", true
+		}},
 		{"no ready pods", nil, func(f *facts) { f.service.HasReadyPod, f.caller.HasReadyPod = false, false }},
 		{"no label for injection", nil, func(f *facts) { f.k.Namespaces[0].Injection = "" }},
 		{"a label for injection on the pods", nil, func(f *facts) { f.k.Namespaces[0].Injection, f.service.Pods[0].HasInjectionLabel = "", true }},

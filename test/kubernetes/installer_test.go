@@ -316,6 +316,16 @@ func TestAgentPermissions(t *testing.T) {
 	// Unlike the agent, the command lists Secrets in all namespaces. TestAgentLimits covers the chart's Roles for Secrets.
 	c.Kubectl(t, "", "create", "clusterrole", "secrets", "--verb=*", "--resource=secrets")
 	c.Kubectl(t, "", "create", "clusterrolebinding", "secrets", "--clusterrole=secrets", "--serviceaccount=istio-system:agent")
+	// The agent may observe the controllers of pods, but not change them.
+	for _, kind := range []string{"replicasets", "statefulsets", "daemonsets"} {
+		for verb, want := range map[string]string{"list": "true", "watch": "true", "create": "false", "patch": "false", "delete": "false"} {
+			review := fmt.Sprintf(`{"apiVersion": "authorization.k8s.io/v1", "kind": "SubjectAccessReview", "spec": {"user": "system:serviceaccount:istio-system:agent",
+				"resourceAttributes": {"namespace": "shop", "group": "apps", "resource": %q, "verb": %q}}}`, kind, verb)
+			if got := c.Kubectl(t, review, "create", "--validate=false", "-f", "-", "-o", "jsonpath={.status.allowed}"); got != want {
+				t.Errorf("the agent's permission to %s %s is %s, want %s", verb, kind, got, want)
+			}
+		}
+	}
 	install := func(args ...string) string {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), meshwright.Binary(t), append(args, "--once", "--kubeconfig", kubeconfig)...)

@@ -52,6 +52,9 @@ rules:
   - apiGroups: [""]
     resources: [pods, nodes]
     verbs: [list, watch]
+  - apiGroups: [apps]
+    resources: [replicasets, statefulsets, daemonsets] # only while a service has no pods
+    verbs: [list, watch]
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [istio-ca-root-cert]
