@@ -12,7 +12,7 @@ import (
 
 // workloadsRecheckFactor is multiplied by [Config.RecheckInterval] to give the interval at which an agent's stream
 // checks whether the agent's list of workloads has changed (by default, 3 * 10s = 30s). The check is periodic
-// because a write can change the list without changing any of the objects that are generated for the cluster.
+// because a write or the cluster's facts can change the list without changing any of the cluster's objects.
 const workloadsRecheckFactor = 3
 
 // agentWorkloads tracks the list of workloads that the hub last sent to each agent. A workload identifies the pods
@@ -28,13 +28,14 @@ type agentWorkloads struct {
 type givenWorkloads struct {
 	digest   string
 	revision intent.Revision // the latest revision at which the list was known to be up to date
+	facts    string          // the digest of the cluster's facts at that time
 }
 
 // encode returns the cluster's list of workloads as JSON, for the response to the agent's report. It also records
 // the list as sent.
 func (w *agentWorkloads) encode(st *state.State, cluster intent.Path) ([]byte, error) {
 	text, err := json.Marshal(w.cache.Watchlist(st, cluster))
-	w.given.Store(cluster, givenWorkloads{agentpb.Digest(text), st.Revision()})
+	w.given.Store(cluster, givenWorkloads{agentpb.Digest(text), st.Revision(), st.Facts(cluster).Digest})
 	return text, err
 }
 
@@ -43,12 +44,12 @@ func (w *agentWorkloads) encode(st *state.State, cluster intent.Path) ([]byte, e
 func (w *agentWorkloads) areOutdated(st *state.State, cluster intent.Path) bool {
 	value, _ := w.given.Load(cluster)
 	given, ok := value.(givenWorkloads)
-	if !ok || given.revision == st.Revision() {
+	if !ok || given.revision == st.Revision() && given.facts == st.Facts(cluster).Digest {
 		return false
 	}
 	if text, err := json.Marshal(w.cache.Watchlist(st, cluster)); err != nil || agentpb.Digest(text) != given.digest {
 		return true
 	}
-	w.given.CompareAndSwap(cluster, given, givenWorkloads{given.digest, st.Revision()})
+	w.given.CompareAndSwap(cluster, given, givenWorkloads{given.digest, st.Revision(), st.Facts(cluster).Digest})
 	return false
 }

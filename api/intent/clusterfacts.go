@@ -13,7 +13,7 @@ import (
 // Limits on the facts of one cluster.
 const (
 	MaxFactsBytes    = 256 << 10 // size of the JSON encoding
-	MaxFactWorkloads = 1000      // also limits the number of namespaces
+	MaxFactWorkloads = 1000      // also limits the numbers of namespaces and of other Services
 	MaxFactValues    = 64        // entries in any other list
 )
 
@@ -75,6 +75,14 @@ type KubernetesFacts struct {
 	Localities []Locality       `json:"localities,omitempty"` // localities of the Kubernetes nodes
 	Namespaces []NamespaceFacts `json:"namespaces,omitempty"` // the workloads' namespaces, if they exist
 	Workloads  []WorkloadFacts  `json:"workloads,omitempty"`
+
+	// OtherServices lists, as namespace/name, the Services in any namespace that belong to no placed workload,
+	// and that Meshwright did not create.
+	OtherServices []string `json:"otherServices,omitempty"`
+	// Unplaced lists the workloads with IsUnplaced that have pods.
+	Unplaced []Workload `json:"unplaced,omitempty"`
+	// OmitsServices is true if OtherServices or Unplaced was truncated.
+	OmitsServices bool `json:"omitsServices,omitempty"`
 }
 
 // IstiodFacts are the settings read from an istiod pod.
@@ -97,14 +105,14 @@ type NamespaceFacts struct {
 	Name      string `json:"name,omitempty"`
 	Injection string `json:"injection,omitempty"` // value of the istio-injection label
 	Revision  string `json:"revision,omitempty"`  // value of the istio.io/rev label
-
-	// OtherServices names the Services that belong to no workload, and that Meshwright did not create.
-	OtherServices []string `json:"otherServices,omitempty"`
 }
 
 // A Workload identifies the pods of a service, a client or a gateway. The hub tells each agent which workloads
 // to observe.
 type Workload struct {
+	// IsUnplaced marks a service whose app is not placed on the cluster. The agent reports only whether it has pods.
+	IsUnplaced bool `json:"isUnplaced,omitempty"`
+
 	Namespace string `json:"namespace,omitempty"`
 	Selector  string `json:"selector,omitempty"` // comma-separated key=value pairs
 	Service   string `json:"service,omitempty"`  // "" for a client
@@ -239,13 +247,10 @@ func DecodeClusterFacts(text []byte) (*ClusterFacts, error) {
 		lengths = append(lengths, len(m.TrustDomainAliases), len(m.OtherTrustDomains), len(m.OtherRoots))
 	}
 	if k := f.Kubernetes; k != nil {
-		if max(len(k.Workloads), len(k.Namespaces)) > MaxFactWorkloads {
-			return nil, fmt.Errorf("the facts contain more than %d workloads or namespaces", MaxFactWorkloads)
+		if max(len(k.Workloads), len(k.Namespaces), len(k.OtherServices), len(k.Unplaced)) > MaxFactWorkloads {
+			return nil, fmt.Errorf("the facts contain more than %d workloads, namespaces or Services", MaxFactWorkloads)
 		}
 		lengths = append(lengths, len(k.Istiods), len(k.Roots), len(k.Localities))
-		for _, n := range k.Namespaces {
-			lengths = append(lengths, len(n.OtherServices))
-		}
 		for _, w := range k.Workloads {
 			lengths = append(lengths, len(w.Pods), len(w.Proxies), len(w.ForeignPolicies))
 			for _, p := range w.ForeignPolicies {

@@ -28,7 +28,7 @@ func newNamespace(name string, workloads []intent.Workload, services []*service,
 	}
 
 	for _, w := range workloads {
-		if w.Namespace != name {
+		if w.Namespace != name || w.IsUnplaced {
 			continue
 		}
 		n.workloads = append(n.workloads, w)
@@ -74,17 +74,6 @@ var cronJobLabel = regexp.MustCompile(`,job-name=[^,]+-\d{8},`)
 func (n *namespace) isBehindService(w intent.Workload, p *pod) bool {
 	s := n.services[w.Service]
 	return s != nil && newSelector(s.Spec.Selector).selects(p)
-}
-
-// otherServices names the Services that belong to no workload, and that Meshwright did not create.
-func (n *namespace) otherServices() (out []string) {
-	for name, s := range n.services {
-		hasWorkload := slices.ContainsFunc(n.workloads, func(w intent.Workload) bool { return w.Service == name })
-		if !hasWorkload && s.Metadata.Annotations.Intents == "" {
-			out = append(out, name)
-		}
-	}
-	return distinct(out)
 }
 
 // workloadFacts describes the pods and the Service of a workload.

@@ -32,8 +32,7 @@ func TestServiceFacts(t *testing.T) {
 	services := summarize[service](t,
 		"{metadata: {name: primary}, spec: {clusterIP: None, selector: {role: primary}}}", "{metadata: {name: replica}, spec: {selector: {role: replica}}}",
 		"{metadata: {name: web}, spec: {selector: {app: web}}}", "{metadata: {name: cart}, spec: {selector: {app: cart}}}",
-		"{metadata: {name: mail}, spec: {selector: {app: mail}, ports: [{protocol: TCP, port: 1, targetPort: 25}, {protocol: TCP, port: 25, targetPort: 2}]}}",
-		"metadata: {name: theirs}", "metadata: {name: ours, annotations: {meshwright.io/intents: x}}")
+		"{metadata: {name: mail}, spec: {selector: {app: mail}, ports: [{protocol: TCP, port: 1, targetPort: 25}, {protocol: TCP, port: 25, targetPort: 2}]}}")
 	want := map[intent.Workload]*intent.ServiceFacts{
 		{Service: "primary", Selector: "app=db"}: {IsHeadless: true},
 		{Service: "replica", Selector: "app=db"}: {},
@@ -46,9 +45,6 @@ func TestServiceFacts(t *testing.T) {
 		if diff := cmp.Diff(want[w], n.workloadFacts(w, n.selectPods(selectorOf(w)), nil, epoch).Service); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", w.Service, diff)
 		}
-	}
-	if diff := cmp.Diff([]string{"theirs"}, n.otherServices()); diff != "" {
-		t.Errorf("the other Services (-want +got):\n%s", diff)
 	}
 }
 

@@ -143,13 +143,14 @@ func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFact
 	for _, name := range slices.Sorted(maps.Keys(c.namespaces)) {
 		n := c.namespaces[name]
 		if labels, exists := c.labels[name]; exists {
-			k.Namespaces = append(k.Namespaces, intent.NamespaceFacts{Name: name, Injection: labels.injection, Revision: labels.revision, OtherServices: n.otherServices()})
+			k.Namespaces = append(k.Namespaces, intent.NamespaceFacts{Name: name, Injection: labels.injection, Revision: labels.revision})
 		}
 		for _, w := range n.workloads {
 			k.Workloads = append(k.Workloads, r.readWorkload(c, w, seen, now))
 		}
 	}
 	r.proxies.prune(now)
+	addError(out, "the agent can't list the cluster's Services", v.addUnplaced(ctx, k, c, workloads))
 	addError(out, "the agent can't read why a service has no pods", r.stalls.addStalledControllers(ctx, v, k.Workloads, now))
 	out.Kubernetes = k
 }
@@ -186,12 +187,16 @@ func errorText(err error) string {
 	return fmt.Sprintf("%.400s", sourceAddress.ReplaceAllString(strings.ReplaceAll(err.Error(), "\n", "; "), ""))
 }
 
-// Encode returns f as JSON. If the result would exceed the hub's size limit, it drops the latest failed calls,
-// and then workloads from the end of the list.
+// Encode returns f as JSON. If the result would exceed the hub's size limit, it truncates the lists of other
+// Services first, then the failed calls, and then the workloads.
 func Encode(f *intent.ClusterFacts) ([]byte, error) {
 	errs := slices.Clip(f.Errors)
 	for {
 		text, err := json.Marshal(f)
+		if k := f.Kubernetes; len(text) > intent.MaxFactsBytes && k != nil && len(k.OtherServices)+len(k.Unplaced) > 0 {
+			k.OtherServices, k.Unplaced, k.OmitsServices = k.OtherServices[:len(k.OtherServices)/2], k.Unplaced[:len(k.Unplaced)/2], true
+			continue
+		}
 		if err != nil || len(text) <= intent.MaxFactsBytes || f.Kubernetes == nil || len(f.Kubernetes.Workloads) == 0 {
 			return text, err
 		}

@@ -27,7 +27,7 @@ var (
 	checkNetwork           = &check{name: "Network"}
 	checkLocality          = &check{name: "Locality"}
 	checkClock             = &check{name: "Clock"}
-	checkLocalService      = &check{name: "LocalService"}
+	checkPlacement         = &check{name: "Placement", summary: "an app is not deployed where it is placed, or runs where it is not placed"}
 	checkConfigSource      = &check{name: "ConfigSource", summary: "Meshwright is not in istiod's config sources"}
 	checkDualStack         = &check{name: "DualStack", summary: "dual-stack support is disabled"}
 	checkPathNormalization = &check{name: "PathNormalization", summary: "paths are not normalized as the policies require"}
@@ -67,6 +67,8 @@ type checks struct {
 	facts    *intent.ClusterFacts
 	findings []*finding
 	calls    []failedCall
+
+	undeployed []*workload // the services that have neither pods nor a Kubernetes Service
 
 	// These are set only while examine runs.
 	state     *state.State
@@ -108,7 +110,7 @@ func (c *revisionCache) examine(st *state.State, cluster intent.Path, facts *int
 			e.checkWorkload(w, a.dataPlane)
 		}
 	}
-	e.checkLocalServices()
+	e.checkUnplacedApps(k)
 	e.checkLocalProbes()
 	e.matchFailedCalls()
 	return e

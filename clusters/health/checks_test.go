@@ -142,6 +142,7 @@ func TestFindings(t *testing.T) {
 			change(f)
 		}
 	}
+	runsUnplaced := func(f *facts) { addUnplacedServer(f.client) }
 	var out, calls strings.Builder
 	for _, c := range []struct {
 		name    string
@@ -292,7 +293,16 @@ func TestFindings(t *testing.T) {
 			i.more = []intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 1), other)}
 		}, withPort(81, 9090)},
 		{"a headless Service", nil, func(f *facts) { f.service.Service.IsHeadless = true }},
-		{"a Service of the same name at the client", nil, func(f *facts) { f.client.Kubernetes.Namespaces[0].OtherServices = []string{"other", "svc0"} }},
+		{"a Service of the same name at the client", nil, func(f *facts) { f.client.Kubernetes.OtherServices = []string{"shop/other", "other/svc0", "shop/svc0"} }},
+		{"an app that runs where it is not placed", nil, runsUnplaced},
+		{"an open service that runs where it is not placed", isOpen, runsUnplaced},
+		{"an app that runs outside its placement's selector", func(i *intents) {
+			i.group.Placements[0] = intent.Placement{App: "server", Selector: &intent.Selector{MatchLabels: map[string]string{"tier": "center"}}}
+			i.more = []intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(0), i.server, "tier", "center")}
+		}, runsUnplaced},
+		{"too many Services", nil, func(f *facts) { f.k.OmitsServices = true }},
+		{"an app that is not deployed yet, with a local client", local, func(f *facts) { f.service.Pods, f.service.Service = nil, nil }},
+		{"an app and a client that are not deployed yet", nil, func(f *facts) { f.service.Pods, f.service.Service, f.caller.Pods = nil, nil, nil }},
 		{"an app that is not deployed yet", nil, func(f *facts) { f.service.Pods, f.service.Service = nil, nil }},
 		{"pods that are starting", nil, func(f *facts) { f.service.HasReadyPod, f.service.IsStarting = false, true }},
 		{"labels that select no pod", nil, func(f *facts) { f.service.Pods, f.service.Service.HasOtherPods = nil, true }},

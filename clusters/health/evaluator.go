@@ -55,6 +55,7 @@ func (v *Evaluator) Report(cluster intent.Path, isAgentConnected bool) *Report {
 			"The facts may be out of date: the agent last reported at %s.", agent.At.UTC().Format(time.RFC3339))
 	}
 	e.compareRoots(v)
+	e.checkUndeployedApps(v.state)
 	e.checkCAExpiry(v.now)
 	e.checkCARenewal(meshca.Version(v.state, cluster), v.now)
 	e.compareClocks(agent.Report)

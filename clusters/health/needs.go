@@ -98,7 +98,8 @@ type groupKey struct {
 	group intent.Path
 }
 
-// Watchlist returns what the agent of a cluster should observe, in a fixed order.
+// Watchlist returns what the agent of a cluster should observe, in a fixed order. The
+// list depends on the intents and on the cluster's facts.
 func (c *Cache) Watchlist(st *state.State, cluster intent.Path) intent.Watchlist {
 	c.mu.Lock()
 	intents := c.at(st)
@@ -117,6 +118,9 @@ func (c *Cache) Watchlist(st *state.State, cluster intent.Path) intent.Watchlist
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Service, b.Service), cmp.Compare(a.Selector, b.Selector))
 	})
 	out = slices.Compact(out)
+	for _, service := range unplacedServices(st, cluster, st.Facts(cluster).Facts) { // last, so that they displace nothing
+		out = append(out, service.Workload)
+	}
 	return intent.Watchlist{Workloads: out[:min(len(out), intent.MaxFactWorkloads)], Gateways: n.probeTargets(intents.state.ForCluster(cluster), st)}
 }
 

@@ -89,7 +89,16 @@ func (f *finding) identity() string {
 // "". The condition names no intent or pod, so any reader may see it, and equivalent clusters have equal
 // conditions.
 func (r *Report) Condition(p intent.Path) response.Condition {
-	return r.condition(func(f *finding) bool { return f.concerns(p) })
+	// Pipelines deploy or delete an app after they have waited for its intents. A mismatch with the placement
+	// therefore degrades only the cluster, and leaves the intent's health unknown, which blocks nothing.
+	isMismatch := func(f *finding) bool {
+		return p != "" && f.check == checkPlacement && f.affectsHealth() && f.concerns(p)
+	}
+	c := r.condition(func(f *finding) bool { return f.concerns(p) && !isMismatch(f) })
+	if c.State == response.StateHealthy && slices.ContainsFunc(r.findings, isMismatch) {
+		return response.Condition{State: response.StateUnknown, Reason: checkPlacement.name, Message: checkPlacement.summary}
+	}
+	return c
 }
 
 // Enforcement is like [Report.Condition], but considers only whether the proxies have received the
@@ -194,9 +203,11 @@ func (f *finding) visibleSubject(cluster intent.Path, canSee func(intent.Path) b
 }
 
 // podsOf returns the reported pods of a workload.
-func (r *Report) podsOf(w intent.Workload) []intent.PodFacts {
-	if r.facts != nil && r.facts.Kubernetes != nil {
-		for _, f := range r.facts.Kubernetes.Workloads {
+func (r *Report) podsOf(w intent.Workload) []intent.PodFacts { return podsOf(r.facts, w) }
+
+func podsOf(facts *intent.ClusterFacts, w intent.Workload) []intent.PodFacts {
+	if facts != nil && facts.Kubernetes != nil {
+		for _, f := range facts.Kubernetes.Workloads {
 			if f.Workload == w {
 				return f.Pods
 			}

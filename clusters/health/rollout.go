@@ -28,11 +28,11 @@ func (r *Report) hash(f *finding) uint32 {
 }
 
 // RolloutCondition returns the health of a rollout's change on this cluster. It ignores problems that existed
-// before the change, and problems with other projects' pods.
+// before the change, problems with other projects' pods, and apps that have yet to be deployed or deleted.
 func (r *Report) RolloutCondition(st *state.State, rollout *intent.RolloutSpec) response.Condition {
 	changesCluster := rollout.HasProject("")
 	return r.condition(func(f *finding) bool {
-		if rollout.IsKnownProblem(r.hash(f)) || f.check == checkDuplicateAgent {
+		if rollout.IsKnownProblem(r.hash(f)) || f.check == checkDuplicateAgent || f.check == checkPlacement {
 			return false
 		}
 		if f.isAboutApp() && !rollout.HasProject(f.workload.group.Project()) {

@@ -143,6 +143,9 @@ func (e *checks) checkService(w *workload, f *intent.WorkloadFacts) {
 	s, name := f.Service, w.Namespace+"/"+w.Service
 	if s == nil { // if there are no pods, the app may simply not be deployed yet
 		e.add(errorIf(len(f.Pods) > 0), checkService, w, "Create the Service, or correct serviceName.", "Service %s does not exist.", name).isTotal = true
+		if len(f.Pods) == 0 {
+			e.undeployed = append(e.undeployed, w)
+		}
 		return
 	}
 	e.checkLabels(w, name, f)
@@ -239,21 +242,6 @@ func (e *checks) checkLabels(w *workload, service string, f *intent.WorkloadFact
 			for _, other := range a.workloads {
 				if other.Namespace == w.Namespace && other.Selector == selector && other.Service != "" {
 					found.intents = slices.Concat(found.intents, other.intents)
-				}
-			}
-		}
-	}
-}
-
-// checkLocalServices looks for local Kubernetes Services that have the same name as a service that runs only in
-// other clusters.
-func (e *checks) checkLocalServices() {
-	for _, n := range e.facts.Kubernetes.Namespaces {
-		for _, name := range n.OtherServices {
-			for _, a := range e.apps {
-				if client := a.called[[2]string{n.Name, name}]; client != "" {
-					e.add(response.LevelWarning, checkLocalService, &workload{intents: [][]intent.Path{{client}}, group: client.Group()}, "Place the app on this cluster, or delete the Service.",
-						"Service %s/%s exists in this cluster, but its app is not placed here, so no policy protects it, and calls to its Kubernetes name may stay in this cluster.", n.Name, name)
 				}
 			}
 		}

@@ -58,7 +58,7 @@ var symptoms = []symptom{
 	{section: "A cluster is `Degraded`", row: "`ServiceAccount`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`Service`, `TargetPort`, `PortName`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`ClosedPort`", provokedBy: "clusters/health TestFindings"},
-	{section: "A cluster is `Degraded`", row: "`LocalService`", provokedBy: "clusters/health TestFindings"},
+	{section: "A cluster is `Degraded`", row: "`Placement`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`Gateway`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`GatewayAddress`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`MeshCA`", provokedBy: "clusters/health TestCARenewal"},

@@ -87,7 +87,8 @@ func TestFacts(t *testing.T) {
 		Kubernetes: &intent.KubernetesFacts{
 			Istiods: []intent.IstiodFacts{{Namespace: "istio-system", Revision: "canary", ClusterDomain: "shop.internal", DualStack: true, AcceptsAnyTrustDomain: true}},
 			Roots:   roots, Network: "north", Localities: []intent.Locality{{}, {Region: "eu", Zone: "eu-1"}},
-			Namespaces: []intent.NamespaceFacts{{Name: "istio-system"}, {Name: "shop", Injection: "enabled"}},
+			Namespaces:    []intent.NamespaceFacts{{Name: "istio-system"}, {Name: "shop", Injection: "enabled"}},
+			OtherServices: []string{"default/kubernetes"},
 			Workloads: []intent.WorkloadFacts{
 				{Workload: intent.Workload{Namespace: "absent", Selector: "app=a", Service: "a"}},
 				{

@@ -1,0 +1,57 @@
+package facts
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// serviceNameObject contains the fields of a Service that the agent reads in all namespaces.
+type serviceNameObject struct{ header }
+
+type serviceName struct{ namespace, name string }
+
+// summary returns the zero value for a Service that Meshwright has created.
+func (s serviceNameObject) summary() (none serviceName) {
+	if s.Metadata.Annotations.Intents != "" {
+		return none
+	}
+	return serviceName{s.Metadata.Namespace, s.Metadata.Name}
+}
+
+// addUnplaced adds the facts from which the hub finds the apps that run without being placed on the cluster.
+func (v *view) addUnplaced(ctx context.Context, k *intent.KubernetesFacts, c *cluster, workloads []intent.Workload) error {
+	isKnown := map[serviceName]bool{{}: true}
+	for _, w := range workloads {
+		if !w.IsUnplaced {
+			isKnown[serviceName{w.Namespace, w.Service}] = true
+		} else if n := c.namespaces[w.Namespace]; n != nil && len(n.podsOf(w)) > 0 {
+			k.Unplaced = append(k.Unplaced, w)
+		}
+	}
+
+	names, err := watched[serviceNameObject](ctx, v, "services", nil)
+	names = interleaveNamespaces(slices.DeleteFunc(names, func(s serviceName) bool { return isKnown[s] }))
+	k.OmitsServices = len(names) > intent.MaxFactWorkloads
+	for _, s := range names[:min(len(names), intent.MaxFactWorkloads)] {
+		k.OtherServices = append(k.OtherServices, s.namespace+"/"+s.name)
+	}
+	return err
+}
+
+// interleaveNamespaces puts the first name of every namespace before the second name of any namespace, and so on.
+// A namespace with many Services then can't push another namespace's Services out of a truncated list.
+func interleaveNamespaces(names []serviceName) []serviceName {
+	slices.SortFunc(names, func(a, b serviceName) int {
+		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name))
+	})
+	rank, count := map[serviceName]int{}, map[string]int{}
+	for _, s := range names {
+		rank[s] = count[s.namespace]
+		count[s.namespace]++
+	}
+	slices.SortStableFunc(names, func(a, b serviceName) int { return cmp.Compare(rank[a], rank[b]) })
+	return names
+}
