@@ -77,8 +77,14 @@ func (t *Tracker) FindReport(cluster intent.Path, digest string) (intent.AgentSt
 // RecordFacts records a cluster's facts. facts is nil if the agent has none to report. The facts are written to
 // the store only if they differ from the stored facts.
 func (t *Tracker) RecordFacts(cluster intent.Path, digest string, facts *intent.ClusterFacts) {
+	isStored := t.store.State().Facts(cluster).Digest == digest
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if history := t.clusters[cluster]; history != nil && isStored {
+		for c := range history.connections {
+			c.hasFacts = true
+		}
+	}
 	t.addPending(intent.ClusterStatus{Cluster: cluster, Facts: &intent.FactsStatus{Digest: digest, At: t.now(), Facts: facts}})
 }
 

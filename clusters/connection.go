@@ -20,6 +20,7 @@ type Connection struct {
 	types   []typeState // a slice, because a connection has few types
 
 	confirmed response.VersionAt // the last snapshot that the istiod acknowledged in full; zero for an agent
+	hasFacts  bool               // the agent has reported the stored facts, or earlier stored facts, on this connection
 }
 
 // typeState is the ACK state of one type on one connection.

@@ -16,25 +16,26 @@ func (t *Tracker) Report(only []intent.Path) MemberReport {
 	if len(only) == 0 {
 		return t.reportAll()
 	}
+	st := t.store.State()
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	report := MemberReport{}
 	for _, cluster := range only {
 		if history := t.clusters[cluster]; history != nil {
-			report[cluster] = history.status(t.member, t.now)
+			report[cluster] = history.status(st, t.member, t.now)
 		}
 	}
 	return report
 }
 
 func (t *Tracker) reportAll() MemberReport {
-	report := MemberReport{}
+	st, report := t.store.State(), MemberReport{}
 	var istiods []*Connection
 	t.mu.Lock()
 	for cluster, history := range t.clusters {
 		report[cluster] = response.XDSStatus{
 			Connectivity: history.connectivity(), Since: history.since, ViaAgent: history.hasAgent(), Types: history.rejectedTypes(), Refusals: history.refusals,
-			EstablishedAgents: history.establishedAgents(t.now),
+			EstablishedAgents: history.establishedAgents(t.now), AwaitsFacts: history.awaitsFacts(st),
 		}
 		for c := range history.connections {
 			if c.peer.Protocol != AgentProtocol {
@@ -43,7 +44,6 @@ func (t *Tracker) reportAll() MemberReport {
 		}
 	}
 	t.mu.Unlock() // every push needs the lock, and the remaining work is slow for a large fleet
-	st := t.store.State()
 	for _, c := range istiods {
 		stored := st.ClusterStatus(c.cluster).Types
 		t.mu.Lock()

@@ -19,6 +19,7 @@ func Merge(s *response.XDSStatus, other response.XDSStatus) {
 		s.Since = other.Since
 	}
 	s.ViaAgent = s.ViaAgent || other.ViaAgent
+	s.AwaitsFacts = s.AwaitsFacts || other.AwaitsFacts
 	s.EstablishedAgents += other.EstablishedAgents
 	s.Refusals = mergeRefusals(s.Refusals, other.Refusals...)
 	s.Connections = append(s.Connections, other.Connections...)

@@ -6,12 +6,14 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Status returns a cluster's xDS status. It combines this node's connections with the acknowledgments that all
 // nodes have written to the store.
 func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
-	stored := t.store.State().ClusterStatus(cluster).Types
+	st := t.store.State()
+	stored := st.ClusterStatus(cluster).Types
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	out := response.XDSStatus{Connectivity: response.NeverSeen, Connections: []response.ConnectionStatus{}, Types: []response.TypeStatus{}}
@@ -23,7 +25,7 @@ func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 		}
 	}
 	if history := t.clusters[cluster]; history != nil {
-		own := history.status(t.member, t.now)
+		own := history.status(st, t.member, t.now)
 		if own.Connectivity != response.NeverSeen {
 			out.Connectivity, out.Since = own.Connectivity, own.Since // more recent than the stored values
 		}
@@ -69,9 +71,24 @@ func (h *connectionHistory) establishedAgents(now func() time.Time) (count int) 
 	return count
 }
 
+// awaitsFacts reports whether an agent is connected to this node whose stored facts are from before its
+// connection. An agent reports on each new connection. If nothing has changed, that report is not stored, so only
+// the connection records it.
+func (h *connectionHistory) awaitsFacts(st *state.State) bool {
+	for c := range h.connections {
+		if c.peer.Protocol != AgentProtocol || c.hasFacts {
+			continue
+		}
+		if st.Facts(c.cluster).At.Before(c.since) && st.AgentStatus(c.cluster).At.Before(c.since) {
+			return true
+		}
+	}
+	return false
+}
+
 // status returns the cluster's status as this node's connections show it. The
 // caller holds the Tracker's mu.
-func (h *connectionHistory) status(member string, now func() time.Time) response.XDSStatus {
+func (h *connectionHistory) status(st *state.State, member string, now func() time.Time) response.XDSStatus {
 	out := response.XDSStatus{Connectivity: h.connectivity(), Since: h.since, ViaAgent: h.hasAgent(), Connections: []response.ConnectionStatus{}, Types: []response.TypeStatus{}}
 	types := make(map[string]*response.TypeStatus, len(h.acknowledged))
 	get := func(name string) *response.TypeStatus {
@@ -93,7 +110,7 @@ func (h *connectionHistory) status(member string, now func() time.Time) response
 	}
 	slices.SortFunc(out.Connections, compareConnections)
 	setTypes(&out, types)
-	out.Refusals, out.EstablishedAgents = h.refusals, h.establishedAgents(now)
+	out.Refusals, out.EstablishedAgents, out.AwaitsFacts = h.refusals, h.establishedAgents(now), h.awaitsFacts(st)
 	return out
 }
 

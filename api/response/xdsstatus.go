@@ -18,6 +18,9 @@ type XDSStatus struct {
 	// EstablishedAgents is the number of agent connections that have lasted for at least three minutes. A
 	// cluster runs one agent, so a higher number means that another machine has the agent's credential.
 	EstablishedAgents int `json:"establishedAgents,omitempty"`
+	// AwaitsFacts is true if an agent has connected, but the stored facts are from before its connection. The
+	// cluster may have rebooted in between.
+	AwaitsFacts bool `json:"awaitsFacts,omitempty"`
 }
 
 // Refusal records the last time that the hub refused a cluster's xDS connection for a particular reason. It

@@ -12,7 +12,7 @@ import (
 
 // healthOf evaluates the cluster's facts, given its xDS status.
 func (v *view) healthOf(cluster intent.Path, xds *response.XDSStatus) *health.Report {
-	report := v.evaluator.Report(cluster, xds.Connectivity == response.Connected && xds.ViaAgent)
+	report := v.evaluator.Report(cluster, xds.Connectivity == response.Connected && xds.ViaAgent && !xds.AwaitsFacts)
 	return report.WithAgents(xds.EstablishedAgents)
 }
 

@@ -67,11 +67,14 @@ func TestDuplicateAgent(t *testing.T) {
 				}}, wantFindings...)
 			}
 
+			connectTo := func(node *clusters.Tracker) func(string) *clusters.Connection {
+				return func(protocol string) *clusters.Connection {
+					defer node.RecordFacts(c0, "digest", facts)
+					return node.Connect(c0, response.Peer{Protocol: protocol})
+				}
+			}
 			test.run(hub{
-				here: func(protocol string) *clusters.Connection { return r.connect(c0, protocol) },
-				there: func(protocol string) *clusters.Connection {
-					return other.Connect(c0, response.Peer{Protocol: protocol})
-				},
+				here: connectTo(r.tracker), there: connectTo(other),
 				pass: func(d time.Duration) { now = now.Add(d) },
 			})
 			findings, _ := r.observer.Health(t.Context(), r.State(), c0).Findings("", canRead, canRead)
@@ -85,5 +88,61 @@ func TestDuplicateAgent(t *testing.T) {
 			expect(t, test.name+": health of intents and rollouts", wantChanges, healthOfChanges())
 			expect(t, test.name+": writes", 0, len(r.tracker.TakeAcknowledgments())+len(other.TakeAcknowledgments()))
 		}
+	}
+}
+
+// TestFactsAfterReconnect checks that stored facts count only once the agent has reported on its new connection,
+// and that an agent whose facts are unchanged causes no write.
+func TestFactsAfterReconnect(t *testing.T) {
+	const current, stale = "some facts about the cluster are missing", "the agent's last report may be out of date"
+	r, now := newRig(t), time.Now()
+	newNode := func() *clusters.Tracker {
+		return clusters.NewTracker(clusters.TrackerConfig{Store: r, Now: func() time.Time { return now }})
+	}
+	here, there := newNode(), newNode()
+	r.tracker, r.observer.Tracker, r.observer.OtherMembers = here, here, otherNode{there}
+
+	var connection *clusters.Connection
+	connect := func(node *clusters.Tracker) {
+		connection = node.Connect(c0, response.Peer{Protocol: clusters.AgentProtocol})
+	}
+	reconnect := func(node *clusters.Tracker) { connection.Close(); connect(node) }
+	report := func(node *clusters.Tracker, digest string) {
+		node.RecordFacts(c0, digest, &intent.ClusterFacts{})
+		node.RecordReport(c0, "hash", 0, &intent.AgentReport{})
+	}
+	writes := 0
+	flush := func(node *clusters.Tracker) {
+		if updates := node.TakeAcknowledgments(); len(updates) > 0 {
+			r.store(updates...)
+			writes++
+		}
+	}
+	for _, step := range []struct {
+		name   string
+		run    func()
+		health string
+		writes int
+	}{
+		{"the first report", func() { connect(here); report(here, "a"); flush(here) }, current, 1},
+		{"a reconnect", func() { reconnect(here) }, stale, 1},
+		{"the same facts", func() { report(here, "a"); flush(here) }, current, 1},
+		{"an ordinary change that is not stored yet", func() { report(here, "b") }, current, 1},
+		{"a reboot before the hub notices the broken connection", func() { flush(here); connect(there) }, stale, 2},
+		{"other facts that are not stored yet", func() { report(there, "c") }, stale, 2},
+		{"these facts in the store", func() { flush(there) }, current, 3},
+		{"another reconnect", func() { reconnect(there) }, stale, 3},
+		{"a report that a load balancer sends to another node", func() { report(here, "d"); flush(here) }, current, 4},
+	} {
+		now = now.Add(time.Second)
+		step.run()
+		r.newStates() // waits for the snapshots
+		var inFleet string
+		r.observer.VisitFleet(t.Context(), r.State(), func(cluster *intent.Object, status *response.ClusterStatus, _ int) {
+			if cluster.Path == c0 {
+				inFleet = status.Health.Message
+			}
+		})
+		expect(t, step.name, []any{step.health, step.health, step.writes}, []any{r.status().Health.Message, inFleet, writes})
 	}
 }

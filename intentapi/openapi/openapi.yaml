@@ -3711,6 +3711,7 @@ components:
         connectivity: { $ref: '#/components/schemas/Connectivity' }
         since: { type: string, format: date-time }
         viaAgent: { type: boolean, description: 'Whether an agent is connected. If so, the acknowledgments in `types` come from the agent, and `agent` shows the state of istiod.' }
+        awaitsFacts: { type: boolean, description: 'Whether an agent has connected, but has not reported its facts since. The health is `Unknown` until it does.' }
         establishedAgents: { type: integer, description: 'The number of agent connections that have lasted for at least three minutes. A cluster runs one agent, so a higher number makes the cluster `Degraded`.' }
         connections:
           type: array
