@@ -122,8 +122,8 @@ func (r *request) queryContext() (traffic.QueryContext, *health.CallExaminer) {
 	examiner := r.Delivery.NewCallExaminer(r.Context, r.State, r.CanSee)
 	return traffic.QueryContext{
 		State: r.State, CanSee: r.CanSee, Examine: examiner.Examine, FactKeys: examiner.Keys,
-		Confirmed: func(clusters ...intent.Path) map[intent.Path]intent.Revision {
-			return r.Delivery.Acknowledged(r.Context, r.State, clusters...)
+		Confirmed: func(clusters ...intent.Path) map[intent.Path]traffic.Confirmation {
+			return r.Delivery.Confirmations(r.Context, r.State, clusters...)
 		},
 		ExplainUnknown: func(cluster intent.Path, confirmed intent.Revision) string {
 			return delivery.ExplainUnknownRevision(r.State, cluster, confirmed)

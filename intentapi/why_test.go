@@ -2,10 +2,13 @@ package intentapi_test
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters"
 )
 
 const (
@@ -28,12 +31,20 @@ func (s *server) why(query string) string {
 	return text
 }
 
+// stayInSync simulates an istiod in each named cluster that acknowledges its configuration, and stays connected.
+func (s *server) stayInSync(names ...string) {
+	s.t.Helper()
+	for _, name := range names {
+		s.confirmAll(s.connect(name, "sotw"), name)
+	}
+}
+
 // TestWhy compares entire responses for clusters that have acknowledged their configuration over xDS, and
 // checks that malformed queries are rejected.
 func TestWhy(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.visit("edge-1", "edge-2")
+	s.stayInSync("edge-1", "edge-2")
 	const message = "accesspoint shop/store/v1/production/traffic/basket/web/read allows GET /basket/1"
 	revision := s.currentRevision()
 	diff(t, "an allowed call", parse(t, `{
@@ -159,10 +170,13 @@ func TestWhyForClientOfOtherProject(t *testing.T) {
 	)
 	s, issuer := startWithAccess(t)
 	root, tenant := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer-elsewhere"))
+	istiods := map[string]*clusters.Connection{"edge-1": root.connect("edge-1", "sotw"), "edge-2": root.connect("edge-2", "sotw")}
 	root.must(201, "PUT", bank, `{"metadata":{"name":"vault"},"spec":{"namespace":"bank","serviceAccounts":{"teller":"teller"},"placements":[
 		{"app":"teller","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]},{"app":"clerk","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}]}}`)
 	answers := func(queries ...string) (out []any) {
-		root.visit("edge-1", "edge-2")
+		for name, c := range istiods {
+			root.confirmAll(c, name)
+		}
 		for _, query := range queries {
 			if r := tenant.do("GET", query, ""); r.status == 200 {
 				body := r.decoded(t).(map[string]any)
@@ -208,4 +222,115 @@ func TestWhyForClientOfOtherProject(t *testing.T) {
 
 	root.must(204, "DELETE", client+"?cascade=true", "")
 	diff(t, "after the client is removed", undeclared, answers(byPath+read, byHost+read))
+}
+
+// placeWebOnBoth also places the client on the service's cluster, edge-1.
+func (s *server) placeWebOnBoth() {
+	s.must(200, "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
+		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
+		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-1"},{"clusterProvider":"acme","cluster":"edge-2"}]}]}}`)
+}
+
+// configured ends the message about an allowed call that a disconnection makes unknown.
+const configured = "; the configuration allows the call"
+
+var timestamps = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:]+Z`)
+
+// TestWhyWhileDisconnected asks about calls into, out of and inside a cluster that has lost its connection to the hub.
+func TestWhyWhileDisconnected(t *testing.T) {
+	const (
+		remote, local = whyBasket + "&cluster=acme/edge-2&method=GET&path=/basket/1", whyBasket + "&cluster=acme/edge-1&method=GET&path=/basket/1"
+		allowed       = "allowed Client: accesspoint shop/store/v1/production/traffic/basket/web/read allows GET /basket/1"
+		refused       = "refused NoMatchingRule: no rule of client shop/store/v1/production/traffic/basket/web allows PUT /basket/1"
+	)
+	s := start(t)
+	s.fleet()
+	s.placeWebOnBoth()
+	answers := func() []string {
+		return []string{timestamps.ReplaceAllString(s.why(remote), "T"), s.why(local), s.why(whyWrite)}
+	}
+	server, client := s.connect("edge-1", clusters.AgentProtocol), s.connect("edge-2", "sotw")
+	s.acknowledgeAll(server, "edge-1")
+	s.reportFacts("edge-1", healthyFacts)
+	s.confirmAll(client, "edge-2")
+	diff(t, "while both are connected", []string{allowed, allowed, refused}, answers())
+
+	server.Close()
+	diff(t, "without the service's cluster", []string{
+		"unknown Disconnected: acme/edge-1 is disconnected from the hub (last seen at T), so it may be switched off or unreachable" + configured, allowed, refused,
+	}, answers())
+	var e response.Explanation
+	parseInto(t, timestamps.ReplaceAllString(s.must(200, "GET", local, "").body, "T"), &e)
+	diff(t, "the notes about the call inside it", []string{
+		"acme/edge-1: The facts may be out of date: the agent last reported at T.",
+		"acme/edge-1: The agent has not reported on some services, clients or gateways yet.",
+		"acme/edge-1 is disconnected from the hub (last seen at T). The answer assumes that the cluster is running with the configuration that it last acknowledged.",
+	}, e.Notes)
+
+	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
+	diff(t, "after its reboot", []string{
+		"unknown Disconnected: acme/edge-1 has just reconnected to the hub, and has not reported whether its pods are running" + configured, allowed, refused,
+	}, answers())
+	s.reportFacts("edge-1", healthyFacts)
+	diff(t, "after its report", []string{allowed, allowed, refused}, answers())
+
+	client.Close()
+	diff(t, "without the client's cluster", []string{
+		"unknown Disconnected: acme/edge-2 is disconnected from the hub (last seen at T), so it may not reach other clusters either" + configured, allowed, refused,
+	}, answers())
+}
+
+// TestWhyWithOneOfTwoDisconnected checks that a disconnected cluster is not hidden by an equivalent cluster.
+func TestWhyWithOneOfTwoDisconnected(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(201, "PUT", clustersPath+"/edge-3", `{"metadata":{"name":"edge-3"},"spec":{"network":"n3","gateways":[{"name":"eastwest","role":"eastwest","addresses":["192.0.2.3"]}]}}`)
+	s.must(200, "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
+		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"},{"clusterProvider":"acme","cluster":"edge-3"}]},
+		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}]}}`)
+	s.stayInSync("edge-1", "edge-2")
+	s.visit("edge-3")
+	diff(t, "the answer", "unknown Disconnected: acme/edge-3 is disconnected from the hub (last seen at T), so it may be switched off or unreachable" + configured,
+		timestamps.ReplaceAllString(s.why(whyBasket+"&method=GET&path=/basket/1"), "T"))
+}
+
+// TestWhyWhileUnverified changes the intents while an agent receives each change, but can't tell which of them
+// istiod has.
+func TestWhyWhileUnverified(t *testing.T) {
+	const (
+		read, write = whyBasket + "&cluster=acme/edge-1&method=GET&path=/basket/1", whyBasket + "&cluster=acme/edge-1&method=PUT&path=/basket/1"
+		allowed     = "allowed Client: accesspoint shop/store/v1/production/traffic/basket/web/read allows GET /basket/1"
+		rejection   = "no rule of client shop/store/v1/production/traffic/basket/web allows PUT /basket/1"
+	)
+	s := start(t)
+	s.fleet()
+	s.placeWebOnBoth()
+	agent := s.connect("edge-1", clusters.AgentProtocol)
+	deliver := func(report intent.AgentReport) string {
+		s.acknowledgeAll(agent, "edge-1")
+		s.agentReports(report)
+		return s.currentRevision()
+	}
+	blind := intent.AgentReport{ReadError: "connection refused"}
+	verified := deliver(intent.AgentReport{})
+	deliver(blind)
+	diff(t, "before any change", []string{allowed, "refused NoMatchingRule: " + rejection}, []string{s.why(read), s.why(write)})
+
+	s.must(201, "PUT", writePath, writeBody)
+	diff(t, "before the agent has the change", "refused Outdated: acme/edge-1 is still at revision "+verified+", where "+rejection+"; then allowed", s.why(write))
+	granted := deliver(blind)
+	doubt := func(latest string) string {
+		return "unknown Unverified: acme/edge-1 may use any revision from " + verified + " to " + latest + ": the call is refused at revision " + verified + ", but allowed at revision " + granted
+	}
+	diff(t, "after a grant", []string{allowed, doubt(granted) + "; then allowed"}, []string{s.why(read), s.why(write)})
+
+	s.must(204, "DELETE", writePath, "")
+	revoked := deliver(blind)
+	diff(t, "after the grant is reverted", []string{allowed, doubt(revoked) + "; then refused"}, []string{s.why(read), s.why(write)})
+	agent.Close()
+	diff(t, "offline", []string{allowed, doubt(revoked) + "; then refused"}, []string{s.why(read), s.why(write)})
+
+	agent = s.connect("edge-1", clusters.AgentProtocol)
+	deliver(intent.AgentReport{})
+	diff(t, "in sync", []string{allowed, "refused NoMatchingRule: " + rejection}, []string{s.why(read), s.why(write)})
 }

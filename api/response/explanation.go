@@ -80,11 +80,13 @@ type Probe struct {
 
 // A ClusterEvidence identifies the acknowledged configuration that was used to evaluate a cluster.
 type ClusterEvidence struct {
-	Cluster   string          `json:"cluster"`
-	Revision  intent.Revision `json:"revision"` // 0 if the cluster has not acknowledged any revision
-	IsCurrent bool            `json:"current"`
-	Message   string          `json:"message,omitempty"` // why the cluster's configuration is unknown
-	Health    Condition       `json:"health"`            // health of the whole cluster; the hops show what affects this call
+	Cluster  string          `json:"cluster"`
+	Revision intent.Revision `json:"revision"` // 0 if the cluster has not acknowledged any revision
+	// ReceivedRevision is set if the cluster has received changes after Revision that may or may not be in effect.
+	ReceivedRevision intent.Revision `json:"receivedRevision,omitempty"`
+	IsCurrent        bool            `json:"current"`
+	Message          string          `json:"message,omitempty"` // why the cluster's configuration is unknown
+	Health           Condition       `json:"health"`            // health of the whole cluster; the hops show what affects this call
 }
 
 // A PendingCall is the outcome that a call will have once all clusters have received the stored intents and the
@@ -186,6 +188,8 @@ const (
 	CauseUndeclaredHost   Cause = "UndeclaredHost"   // the mesh's outboundTrafficPolicy determines the verdict
 	CauseNotAcknowledged  Cause = "NotAcknowledged"  // a cluster has not acknowledged any configuration
 	CauseUnknownRevision  Cause = "UnknownRevision"  // a cluster's revision is no longer in the history
+	CauseUnverified       Cause = "Unverified"       // a cluster may use any of several revisions, and their verdicts differ
+	CauseDisconnected     Cause = "Disconnected"     // the call is between two clusters, and one of them is disconnected from the hub
 	CauseTooManyClusters  Cause = "TooManyClusters"  // the call may reach more cluster classes than one response evaluates
 )
 

@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
+	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
 // Acknowledged returns, for each of clusters, the revision up to which the cluster has acknowledged its
@@ -23,17 +24,36 @@ import (
 // [state.State.ForCluster] to get the intents at that revision.
 func (o *Observer) Acknowledged(ctx context.Context, st *state.State, clusters ...intent.Path) map[intent.Path]intent.Revision {
 	out := make(map[intent.Path]intent.Revision, len(clusters))
+	for cluster, c := range o.Confirmations(ctx, st, clusters...) {
+		out[cluster] = c.Revision
+	}
+	return out
+}
+
+// Confirmations is like [Observer.Acknowledged], but also returns how certain each result is.
+func (o *Observer) Confirmations(ctx context.Context, st *state.State, clusters ...intent.Path) map[intent.Path]traffic.Confirmation {
+	out := make(map[intent.Path]traffic.Confirmation, len(clusters))
 	if len(clusters) == 0 {
 		return out
 	}
 	isBuilt := o.WaitForBuild(ctx, st.Revision())
 	v, h := o.newView(ctx, st, clusters...), o.newHistory(st)
 	for _, cluster := range clusters {
-		if summary := o.Snapshots.Summary(cluster); summary != nil && isBuilt {
-			out[cluster] = v.evidence(summary).acknowledgedRevision(h)
-		} else if snap := h.snapshotAt(st.Revision(), cluster); snap != nil {
-			out[cluster] = v.evidence(snap.Summary()).acknowledgedRevision(h)
+		summary := o.Snapshots.Summary(cluster)
+		if summary == nil || !isBuilt {
+			snap := h.snapshotAt(st.Revision(), cluster)
+			if snap == nil {
+				continue
+			}
+			summary = snap.Summary()
 		}
+
+		e := v.evidence(summary)
+		c := traffic.Confirmation{Revision: e.acknowledgedRevision(h), IsAbsent: e.xds.AwaitsFacts || !v.disconnectedAt(cluster, &e.xds).IsZero()}
+		if received := e.receivedRevision(); received > c.Revision {
+			c.Received = received
+		}
+		out[cluster] = c
 	}
 	return out
 }
@@ -159,6 +179,18 @@ func (e *evidence) acknowledgedRevision(h *history) intent.Revision {
 		}
 	}
 	return revision
+}
+
+// receivedRevision returns the latest revision of which the agent, any istiod or the installer has acknowledged
+// a part.
+func (e *evidence) receivedRevision() intent.Revision {
+	revision, _ := e.latestRevisions()
+	for _, c := range e.xds.Connections {
+		for _, t := range c.Types {
+			revision = max(revision, cmp.Or(t.Acknowledged, &response.VersionAt{}).Revision)
+		}
+	}
+	return min(max(revision, e.state.ClusterStatus(e.summary.Cluster).LatestRevision()), e.state.Revision())
 }
 
 // ExplainUnknownRevision explains why the cluster's configuration at the acknowledged revision cannot be

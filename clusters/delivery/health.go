@@ -3,6 +3,7 @@ package delivery
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -13,7 +14,23 @@ import (
 // healthOf evaluates the cluster's facts, given its xDS status.
 func (v *view) healthOf(cluster intent.Path, xds *response.XDSStatus) *health.Report {
 	report := v.evaluator.Report(cluster, xds.Connectivity == response.Connected && xds.ViaAgent && !xds.AwaitsFacts)
-	return report.WithAgents(xds.EstablishedAgents)
+	return report.WithAgents(xds.EstablishedAgents).WithConnection(v.disconnectedAt(cluster, xds), xds.AwaitsFacts)
+}
+
+// disconnectedAt returns when a disconnected cluster was last seen. It is zero for other clusters, including
+// those that are not expected to connect.
+func (v *view) disconnectedAt(cluster intent.Path, xds *response.XDSStatus) time.Time {
+	record := v.state.Get(cluster)
+	if xds.Connectivity != response.Disconnected || record == nil || record.IsShutOut() {
+		return time.Time{}
+	}
+	if record.ClusterSpec().Delivery == intent.DeliverBundle && !v.state.HasJoinedAgent(cluster) {
+		return time.Time{}
+	}
+	if reportedAt := v.state.AgentStatus(cluster).At; reportedAt.After(xds.Since) { // a node forgets its connections when it restarts
+		return reportedAt
+	}
+	return xds.Since
 }
 
 // Health returns the health report for cluster.

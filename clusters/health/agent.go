@@ -3,6 +3,7 @@ package health
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -26,4 +27,16 @@ func (r *Report) WithAgents(count int) *Report {
 	out := *r
 	out.findings = slices.Concat([]*finding{duplicate}, r.findings)
 	return &out
+}
+
+// WithConnection returns the report for a cluster that has been disconnected since disconnectedAt, unless that
+// is zero. awaitsFacts is [response.XDSStatus.AwaitsFacts]. Both affect only the explanation of a call.
+func (r *Report) WithConnection(disconnectedAt time.Time, awaitsFacts bool) *Report {
+	out := *r
+	out.disconnectedAt, out.awaitsFacts = disconnectedAt, awaitsFacts && r.facts != nil
+	return &out
+}
+
+func (r *Report) describeDisconnection() string {
+	return fmt.Sprintf("%s is disconnected from the hub (last seen at %s)", r.cluster.ShortClusterName(), r.disconnectedAt.UTC().Format(time.RFC3339))
 }

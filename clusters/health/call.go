@@ -70,16 +70,68 @@ func (x *CallExaminer) Examine(leg traffic.Leg, d *response.Destination) (notes 
 	}
 
 	// Apply the uncertain results first, so that they can't overwrite a definite failure.
+	c.doubtAbsentServer()
+	c.doubtDisconnectedClient()
 	for _, e := range c.effects {
 		c.doubtRefusals(e)
 	}
 	for _, e := range c.effects {
 		c.failHop(e)
 	}
-	if d.IsFailover || c.server == nil {
+	if d.IsFailover {
 		return nil
 	}
+	if c.server == nil {
+		return c.describeOfflineClient()
+	}
+	c.notes = append(c.notes, c.describeOfflineClient()...)
 	return append(c.notes, c.describeGaps()...)
+}
+
+// doubtAbsentServer makes a call from another cluster unknown if the service's cluster may be down.
+func (c *examinedCall) doubtAbsentServer() {
+	switch {
+	case c.server == nil:
+	case !c.server.disconnectedAt.IsZero():
+		c.doubtGateway(c.server, c.server.describeDisconnection()+", so it may be switched off or unreachable")
+	case c.server.awaitsFacts:
+		c.doubtGateway(c.server, c.To.ShortClusterName()+" has just reconnected to the hub, and has not reported whether its pods are running")
+	}
+}
+
+// doubtDisconnectedClient makes a call to another cluster unknown if the client's cluster can't reach the hub,
+// because both usually depend on the same link.
+func (c *examinedCall) doubtDisconnectedClient() {
+	if !c.client.disconnectedAt.IsZero() {
+		c.doubtGateway(c.client, c.client.describeDisconnection()+", so it may not reach other clusters either")
+	}
+}
+
+// doubtGateway makes the hop between two clusters unknown, because of the cluster in r. A refusal at any hop
+// still decides the call, which then fails in either case. Pending changes presume that the cluster is back.
+func (c *examinedCall) doubtGateway(r *Report, message string) {
+	if c.server == nil || !c.isRemote || c.IsPending {
+		return
+	}
+	if all(c.destination.Hops, func(h response.Hop) bool { return h.Verdict == response.VerdictAllowed }) {
+		message += "; the configuration allows the call"
+	}
+	for i, hop := range c.destination.Hops {
+		if hop.Kind == response.HopGateway && hop.Verdict == response.VerdictAllowed {
+			c.destination.Hops[i].Outcome = response.Outcome{
+				Verdict: response.VerdictUnknown, Cause: response.CauseDisconnected, Message: message,
+				Fix: "Check that the cluster is running and can reach the hub: `meshwright status " + r.cluster.ShortClusterName() + "`.",
+			}
+		}
+	}
+}
+
+// describeOfflineClient returns a note for a call that starts in a disconnected cluster.
+func (c *examinedCall) describeOfflineClient() []string {
+	if c.client.disconnectedAt.IsZero() {
+		return nil
+	}
+	return []string{c.client.describeDisconnection() + ". The answer assumes that the cluster is running with the configuration that it last acknowledged."}
 }
 
 // selectAtClient selects the findings about the calling pods and their cluster.

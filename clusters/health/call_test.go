@@ -41,10 +41,10 @@ func explainQuestion(t *testing.T, examiner *health.CallExaminer, q traffic.Ques
 	st := examiner.State
 	e, err := traffic.Explain(t.Context(), traffic.QueryContext{
 		State: st, CanSee: readAllOn, Examine: examiner.Examine,
-		Confirmed: func(clusters ...intent.Path) map[intent.Path]intent.Revision {
-			revisions := map[intent.Path]intent.Revision{}
+		Confirmed: func(clusters ...intent.Path) map[intent.Path]traffic.Confirmation {
+			revisions := map[intent.Path]traffic.Confirmation{}
 			for _, cluster := range clusters {
-				revisions[cluster] = st.Revision()
+				revisions[cluster] = traffic.Confirmation{Revision: st.Revision()}
 			}
 			return revisions
 		},

@@ -19,6 +19,9 @@ type Report struct {
 	findings  []*finding
 	calls     []failedCall
 	clockSkew time.Duration // the agent's clock minus the hub's
+
+	disconnectedAt time.Time // when a disconnected cluster was last seen; zero for other clusters
+	awaitsFacts    bool      // the agent has reconnected, and facts are from before that
 }
 
 // A finding is the result of a check that did not pass.

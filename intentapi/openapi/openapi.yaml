@@ -3092,7 +3092,7 @@ components:
       enum:
         [Client, Peer, SharedIdentity, Open, Audit, NotAClient, NoMatchingRule, Denied, ClientNotPlaced, ServiceNotPlaced, UnknownName,
          OutOfScope, SidecarScope, NoGateway, NoGatewayRoute, NoEndpoints, Aborted, Redirected, TLSMode, Identity, BypassesWaypoint, Quarantined, RawPolicy,
-         Outdated, DependsOnRequest, NeedsToken, Condition, NotEvaluated, UndeclaredHost, NotAcknowledged, UnknownRevision, TooManyClusters,
+         Outdated, DependsOnRequest, NeedsToken, Condition, NotEvaluated, UndeclaredHost, NotAcknowledged, UnknownRevision, Unverified, Disconnected, TooManyClusters,
          NoDNSCapture, NoReadyPod, NoKubernetesService, WrongPort, GatewayDown, NoSidecar, DifferentRoots, TrustDomain, ServiceAccount,
          ProxyOutOfSync, ForeignPolicy, WrongLabels, CAExpired, ProbeFailed, CallsFailing, Misconfigured]
     Outcome:
@@ -3187,6 +3187,7 @@ components:
       properties:
         cluster: { type: string, description: 'The cluster, as provider/cluster.' }
         revision: { type: integer, description: 'The revision that the cluster has acknowledged, or 0.' }
+        receivedRevision: { type: integer, description: 'The latest revision that the cluster has received, if that revision is not verified. The cluster may use any revision from `revision` to this one.' }
         current: { type: boolean, description: 'Whether the cluster has its current configuration.' }
         message: { type: string, description: 'Why the cluster''s configuration is unknown. In that case, the cluster is evaluated against the latest intents.' }
         health: { $ref: '#/components/schemas/HealthCondition' }

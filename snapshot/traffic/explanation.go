@@ -46,7 +46,7 @@ func Explain(ctx context.Context, sources QueryContext, q Question) (*response.E
 func Allows(st *state.State, q Question) bool {
 	in := newCallQuery(QueryContext{
 		State: st, CanSee: func(intent.Path, ...intent.Path) bool { return true },
-		Confirmed:      func(...intent.Path) map[intent.Path]intent.Revision { return nil },
+		Confirmed:      func(...intent.Path) map[intent.Path]Confirmation { return nil },
 		ExplainUnknown: func(intent.Path, intent.Revision) string { return "the cluster was not asked" },
 	})
 	in.latest = st
@@ -69,6 +69,7 @@ func withRollouts(st *state.State) *state.State {
 // latest intents.
 func (in *callQuery) explain(s *subject) (e *response.Explanation, intended *trace) {
 	actual := in.try(s, nil)
+	actual.doubtUnverified()
 	e = &response.Explanation{
 		Client: s.app.fullName(), Identity: identity{namespace: s.app.namespace, account: s.app.account}.String(), Cluster: s.cluster.ClusterName(),
 		Service: s.servicePath(), Host: s.host, Port: s.port.Port, Protocol: s.port.Protocol, Method: s.request.method, Path: s.request.path,

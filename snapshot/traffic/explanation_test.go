@@ -26,11 +26,12 @@ func callQueryOf(st *state.State, behind map[intent.Path]intent.Revision) QueryC
 	return QueryContext{
 		State: st, CanSee: func(intent.Path, ...intent.Path) bool { return true },
 		ExplainUnknown: func(intent.Path, intent.Revision) string { return "" },
-		Confirmed: func(clusters ...intent.Path) map[intent.Path]intent.Revision {
-			out := map[intent.Path]intent.Revision{}
+		Confirmed: func(clusters ...intent.Path) map[intent.Path]Confirmation {
+			out := map[intent.Path]Confirmation{}
 			for _, cluster := range clusters {
-				if out[cluster] = behind[cluster]; out[cluster] == 0 {
-					out[cluster] = st.Revision()
+				out[cluster] = Confirmation{Revision: st.Revision()}
+				if revision := behind[cluster]; revision != 0 {
+					out[cluster] = Confirmation{Revision: revision}
 				}
 			}
 			return out

@@ -95,5 +95,7 @@ var redactedMessages = map[response.Cause]string{
 	response.CauseQuarantined:      "a cluster on the call's path is quarantined or retired",
 	response.CauseOutdated:         "a cluster has not yet received a change that affects the call",
 	response.CauseNotAcknowledged:  "a cluster has not acknowledged any configuration",
+	response.CauseUnverified:       "a cluster may or may not use a change that affects the call",
+	response.CauseDisconnected:     "a cluster on the call's path is disconnected from the hub",
 	response.CauseUnknownRevision:  "a cluster's configuration is unknown",
 }

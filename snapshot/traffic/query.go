@@ -13,8 +13,8 @@ import (
 // A QueryContext provides the data that is needed to explain calls.
 type QueryContext struct {
 	State *state.State // the current State
-	// Confirmed returns the revision that each of clusters has acknowledged, or 0 if it has acknowledged none.
-	Confirmed func(clusters ...intent.Path) map[intent.Path]intent.Revision
+	// Confirmed returns what each of clusters has acknowledged.
+	Confirmed func(clusters ...intent.Path) map[intent.Path]Confirmation
 	// ExplainUnknown returns the reason why cluster's configuration at its acknowledged revision is unknown, or
 	// "" if it is known.
 	ExplainUnknown func(cluster intent.Path, confirmed intent.Revision) string
@@ -28,6 +28,16 @@ type QueryContext struct {
 	FactKeys func(clusters ...intent.Path) map[intent.Path]string
 }
 
+// A Confirmation describes the configuration that a cluster has acknowledged.
+type Confirmation struct {
+	Revision intent.Revision // 0 if the cluster has acknowledged no revision
+	// Received is the latest revision that the cluster has received, or 0 unless it is after Revision. The
+	// cluster may use any revision between the two.
+	Received intent.Revision
+	// IsAbsent is true if the cluster may be down. A cluster that is up must not represent it in an answer.
+	IsAbsent bool
+}
+
 // A Leg is a call from one cluster to another, or within one cluster.
 type Leg struct {
 	From, To intent.Path    // To is "" if the call reaches no cluster
@@ -36,6 +46,8 @@ type Leg struct {
 	// UsesKubernetesService means that the app calls the Kubernetes name of a service that runs on its cluster.
 	// The Kubernetes Service then resolves the name, instead of the sidecar.
 	UsesKubernetesService bool
+	// IsPending is true if the leg describes the call after all clusters have received the pending changes.
+	IsPending bool
 
 	// These fields describe the calling app. AppLabel and Account are "" if no intent specifies them.
 	Group                             intent.Path
@@ -58,7 +70,7 @@ type callQuery struct {
 	QueryContext
 	latest *state.State // includes the changes of all rollouts that are not rolling back
 
-	revisions     map[intent.Path]intent.Revision
+	confirmations map[intent.Path]Confirmation
 	factKeys      map[intent.Path]string
 	states        map[intent.Revision]*state.State
 	evidence      map[intent.Path]response.ClusterEvidence
@@ -73,7 +85,7 @@ type serviceKey struct {
 
 func newCallQuery(in QueryContext) *callQuery {
 	return &callQuery{
-		QueryContext: in, latest: withRollouts(in.State), revisions: map[intent.Path]intent.Revision{}, states: map[intent.Revision]*state.State{in.State.Revision(): in.State},
+		QueryContext: in, latest: withRollouts(in.State), confirmations: map[intent.Path]Confirmation{}, states: map[intent.Revision]*state.State{in.State.Revision(): in.State},
 		evidence: map[intent.Path]response.ClusterEvidence{}, graphBuilders: map[*state.State]*graphBuilder{}, services: map[serviceKey]*serviceCalls{},
 		factKeys: map[intent.Path]string{},
 	}
@@ -81,12 +93,12 @@ func newCallQuery(in QueryContext) *callQuery {
 
 // loadRevisions looks up the revisions that clusters have acknowledged.
 func (in *callQuery) loadRevisions(clusters ...intent.Path) {
-	missing := slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { _, ok := in.revisions[cluster]; return ok })
+	missing := slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { _, ok := in.confirmations[cluster]; return ok })
 	confirmed := in.Confirmed(missing...)
 	for _, cluster := range missing {
-		in.revisions[cluster] = confirmed[cluster]
+		in.confirmations[cluster] = confirmed[cluster]
 		if in.State.IsShutOut(cluster) { // a quarantined or retired cluster never receives its empty configuration
-			in.revisions[cluster] = max(in.State.AcknowledgedSnapshot(cluster).Revision, in.State.InstallerStatus(cluster).Revision)
+			in.confirmations[cluster] = Confirmation{Revision: max(in.State.AcknowledgedSnapshot(cluster).Revision, in.State.InstallerStatus(cluster).Revision)}
 		}
 	}
 }
@@ -107,12 +119,16 @@ func (in *callQuery) evidenceOf(cluster intent.Path) response.ClusterEvidence {
 		return c
 	}
 	in.loadRevisions(cluster)
-	c = response.ClusterEvidence{Cluster: cluster.ClusterName(), Revision: in.revisions[cluster], IsCurrent: in.revisions[cluster] == in.State.Revision()}
+	confirmed := in.confirmations[cluster]
+	c = response.ClusterEvidence{Cluster: cluster.ClusterName(), Revision: confirmed.Revision, IsCurrent: confirmed.Revision == in.State.Revision()}
 	if !c.IsCurrent {
 		c.Message = in.ExplainUnknown(cluster, c.Revision)
 	}
 	if c.Message == "" && in.stateAt(c.Revision).ForCluster(cluster).Get(cluster) == nil { // an installer may report any revision
 		c.Revision, c.IsCurrent, c.Message = 0, false, in.ExplainUnknown(cluster, 0)
+	}
+	if c.Message == "" {
+		c.ReceivedRevision = confirmed.Received
 	}
 	in.evidence[cluster] = c
 	return c
@@ -145,21 +161,21 @@ func (in *callQuery) callsOf(s *graphBuilder, service *intent.Object) *serviceCa
 // that are skipped because of maxRevisions.
 func (in *callQuery) divideByAcknowledged(clusters []intent.Path) (kinds [][]intent.Path, rest []intent.Path) {
 	type key struct {
-		revision intent.Revision
-		state    *state.State
+		Confirmation
+		state *state.State
 	}
 	in.loadRevisions(clusters...)
 	var order []key
 	members, revisions := map[key][]intent.Path{}, map[intent.Revision]bool{}
 	for _, cluster := range clusters {
-		k := key{in.revisions[cluster], in.latest}
-		if !revisions[k.revision] && len(revisions) >= maxRevisions {
+		k := key{in.confirmations[cluster], in.latest}
+		if !revisions[k.Revision] && len(revisions) >= maxRevisions {
 			rest = append(rest, cluster)
 			continue
 		}
-		revisions[k.revision] = true
-		if k.revision > 0 {
-			k.state = in.stateAt(k.revision).ForCluster(cluster)
+		revisions[k.Revision] = true
+		if k.Revision > 0 {
+			k.state = in.stateAt(k.Revision).ForCluster(cluster)
 		}
 		if members[k] == nil {
 			order = append(order, k)

@@ -17,7 +17,8 @@ const maxDestinations, maxShown = 64, 6
 type trace struct {
 	*callQuery
 	*subject
-	assumed     *state.State // the State that all clusters are assumed to have; if nil, each uses the State that it has acknowledged
+	assumed     *state.State                    // the State that all clusters are assumed to have; if nil, each uses the State that it has acknowledged
+	revisions   map[intent.Path]intent.Revision // replaces the acknowledged revisions of some clusters
 	skipsFacts  bool
 	isAtZtunnel bool // evaluate the pods as ztunnel does, which sees only connections
 
@@ -74,6 +75,9 @@ func (t *trace) graphBuilderOn(cluster intent.Path) *graphBuilder {
 	}
 	if t.assumed != nil {
 		return t.graphBuilderOf(t.assumed)
+	}
+	if revision, isReplaced := t.revisions[cluster]; isReplaced {
+		return t.graphBuilderOf(t.stateAt(revision).ForCluster(cluster))
 	}
 	return t.graphBuilderOf(t.acknowledgedState(cluster))
 }
@@ -135,7 +139,7 @@ func (t *trace) addDestination(leg Leg, d response.Destination) (result response
 		}
 	}
 	if t.Examine != nil && !t.skipsFacts {
-		leg.From, leg.Service, leg.Port = t.cluster, t.service, t.port.Port
+		leg.From, leg.Service, leg.Port, leg.IsPending = t.cluster, t.service, t.port.Port, t.assumed != nil
 		leg.Group, leg.App, leg.Namespace, leg.AppLabel, leg.Account = t.app.group, t.app.name, t.app.namespace, t.app.appLabel, t.app.account
 		for _, note := range t.Examine(leg, &d) {
 			t.addNote("%s", note)

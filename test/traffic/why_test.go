@@ -29,7 +29,7 @@ type outcome struct {
 	status  int
 	verdict response.Verdict
 	cause   response.Cause
-	hop     string // the first hop that does not allow the call, such as "policy on edge/a"
+	hop     string // the first hop whose configuration or facts don't allow the call, such as "policy on edge/a"
 }
 
 var isAllowed = outcome{http.StatusOK, response.VerdictAllowed, response.CauseClient, ""}
@@ -73,7 +73,7 @@ func (q question) await(t *testing.T, m *mesh.Mesh, want outcome) (e response.Ex
 func firstObstacle(e *response.Explanation) string {
 	for _, to := range e.Destinations {
 		for _, hop := range to.Hops {
-			if hop.Verdict != response.VerdictAllowed {
+			if hop.Verdict != response.VerdictAllowed && hop.Cause != response.CauseDisconnected {
 				return fmt.Sprint(hop.Kind, " on ", hop.Cluster)
 			}
 		}
@@ -212,7 +212,7 @@ func TestWhy(t *testing.T) {
 	reconnect := a.Disconnect(t)
 	m.Apply(t, clientDoc("items", "batch"))
 	m.Hub.Delete(t, mesh.Expand(t, servicePath("orders")+"/clients/legacy"))
-	if e := fromLegacy.await(t, m, outcome{http.StatusOK, response.VerdictAllowed, response.CauseOutdated, ""}); e.Pending == nil || e.Pending.Cause != response.CauseNotAClient {
+	if e := fromLegacy.await(t, m, outcome{http.StatusOK, response.VerdictUnknown, response.CauseDisconnected, ""}); e.Pending == nil || e.Pending.Cause != response.CauseNotAClient {
 		t.Errorf("the answer does not announce the revocation: %+v", e.Pending)
 	}
 	expectFailures(t, m, failure{"an offline service cluster with an old policy", get(batch, "items"), isRefused(403, response.CauseOutdated, policyOnA), "meshwright status a", reconnect})

@@ -231,6 +231,8 @@ func describeEvidence(c response.ClusterEvidence) string {
 	switch {
 	case c.Message != "":
 		return fmt.Sprintf("%s was evaluated from the intents, because %s. Health: %s.", intent.FormatClusters(c.Cluster), c.Message, health)
+	case c.ReceivedRevision != 0:
+		return fmt.Sprintf("%s may use any revision from %s to %s. Health: %s.", intent.FormatClusters(c.Cluster), c.Revision, c.ReceivedRevision, health)
 	case c.IsCurrent:
 		return fmt.Sprintf("%s has acknowledged its current configuration. Health: %s.", intent.FormatClusters(c.Cluster), health)
 	}

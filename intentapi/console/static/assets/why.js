@@ -68,8 +68,9 @@ function describeDestination({ cluster, alike, version, failover }) {
   ].filter(Boolean).join(' ');
 }
 
-function describeAcknowledgment({ cluster, revision, current, message, health }) {
-  const text = current ? 'has the current configuration' : `has acknowledged revision ${revision}, but not the later changes`;
+function describeAcknowledgment({ cluster, revision, receivedRevision, current, message, health }) {
+  const behind = receivedRevision ? `may use any revision from ${revision} to ${receivedRevision}` : `has acknowledged revision ${revision}, but not the later changes`;
+  const text = current ? 'has the current configuration' : behind;
   return h('li', clusterLink(cluster), message ? `: ${message}.` : ` ${text}.`, ' ', badge(healthKey(health)));
 }
 
