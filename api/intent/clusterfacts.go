@@ -83,6 +83,9 @@ type KubernetesFacts struct {
 	Unplaced []Workload `json:"unplaced,omitempty"`
 	// OmitsServices is true if OtherServices or Unplaced was truncated.
 	OmitsServices bool `json:"omitsServices,omitempty"`
+
+	// IsIstiodDown is true if no istiod pod is ready or starting, and no other istiod is in contact with the agent.
+	IsIstiodDown bool `json:"isIstiodDown,omitempty"`
 }
 
 // IstiodFacts are the settings read from an istiod pod.

@@ -3,7 +3,6 @@ package facts
 import (
 	"cmp"
 	"context"
-	"net/url"
 	"slices"
 	"time"
 
@@ -70,6 +69,7 @@ func (n nodeObject) summary() node {
 // cluster holds the current objects from which the facts are computed.
 type cluster struct {
 	istiods       []intent.IstiodFacts
+	istiodPods    []*pod
 	ztunnels      map[string][]*pod // by node
 	roots         string            // the mesh's root certificates as PEM; "" if unknown
 	localities    []intent.Locality
@@ -85,10 +85,10 @@ type cluster struct {
 // readCluster returns the objects that the workloads depend on. It continues after an error, so that all watches keep running.
 func (v *view) readCluster(ctx context.Context, workloads []intent.Workload, meshes []istiod.MeshConfig) (*cluster, error) {
 	c := &cluster{ztunnels: map[string][]*pod{}, labels: map[string]namespaceLabels{}, namespaces: map[string]*namespace{}}
-	istioPods, podsErr := watched[podObject](ctx, v, "pods", url.Values{"labelSelector": {"app in (istiod,ztunnel)"}})
+	istioPods, podsErr := v.readIstioPods(ctx)
 	for _, p := range withoutImpostors(activePods(istioPods), meshes) {
 		if p.istiod != nil {
-			c.istiods = append(c.istiods, *p.istiod)
+			c.istiods, c.istiodPods = append(c.istiods, *p.istiod), append(c.istiodPods, p)
 		} else {
 			c.ztunnels[p.node] = append(c.ztunnels[p.node], p)
 		}
@@ -141,7 +141,7 @@ func withoutImpostors(pods []*pod, meshes []istiod.MeshConfig) []*pod {
 }
 
 func activePods(pods []*pod) []*pod {
-	return slices.DeleteFunc(pods, func(p *pod) bool { return p == nil })
+	return slices.DeleteFunc(pods, func(p *pod) bool { return p == nil || p.isTerminating })
 }
 
 // proxiesOf returns the pods that run the proxies for pods. An ambient pod's proxy is the ztunnel on its

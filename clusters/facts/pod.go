@@ -35,6 +35,7 @@ type pod struct {
 	id                           string // NAME.NAMESPACE, as istiod names its proxy
 	node                         string
 	addresses                    []netip.Addr // empty on the host's network
+	ip                           string
 	labels                       labelSet
 	facts                        intent.PodFacts
 	istiod                       *intent.IstiodFacts // nil for other pods
@@ -48,6 +49,7 @@ type pod struct {
 	isProxyless     bool      // a gRPC app without Envoy
 	isReady         bool
 	isJob           bool
+	isTerminating   bool // only the summaries of istiods outlast a deletion
 }
 
 func (p *pod) name() string { return p.id[:strings.LastIndexByte(p.id, '.')] }
@@ -89,6 +91,7 @@ type podObject struct {
 	Status struct {
 		Phase      string
 		PodIPs     []struct{ IP string }
+		PodIP      string
 		Conditions []struct {
 			Type, Status       string
 			LastTransitionTime time.Time
@@ -105,10 +108,11 @@ type containerStatus struct {
 	}
 }
 
-// summary returns the pod's summary, or nil if the pod is terminating or has finished.
+// summary returns the pod's summary, or nil if the pod has finished, or is terminating and is not an istiod.
 func (p podObject) summary() *pod {
 	m := p.Metadata
-	if m.DeletionTimestamp != "" || p.Status.Phase == "Succeeded" || p.Status.Phase == "Failed" {
+	isIstiod, isTerminating := m.Labels["app"] == "istiod", m.DeletionTimestamp != ""
+	if isTerminating && !isIstiod || p.Status.Phase == "Succeeded" || p.Status.Phase == "Failed" {
 		return nil
 	}
 	out := &pod{
@@ -116,8 +120,9 @@ func (p podObject) summary() *pod {
 		includedPorts: *cmp.Or(m.Annotations.IncludedPorts, new("*")), excludedPorts: m.Annotations.ExcludedPorts,
 		startingUntil: m.CreationTimestamp.Add(startGrace), isJob: m.Labels["job-name"] != "",
 	}
-	if m.Labels["app"] == "istiod" {
-		out.istiod = new(p.istiodFacts())
+	out.ip = p.Status.PodIP
+	if isIstiod {
+		out.istiod, out.isTerminating = new(p.istiodFacts()), isTerminating
 	}
 	for _, c := range slices.Concat(p.Spec.Containers, p.Spec.InitContainers) {
 		for _, port := range c.Ports {

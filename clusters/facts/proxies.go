@@ -17,6 +17,7 @@ const proxyGrace = 20 * time.Second
 type proxyTracker struct {
 	version   string                  // the version of istiod's configuration
 	changedAt time.Time               // when that version was first observed
+	startedAt time.Time               // the time of the first observation
 	records   map[string]*proxyRecord // by the proxy's ID
 }
 
@@ -47,6 +48,9 @@ func (t *proxyTracker) problems(pods []*pod, seen istiod.Observation, hasOldRoot
 
 // observe notes when istiod's configuration changes.
 func (t *proxyTracker) observe(seen istiod.Observation, now time.Time) {
+	if t.startedAt.IsZero() {
+		t.startedAt = now
+	}
 	if seen.Err == nil && seen.Version != t.version {
 		t.version, t.changedAt = seen.Version, now
 	}
@@ -62,7 +66,12 @@ func (t *proxyTracker) check(p *pod, seen istiod.Observation, now time.Time) (no
 	record.checkedAt = now
 
 	status, isConnected := seen.Proxies[p.id]
+	// After a reboot, the API server shows a pod as ready until its kubelet reports again. Only istiod can confirm
+	// that the pod is running.
+	isBooting := seen.IsUnreachable && t.changedAt.IsZero() && now.Sub(t.startedAt) < startGrace
 	switch {
+	case isBooting && p.isReady:
+		return intent.ProxyProblem{State: intent.ProxyPending}
 	case seen.Err != nil: // the proxy may be connected to the istiod that did not answer
 		if now.Before(record.graceEnd) {
 			record.graceEnd = time.Time{}

@@ -28,6 +28,9 @@ func TestProxyProblems(t *testing.T) {
 		"a silent connection":         {ready, "synced +behind behind behind gone", "- Pending Pending Stale Absent"},
 		"a rejection":                 {ready, "synced nack nack nack +nack +synced", "- Pending Pending Rejecting Rejecting -"},
 		"a restart of the agent":      {ready, "gone gone gone", "Pending Pending Absent"},
+		"a reboot":                    {ready, "down down gone synced down", "Pending Pending Pending - -"},
+		"an istiod that stays down":   {ready, strings.Repeat("down ", 31), strings.Repeat("Pending ", 30) + "-"},
+		"disabled debug pages":        {ready, "error error", "- -"},
 		"a pod that can't start":      {pod{}, "gone +gone gone", "- - Absent"},
 		"a pod from after the change": {pod{isReady: true, proxyStartedAt: epoch.Add(time.Second)}, "behind synced +behind", "- - Pending"},
 	} {
@@ -43,8 +46,8 @@ func TestProxyProblems(t *testing.T) {
 				seen := istiod.Observation{Version: version}
 				if status, ok := statuses[step]; ok {
 					seen.Proxies = map[string]istiod.ProxyStatus{test.pod.id: status}
-				} else if step == "error" {
-					seen.Err = errors.New("istiod is down")
+				} else if step == "error" || step == "down" {
+					seen.Err, seen.IsUnreachable = errors.New("istiod is down"), step == "down"
 				}
 				tracker.observe(seen, now)
 				got = append(got, cmp.Or(string(tracker.check(&test.pod, seen, now).State), "-"))

@@ -40,6 +40,9 @@ type Reader struct {
 	receiver  receiver
 	latest    *cluster  // the result of the last successful reading; nil if there was none
 	readAt    time.Time // when all watches were last healthy
+
+	istiodPods   []IstiodPod // the last result of IstiodPods
+	istiodSeenAt time.Time   // when an istiod was last known to be running or starting
 }
 
 // File persists data across restarts.
@@ -126,7 +129,7 @@ func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFact
 		r.receiver.endpoints.Store(new(c.endpoints(workloads)))
 	}
 
-	k := &intent.KubernetesFacts{Istiods: c.istiods, Localities: c.localities}
+	k := &intent.KubernetesFacts{Istiods: c.istiods, Localities: c.localities, IsIstiodDown: r.isIstiodDown(c.istiodPods, seen, now)}
 	if len(k.Istiods) == 0 {
 		out.Errors = append(out.Errors, "no pod with the label app=istiod is running in the cluster")
 	} else {

@@ -166,7 +166,7 @@ func (c *examinedCall) selectAtClient() {
 				wrongIdentity = f
 			}
 			continue
-		case checkFacts, checkClusterDomain, checkRootNamespace, checkCAExpiry, checkProxySync, checkProxyRejection, checkProxyRoot:
+		case checkFacts, checkIstiod, checkClusterDomain, checkRootNamespace, checkCAExpiry, checkProxySync, checkProxyRejection, checkProxyRoot:
 		default:
 			continue
 		}

@@ -31,6 +31,7 @@ var (
 	checkConfigSource      = &check{name: "ConfigSource", summary: "Meshwright is not in istiod's config sources"}
 	checkDualStack         = &check{name: "DualStack", summary: "dual-stack support is disabled"}
 	checkPathNormalization = &check{name: "PathNormalization", summary: "paths are not normalized as the policies require"}
+	checkIstiod            = &check{name: "Istiod", summary: "no istiod is running", cause: response.CauseProxyOutOfSync}
 	checkRevision          = &check{name: "Revision"}
 	checkRootNamespace     = &check{name: "RootNamespace", summary: "istiod uses the wrong root namespace", cause: response.CauseMisconfigured, mayAllow: true}
 	checkClusterDomain     = &check{name: "ClusterDomain", summary: "istiod uses the wrong cluster domain", cause: response.CauseMisconfigured}

@@ -155,6 +155,10 @@ func TestFindings(t *testing.T) {
 		{"no API server", nil, func(f *facts) { f.server.Kubernetes, f.server.Errors = nil, []string{"the agent has no permissions"} }},
 		{"workloads that are not reported yet", nil, func(f *facts) { f.k.Workloads = nil }},
 
+		{"no istiod", nil, func(f *facts) {
+			f.server.Meshes, f.k.Istiods, f.k.IsIstiodDown, f.server.Errors = nil, nil, true, []string{"no pod is running"}
+		}},
+		{"no istiod for the client", nil, func(f *facts) { f.client.Kubernetes.IsIstiodDown = true }},
 		{"an older release", func(i *intents) { i.server.Istio = &intent.IstioInstall{Version: "1.31.0"} }, func(*facts) {}},
 		{"a newer release", func(i *intents) { i.server.Istio = &intent.IstioInstall{Version: "1.29.0"} }, func(*facts) {}},
 		{"another revision", func(i *intents) { i.server.Istio = &intent.IstioInstall{Revision: "canary"} }, func(*facts) {}},

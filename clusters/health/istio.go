@@ -78,6 +78,10 @@ func normalization(setting string) string {
 
 // checkIstiods checks the pods and the namespace of the istiods.
 func (e *checks) checkIstiods(k *intent.KubernetesFacts) {
+	if k.IsIstiodDown {
+		e.add(response.LevelError, checkIstiod, nil, "Install istiod, or find out why it is not running: `kubectl get deployments,pods --all-namespaces --selector app=istiod`.",
+			"No istiod is running, so new pods can't start, and proxies receive no endpoints, policies or certificates.")
+	}
 	if len(k.Istiods) == 0 {
 		return
 	}

@@ -22,6 +22,10 @@ type Observation struct {
 	ManagedAllows []Policy
 	// Err says why some istiods are missing from the observation.
 	Err error
+	// IsUnreachable is true if no istiod has responded, although the Reader expected one to.
+	IsUnreachable bool
+	// IsConnected is true if an istiod is connected to the agent.
+	IsConnected bool
 }
 
 // ProxyStatus describes a proxy that is connected to an istiod.
@@ -39,7 +43,7 @@ func (s ProxyStatus) merge(other ProxyStatus) ProxyStatus {
 // observe builds the Observation for the istiods that responded, and reads their mesh configurations.
 func (r *Reader) observe(ctx context.Context, asked []*istiod, proxies map[string]ProxyStatus, err error) Observation {
 	out := Observation{Version: r.version, Proxies: proxies, Err: err}
-	if len(r.config.URLs) == 0 {
+	if !r.config.HasIstiods() {
 		out.Err = errors.New("the agent was started without --istiod")
 	}
 	for _, i := range asked {

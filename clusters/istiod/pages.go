@@ -19,6 +19,9 @@ import (
 // findAddresses returns the host:port of every istiod. An istiod that has addresses of both
 // IP families is asked once.
 func (r *Reader) findAddresses(ctx context.Context) ([]string, error) {
+	if r.config.Discover != nil {
+		return r.config.Discover()
+	}
 	var out []string
 	var errs []error
 	for _, text := range r.config.URLs {

@@ -25,6 +25,8 @@ type Config struct {
 	// URLs lists the istiods' monitoring endpoints, such as http://istiod.istio-system:15014. If a host
 	// resolves to several addresses, as a headless Service does, each address is treated as a separate istiod.
 	URLs []string
+	// Discover returns the host:port of each istiod's monitoring endpoint. If it is not nil, it replaces URLs.
+	Discover func() ([]string, error) `json:"-"`
 	// TokenFile is the file that contains a Kubernetes service account token for the audience istio-ca. istiod
 	// serves its debug pages only to service accounts in its own namespace, and to callers on localhost, which
 	// need no token. The file is reread for each comparison, because Kubernetes rotates the token.
@@ -46,6 +48,9 @@ type Config struct {
 func DefaultConfig() Config {
 	return Config{Timeout: 30 * time.Second, SettleTime: time.Second, ReadInterval: 10 * time.Second}
 }
+
+// HasIstiods reports whether c specifies any istiods to query.
+func (c Config) HasIstiods() bool { return len(c.URLs) > 0 || c.Discover != nil }
 
 // Validate returns an error that names the first field with an unusable value.
 func (c Config) Validate() error {
@@ -154,7 +159,9 @@ func (r *Reader) Compare(ctx context.Context, target Target, revisions ...string
 	}
 	isDebugDisabled := err == nil && disabled > 0 && disabled == len(r.istiods)
 	err = errors.Join(errs...)
-	return Comparison{report, r.observe(ctx, asked, proxies, err), isDebugDisabled}, err
+	seen := r.observe(ctx, asked, proxies, err)
+	seen.IsUnreachable, seen.IsConnected = err != nil && len(asked) == 0 && !isDebugDisabled, len(revisions) > 0
+	return Comparison{report, seen, isDebugDisabled}, err
 }
 
 // findIstiods resolves the configured URLs to istiods. An istiod whose address is already known keeps its

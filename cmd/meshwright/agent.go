@@ -90,7 +90,9 @@ func (o *agentOptions) flags() *pflag.FlagSet {
 	text(&c.HTTPAddr, "http-addr", "The `address` on which to serve /healthz, /readyz, /status and /metrics.")
 	list(&c.Insecure, "insecure", agent.Risks.Usage())
 
-	list(&c.Istiods.URLs, "istiod", "Comma-separated `URLs` of the istiods' monitoring ports, such as http://istiod.istio-system:15014. They must resolve to every replica, as a headless Service does. The agent reports which objects the istiods use.")
+	text(&c.IstiodNamespace, "istiod-namespace", "The `namespace` of istiod's pods. The agent finds them in the API server, and reports which objects they use.")
+	text(&c.IstiodSelector, "istiod-selector", "Comma-separated `labels` that select among the pods with the label app=istiod in --istiod-namespace.")
+	list(&c.Istiods.URLs, "istiod", "Comma-separated `URLs` of the istiods' monitoring ports, such as http://istiod.istio-system:15014. Overrides --istiod-namespace, for an agent that can't watch istiod's pods. The URLs must resolve to every replica, as a headless Service does.")
 	text(&c.Istiods.TokenFile, "istiod-token-file", "The `file` with a service account token, which istiod requires from callers on other hosts.")
 	text(&o.logLevel, "log-level", "The lowest `level` to log: debug, info, warn or error.")
 	cli.AddVariables(flags)

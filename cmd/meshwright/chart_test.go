@@ -201,6 +201,22 @@ settings: { log-level: debug }`,
 	}
 }
 
+// TestAgentChartIstiods checks how the agent is told to find the istiods.
+func TestAgentChartIstiods(t *testing.T) {
+	for values, want := range map[string]string{
+		"": "hub app=istiod []",
+		"istiods: {namespace: mesh, podLabels: {istio.io/rev: blue}}": "mesh app=istiod,istio.io/rev=blue []",
+		"istiods: {readBack: false}":                                  " app=istiod []",
+		"permissions: none":                                           " app=istiod [http://meshwright-meshwright-agent-istiods.hub:15014]",
+	} {
+		pod := renderChart(t, agentChart, "hubs: ['hub.example:15012']\n"+values).deployment.Spec.Template
+		config, err := configureAgent(pod.Spec.Containers[0].Args[1:], nil)
+		if got := fmt.Sprint(config.IstiodNamespace, " ", config.IstiodSelector, " ", config.Istiods.URLs); err != nil || got != want {
+			t.Errorf("with %q, the agent looks for %q, want %q: %v", values, got, want, err)
+		}
+	}
+}
+
 // TestAgentChartPermissions checks that the agent's flags match the permissions that the chart grants it.
 func TestAgentChartPermissions(t *testing.T) {
 	for values, want := range map[string][]any{

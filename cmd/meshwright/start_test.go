@@ -145,6 +145,8 @@ func TestFailedStart(t *testing.T) {
 		{"agent --insecure plaintext-xds", 2, `--insecure: unknown risk "plaintext-xds": specify one or more of unauthenticated-xds, unauthenticated-http`},
 		{"agent --xds-cert cert.pem", 2, "--xds-cert and --xds-key must be specified together"},
 		{"agent --xds-cert cert.pem --xds-key other-key.pem", 2, "--xds-cert and --xds-key: tls: private key does not match public key"},
+		{"agent --istiod-namespace istio-system --relay-only", 2, "--istiod-namespace needs to watch pods, which --relay-only forbids: specify --istiod instead"},
+		{"agent --istiod-selector istiod", 2, `--istiod-selector: "istiod" must be comma-separated key=value pairs, such as app=istiod`},
 		{"agent --istiod istiod", 2, `--istiod: "istiod" is not the URL of a monitoring port, such as http://istiod.istio-system:15014`},
 		{"agent --log-level loud", 2, `--log-level "loud": must be debug, info, warn or error`},
 		{"agent --join-token text", 1, "the join token does not end with the fingerprint that identifies the hub: copy the whole token"},

@@ -49,6 +49,7 @@ var symptoms = []symptom{
 	{section: "A cluster is `Degraded`", row: "`DuplicateAgent`", provokedBy: "clusters/delivery TestDuplicateAgent"},
 	{section: "A cluster is `Degraded`", row: "`Probe`", provokedBy: "clusters/health TestProbes"},
 	{section: "A cluster is `Degraded`", row: "`FailedCalls`", provokedBy: "clusters/health TestFailedCalls"},
+	{section: "A cluster is `Degraded`", row: "`Istiod`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`ProxySync`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`ProxyRejection`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`ForeignPolicy`", provokedBy: "clusters/health TestFindings"},

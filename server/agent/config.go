@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/rest"
 
 	"github.com/meshwright/meshwright/clusters/istiod"
@@ -47,6 +48,10 @@ type Config struct {
 
 	// Istiods names the istiods whose configuration the agent reads back.
 	Istiods istiod.Config
+	// IstiodNamespace is the namespace in which the agent looks for istiod's pods, unless Istiods has URLs.
+	IstiodNamespace string
+	// IstiodSelector lists the labels of those pods, as comma-separated key=value pairs.
+	IstiodSelector string
 
 	// Kubernetes is the client configuration for the API server of the agent's own cluster. If
 	// it is nil, the agent has no permissions there, and only relays.
@@ -84,8 +89,8 @@ func DefaultConfig() Config {
 	return Config{
 		DataDir:  "./agent-data",
 		XDSAddrs: []string{"127.0.0.1:15010"}, XDSTLSAddr: "127.0.0.1:15012", HTTPAddr: "127.0.0.1:15020",
-		Istiods: istiod.DefaultConfig(),
-		now:     time.Now, connectTimeout: 5 * time.Second,
+		Istiods: istiod.DefaultConfig(), IstiodSelector: "app=istiod",
+		now: time.Now, connectTimeout: 5 * time.Second,
 	}
 }
 
@@ -126,6 +131,12 @@ func (c Config) Validate() error {
 	if err := c.Istiods.Validate(); err != nil {
 		return fmt.Errorf("--%w", err)
 	}
+	if c.findsIstiodPods() && c.RelayOnly {
+		return errors.New("--istiod-namespace needs to watch pods, which --relay-only forbids: specify --istiod instead")
+	}
+	if _, err := labels.ConvertSelectorToLabelsMap(c.IstiodSelector); err != nil || c.IstiodSelector == "" {
+		return fmt.Errorf("--istiod-selector: %q must be comma-separated key=value pairs, such as app=istiod", c.IstiodSelector)
+	}
 	if c.DataDir == "" {
 		return errors.New("--data-dir must not be empty")
 	}
@@ -156,6 +167,9 @@ func (c Config) identityPath() string { return filepath.Join(c.DataDir, identity
 
 // appliesObjects reports whether the agent applies objects to the API server, and reads facts there.
 func (c Config) appliesObjects() bool { return c.Kubernetes != nil && !c.RelayOnly }
+
+// findsIstiodPods reports whether the agent asks the API server for the istiods to read back from.
+func (c Config) findsIstiodPods() bool { return c.IstiodNamespace != "" && len(c.Istiods.URLs) == 0 }
 
 // readToken returns the join token, or "" if there is none.
 func (c Config) readToken() (string, error) {

@@ -40,7 +40,7 @@ func newObserver(c Config, s storage) (o *observer, err error) {
 		stored, _ := o.file.Load() // the hub replaces a missing or damaged list
 		o.decodeWorkloads(stored)
 	}
-	if c.Kubernetes != nil || len(c.Istiods.URLs) > 0 {
+	if c.Kubernetes != nil || len(c.Istiods.URLs) > 0 || c.findsIstiodPods() {
 		o.reader, err = facts.NewReader(kubernetes, storedFile{s, "mesh-roots.json"})
 	}
 	return o, err

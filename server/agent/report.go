@@ -18,7 +18,7 @@ const reportInterval = 3 * time.Second // how often the istiods are checked
 // report tells the hub which objects the istiods of the agent's own cluster
 // use, together with the cluster's facts, whenever either has changed.
 func (a *Agent) report(ctx context.Context, observer *observer) error {
-	reader, err := istiod.New(a.config.Istiods)
+	replicas, err := newReplicas(a.config, a.downstream.tracker, observer.reader)
 	if err != nil {
 		return err
 	}
@@ -40,7 +40,7 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 		next := &agentpb.ReportRequest{}
 		a.installation.addTo(next)
 		target := newTarget(current, next.Installation)
-		compared, seen := a.compareReplicas(ctx, reader, target)
+		compared, seen := replicas.compare(ctx, target)
 		if target.IsFromAPIServer() && len(compared.Unused) > 0 && own.latest() != current {
 			continue // the installer may have replaced the objects meanwhile
 		}

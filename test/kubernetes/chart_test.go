@@ -58,7 +58,7 @@ volumeMounts: [{ name: scratch, mountPath: /scratch }]`, `ConfigMap/meshwright N
 		{"{ hubs: ['hub.example:15012'], joinToken: token }", `ClusterRole/meshwright-agent-meshwright-agent ClusterRoleBinding/meshwright-agent-meshwright-agent
 			Deployment/meshwright-agent NetworkPolicy/meshwright-agent
 			Role/meshwright-agent Role/meshwright-agent-meshwright-agent-secrets RoleBinding/meshwright-agent RoleBinding/meshwright-agent-meshwright-agent-secrets
-			Service/meshwright-agent Service/meshwright-agent-istiods ServiceAccount/meshwright-agent`},
+			Service/meshwright-agent ServiceAccount/meshwright-agent`},
 		{`
 hubs: ["hub-1.example:15012", "hub-2.example:15012"]
 certificate: agent
@@ -70,7 +70,7 @@ prometheusRule: { enabled: true, labels: { release: prometheus } }
 settings: { log-level: debug }`, `ClusterRole/meshwright-agent-meshwright-agent ClusterRoleBinding/meshwright-agent-meshwright-agent
 			Deployment/meshwright-agent NetworkPolicy/meshwright-agent PrometheusRule/meshwright-agent
 			Role/meshwright-agent Role/meshwright-agent-meshwright-agent-secrets RoleBinding/meshwright-agent RoleBinding/meshwright-agent-meshwright-agent-secrets Service/meshwright-agent
-			Service/meshwright-agent-istiods Service/meshwright-agent-metrics ServiceAccount/meshwright-agent ServiceMonitor/meshwright-agent`},
+			Service/meshwright-agent-metrics ServiceAccount/meshwright-agent ServiceMonitor/meshwright-agent`},
 		{"{ hubs: ['hub.example:15012'], permissions: none, istiods: { readBack: false }, networkPolicy: { enabled: false } }", "Deployment/meshwright-agent Role/meshwright-agent-meshwright-agent-secrets RoleBinding/meshwright-agent-meshwright-agent-secrets Service/meshwright-agent ServiceAccount/meshwright-agent"},
 	},
 }

@@ -29,7 +29,7 @@ certificate: ""
 istiods:
   readBack: true
   namespace: "" # defaults to the agent's namespace
-  podLabels: { app: istiod }
+  podLabels: { app: istiod } # add labels to select only some of the istiods
 
 # The peers that may connect to the agent, in the format of a NetworkPolicy's `from` field. An empty list
 # allows all peers.

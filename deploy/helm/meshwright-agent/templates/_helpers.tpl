@@ -23,8 +23,15 @@
 {{- $_ := set $s "xds-addr" ":15010" }}
 {{- end }}
 {{- if .Values.istiods.readBack }}
-{{- $url := printf "http://%s-istiods.%s:15014" (include "meshwright-agent.name" .) (.Values.istiods.namespace | default .Release.Namespace) }}
-{{- $_ := merge $s (dict "istiod" (list $url) "istiod-token-file" "/etc/meshwright/istiod/token") }}
+{{- $namespace := .Values.istiods.namespace | default .Release.Namespace }}
+{{- $_ := set $s "istiod-token-file" "/etc/meshwright/istiod/token" }}
+{{- if eq .Values.permissions "none" }}
+{{- $_ := set $s "istiod" (list (printf "http://%s-istiods.%s:15014" (include "meshwright-agent.name" .) $namespace)) }}
+{{- else }}
+{{- $labels := list }}
+{{- range $key, $value := .Values.istiods.podLabels }}{{ $labels = append $labels (printf "%s=%s" $key $value) }}{{ end }}
+{{- $_ := merge $s (dict "istiod-namespace" $namespace "istiod-selector" (join "," $labels)) }}
+{{- end }}
 {{- end }}
 {{- mergeOverwrite $s .Values.settings | toYaml }}
 {{- end }}

@@ -1,6 +1,6 @@
-{{- if .Values.istiods.readBack }}
-# This headless Service lets the agent discover every istiod pod. Istio's own Service routes to a random
-# pod.
+{{- if and .Values.istiods.readBack (eq .Values.permissions "none") }}
+# This headless Service lets an agent that can't watch pods discover every istiod pod. Istio's own Service
+# routes to a random pod.
 apiVersion: v1
 kind: Service
 metadata:
