@@ -18,7 +18,7 @@ import (
 type builder struct {
 	state          *state.State
 	pool           *resourcePool
-	shared         *sharedCache // output of IstioResources, which stays valid across States
+	shared         *sharedCache // output of IstioResources and cluster records, which stays valid across States
 	sharedInState  *sharedCache // output of all other units, valid for this State only
 	log            *slog.Logger // logs generator panics; if nil, panics are not recovered
 	generatedCount atomic.Int64 // how many units were generated, counted once per cluster
@@ -65,6 +65,8 @@ type sharedKey struct {
 	parts     plan.Parts
 	isAmbient bool
 	state     *state.State // nil for an IstioResource, whose output does not depend on the rest of the State
+
+	reports plan.FailedCallReports // the only field that is set for [recordUnit]
 }
 
 func (c *sharedCache) get(of sharedKey) unitOutput {
@@ -192,23 +194,27 @@ func (b *builder) encodePart(st *state.State, unit, cluster *intent.Object, part
 	return made.seal(unit.Path, part)
 }
 
-// A unitLister lists units that have objects on a cluster.
-type unitLister func(st *state.State, cluster intent.Path) []intent.Path
-
-// build builds the cluster's snapshot from the units that list returns. It returns nil if the cluster does not
-// exist.
-func (b *builder) build(cluster intent.Path, list unitLister, usePool bool, workers int) *Snapshot {
+// build builds the cluster's snapshot, or only the part that relates to an intent if the path of is not empty. It
+// returns nil if the cluster does not exist.
+func (b *builder) build(cluster, of intent.Path, usePool bool, workers int) *Snapshot {
 	st := b.state.ForCluster(cluster)
 	record := st.Get(cluster)
 	if record == nil {
 		return nil
 	}
-	units := list(st, cluster)
+	var units []intent.Path
+	var own unitOutput
+	if of == "" {
+		units, own = plan.ClusterUnits(st, cluster), b.recordOutput(record)
+	} else {
+		units = plan.UnitsOfIntent(st, cluster, of)
+	}
 	made, unknown := make([]unitOutput, len(units)), unitOutput{{isUnknown: true}}
 	forEach(len(units), workers, func(i int) {
 		made[i], _ = b.generate(st, st.Get(units[i]), record, plan.AllParts, unknown, usePool)
 	})
-	all := make(clusterDelta, 0, len(units)*len(outputParts))
+	all := make(clusterDelta, 0, len(units)*len(outputParts)+1)
+	all.add(recordUnit, plan.AllParts, unitOutput{}, own)
 	for i, unit := range units {
 		all.add(unit, plan.AllParts, unitOutput{}, made[i])
 	}

@@ -139,11 +139,8 @@ func (c *Cache) Build(st *state.State, cluster intent.Path) *Snapshot {
 // Builder returns a function that works like Build, but shares work between equivalent clusters. If the path of
 // is not empty, the function builds only the part of the snapshot that relates to that intent.
 func (c *Cache) Builder(st *state.State, of intent.Path) func(cluster intent.Path) *Snapshot {
-	b, units := newBuilder(st, c.pool, c.config.Logger), plan.ClusterUnits
-	if of != "" {
-		units = func(st *state.State, cluster intent.Path) []intent.Path { return plan.UnitsOfIntent(st, cluster, of) }
-	}
-	return func(cluster intent.Path) *Snapshot { return b.build(cluster, units, false, 1) }
+	b := newBuilder(st, c.pool, c.config.Logger)
+	return func(cluster intent.Path) *Snapshot { return b.build(cluster, of, false, 1) }
 }
 
 // Rebuild returns the snapshot of snap's cluster in the State next, given the changes from old (the State that
@@ -158,6 +155,9 @@ func (c *Cache) Rebuild(snap *Snapshot, old, next *state.State, changes []state.
 	}
 	b := newBuilder(next, c.pool, c.config.Logger)
 	var d clusterDelta
+	if plan.FailedCallReportsOf(stage.Old.Get(snap.Cluster)) != plan.FailedCallReportsOf(record) {
+		b.updateRecordOutput(&d, snap, record)
+	}
 	for _, unit := range stage.Units() {
 		was, _ := snap.units.Get(unit)
 		var is unitOutput

@@ -7,7 +7,8 @@
 //  1. [Cache.Run] is notified that the store has a new [state.State].
 //  2. The cache waits briefly for more changes; see [Config].
 //  3. Package affected determines which intents and clusters the changes affect.
-//  4. Packages plan and generate produce the objects of those intents, once per cluster class.
+//  4. Packages plan and generate produce the objects of those intents, once per cluster class. The cluster
+//     record may add one object of its own, the filter that reports failed calls.
 //  5. Package resource encodes and hashes each object once.
 //  6. The changed objects go into a new [ResourceSet] for each changed type. Clusters with equal sets share
 //     one ResourceSet and its encoded messages.

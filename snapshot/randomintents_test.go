@@ -216,6 +216,8 @@ func randomCluster(t *testing.T, rt *rapid.T, i int) intent.Op {
 	case "both":
 		spec.IPFamilies = []intent.IPFamily{intent.IPv4, intent.IPv6}
 	}
+	spec.ReportFailedCalls = rapid.Bool().Draw(rt, "reports failed calls")
+	spec.FailedCallsAddress = drawOne(rt, "agent address", "", "10.244.0.1:15019")
 	setIngress(rt, i, spec)
 	if rapid.Bool().Draw(rt, "revision") {
 		spec.Istio = &intent.IstioInstall{Revision: "canary"}

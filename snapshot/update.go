@@ -46,7 +46,9 @@ func (u *stateUpdate) applyStage(stage *diff.Diff) {
 	deltas := map[intent.Path]clusterDelta{}
 	for cluster := range stage.WrittenClusters() {
 		if stage.Includes(cluster) {
-			deltas[cluster] = nil
+			var d clusterDelta
+			d.add(recordUnit, plan.AllParts, u.next.recordOutput(stage.Old.Get(cluster)), u.next.recordOutput(stage.New.Get(cluster)))
+			deltas[cluster] = d
 		}
 	}
 	for _, rebuilds := range made {
@@ -155,6 +157,7 @@ func (u *stateUpdate) regenerate(snap *Snapshot) clusterDelta {
 	st := u.next.state.ForCluster(snap.Cluster)
 	is := plan.ClusterUnits(st, snap.Cluster)
 	units := sorted.Unique(slices.Concat(is, snap.units.Keys()))
+	units = slices.DeleteFunc(units, func(unit intent.Path) bool { return unit == recordUnit })
 	made := make([]unitOutput, len(units))
 	forEach(len(units), maxWorkers(), func(i int) {
 		if _, concerned := slices.BinarySearch(is, units[i]); concerned {
@@ -163,6 +166,7 @@ func (u *stateUpdate) regenerate(snap *Snapshot) clusterDelta {
 		}
 	})
 	var d clusterDelta
+	u.next.updateRecordOutput(&d, snap, st.Get(snap.Cluster))
 	for i, unit := range units {
 		was, _ := snap.units.Get(unit)
 		d.add(unit, plan.AllParts, was, made[i])
@@ -184,7 +188,7 @@ func (u *stateUpdate) buildClusters(clusters []intent.Path, watched func(intent.
 	snaps, kept := make([]*Snapshot, len(clusters)), make([]bool, len(clusters))
 	forEach(len(clusters), maxWorkers(), func(i int) {
 		kept[i] = watched(clusters[i])
-		snaps[i] = u.next.build(clusters[i], plan.ClusterUnits, kept[i], workers)
+		snaps[i] = u.next.build(clusters[i], "", kept[i], workers)
 	})
 	for i, cluster := range clusters {
 		delete(u.unbuilt, cluster)

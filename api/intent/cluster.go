@@ -246,9 +246,12 @@ func (c *ClusterSpec) GatewaysOf(role GatewayRole) []*Gateway {
 	return out
 }
 
+// ClusterProvidersPath is the path below which all cluster records are stored.
+const ClusterProvidersPath Path = "/v2/cluster-providers"
+
 // ClusterPath returns the path of a cluster.
 func ClusterPath(provider, cluster string) Path {
-	return Path("/v2/cluster-providers/" + provider + "/clusters/" + cluster)
+	return ClusterProvidersPath + Path("/"+provider+"/clusters/"+cluster)
 }
 
 // ClusterName returns the name of the cluster at p in the form provider/cluster, or "" if p is not a cluster

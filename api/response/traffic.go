@@ -158,11 +158,12 @@ type CallChange struct {
 	NotEvaluated []Unevaluated `json:"notEvaluated,omitempty"` // objects whose effects are not reflected in Now and Before
 }
 
-// Drain reports that a write causes proxies to close their open connections to a service.
+// Drain reports that a write causes proxies to close their open connections to a service, or to all services if
+// Intent is empty.
 type Drain struct {
-	Intent   intent.Path `json:"intent"` // the service
-	Host     string      `json:"host"`
-	Clusters []string    `json:"clusters"` // the clusters that run the service
+	Intent   intent.Path `json:"intent,omitempty"` // the service
+	Host     string      `json:"host,omitempty"`
+	Clusters []string    `json:"clusters"` // the clusters that run the service, or whose records change
 	Text     string      `json:"text"`
 }
 

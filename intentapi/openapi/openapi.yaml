@@ -2846,15 +2846,15 @@ components:
         notes: { $ref: '#/components/schemas/Strings', description: 'Effects that are not tied to a declared call: other pod ports that open or close, and services whose identity other clusters can''t verify.' }
         drains:
           type: array
-          description: 'The services whose open connections would be closed, because proxies replace their listeners.'
+          description: 'The open connections that would be closed, because proxies replace their listeners.'
           items:
             type: object
-            required: [intent, host, clusters, text]
+            required: [clusters, text]
             additionalProperties: false
             properties:
-              intent: { type: string, description: 'The path of the service.' }
+              intent: { type: string, description: 'The path of the service. Omitted, like `host`, if all proxies in the clusters are affected.' }
               host: { type: string }
-              clusters: { $ref: '#/components/schemas/Strings', description: 'The affected clusters that run the service.' }
+              clusters: { $ref: '#/components/schemas/Strings', description: 'The affected clusters.' }
               text: { type: string, description: 'A one-sentence summary, including the reason.' }
         steps: { type: array, items: { $ref: '#/components/schemas/RolloutStep' }, description: 'The steps of the rollout that the write would start.' }
         running: { $ref: '#/components/schemas/RunningRollouts' }

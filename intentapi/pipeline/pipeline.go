@@ -44,6 +44,7 @@ var warners = []func(context.Context, *write) ([]string, error){
 	warnOfPausedClusters,
 	warnOfStaleCopies,
 	warnOfLeftoverCopies,
+	warnOfClusterDrains,
 	warnOfFacts,
 	warnOfGrants,
 	warnOfUnencryptedKeys,

@@ -15,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/grant"
 	"github.com/meshwright/meshwright/snapshot/lint"
+	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
 // lintIntents warns about valid but risky settings, and about problems on individual clusters. For a write that
@@ -51,6 +52,18 @@ func warnOfPausedClusters(ctx context.Context, w *write) ([]string, error) {
 		return nil, err
 	}
 	return []string{"this change may not reach " + w.describeClusters(held) + ", where updates are paused until the changes that the store lost are written again; see `meshwright cluster accept --help`"}, nil
+}
+
+// warnOfClusterDrains warns if the write closes the open connections of whole clusters. A preview lists this among
+// its drains, but a user who omits a field from a cluster record by accident may not ask for a preview.
+func warnOfClusterDrains(_ context.Context, w *write) (out []string, _ error) {
+	if w.DryRun {
+		return nil, nil
+	}
+	for _, drain := range traffic.ClusterDrains(w.diff.Old, w.diff.New, w.diff.Changes) {
+		out = append(out, drain.Describe(w.describeClusters(drain.Clusters)))
+	}
+	return out, nil
 }
 
 // describeClusters names clusters, which must be sorted by path, in a text of limited length.

@@ -56,6 +56,9 @@ var clusterFields = []optionalField[*intent.ClusterSpec]{
 		}
 	}},
 	{"dataPlane", 30, func(b *FleetBuilder, s *intent.ClusterSpec) { s.DataPlane = b.dataPlane() }},
+	{"probes", 10, func(_ *FleetBuilder, s *intent.ClusterSpec) { s.Probes = intent.ProbesDisabled }},
+	{"reportFailedCalls", 40, func(_ *FleetBuilder, s *intent.ClusterSpec) { s.ReportFailedCalls = true }},
+	{"failedCallsAddress", 30, func(_ *FleetBuilder, s *intent.ClusterSpec) { s.FailedCallsAddress = "10.244.0.1:15019" }},
 }
 
 // dataPlane returns a random data plane.

@@ -56,7 +56,7 @@ func (c *configuration) decide(next *version) error {
 	case old.signed == nil: // the cluster may have objects that the agent has lost
 	case update.Created+update.Replaced+update.Deleted == 0:
 		effect = timeline.ChangesNothing
-	case next.snap.Len() == 0:
+	case old.snap.HasObjectsOfIntents() && !next.snap.HasObjectsOfIntents():
 		effect = timeline.Empties
 	}
 	if paused != nil && paused.position.Timeline.Replaces(offered.Timeline.ID) {

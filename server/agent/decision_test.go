@@ -512,3 +512,22 @@ func TestPredecessorReturns(t *testing.T) {
 		})
 	}
 }
+
+// TestEmptiedExceptForFailedCallFilter is like TestEmptiedWithoutWrite, but the faulty node still sends the object
+// that the cluster record generates.
+func TestEmptiedExceptForFailedCallFilter(t *testing.T) {
+	cluster, spec := fleettest.ClusterPath(1), fleettest.ClusterSpec(1)
+	spec.ReportFailedCalls = true
+	full, empty := fleettest.Fleet(t, 2), fleettest.Clusters(t, 2)
+	full.MustApply(t, fleettest.PutOp(t, cluster, spec))
+	empty.MustApply(t, fleettest.PutOp(t, cluster, spec))
+	h, r := newFleet(t, full).startHubAndAgent()
+	h.stop()
+
+	c := ownConfiguration(r)
+	snap := h.snapshots.Build(empty.State(), cluster)
+	err := c.decide(&version{snap: snap, checkpoint: c.latest().checkpoint})
+	if paused, ok := errors.AsType[*pauseError](err); !ok || !errors.Is(paused.reason, timeline.ErrNoWrite) {
+		t.Errorf("got %v, want a pause because %v", err, timeline.ErrNoWrite)
+	}
+}

@@ -34,6 +34,9 @@ func (d *Diff) Effects(ctx context.Context) ([]Effect, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+	for cluster, pair := range d.changedFailedCallFilters() {
+		byCluster[cluster] = cmp.Or(byCluster[cluster], root).with(pair)
+	}
 	deliveries := d.changedDeliveries()
 	for cluster := range deliveries {
 		byCluster[cluster] = cmp.Or(byCluster[cluster], root)

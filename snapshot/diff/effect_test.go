@@ -13,6 +13,8 @@ import (
 func TestEffects(t *testing.T) {
 	service, shop := fleettest.ServicePath(0, 0), fleettest.ClusterSpec(1)
 	shop.Delivery = intent.DeliverBundle
+	reporting := fleettest.ClusterSpec(1)
+	reporting.ReportFailedCalls = true
 	withApp := fleettest.GroupSpec("shop", 0, 1)
 	withApp.Placements = append(withApp.Placements, intent.Placement{App: "unrelated", Clusters: fleettest.ClusterRefs(1)})
 
@@ -23,6 +25,7 @@ func TestEffects(t *testing.T) {
 		"an unrelated app": {fleettest.PutOp(t, fleettest.GroupPath(0), withApp), nil},
 		"an access point":  {fleettest.PutOp(t, service+"/clients/c/access-points/ap", fleettest.AccessPointSpec("PUT")), []string{"c0: AuthorizationPolicy"}},
 		"a second client":  {fleettest.PutOp(t, service+"/clients/d", fleettest.ClientSpec()), []string{"c0: AuthorizationPolicy"}},
+		"failed calls":     {fleettest.PutOp(t, fleettest.ClusterPath(1), reporting), []string{"c1: EnvoyFilter"}},
 		"another channel":  {fleettest.PutOp(t, fleettest.ClusterPath(1), shop), []string{"c1: both to bundle"}},
 	} {
 		store := fleettest.Fleet(t, 3)

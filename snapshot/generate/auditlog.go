@@ -37,22 +37,10 @@ func addAuditLog(in *plan.Inbound, out output) {
 // given message type. The log matches on the results that the RBAC filter stores in the dynamic metadata under
 // its own name, rbacFilter.
 func auditLogPatch(filter, message, rbacFilter, line string) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
-	type object = map[string]any
-	var rejections []any
-	for _, action := range []string{"allow", "deny"} {
-		rejections = append(rejections, object{"metadata_filter": object{
-			"match_if_key_not_found": false,
-			"matcher": object{
-				"filter": rbacFilter,
-				"path":   []any{object{"key": "istio_dry_run_" + action + "_shadow_engine_result"}},
-				"value":  object{"string_match": object{"exact": "denied"}},
-			},
-		}})
-	}
 	fields := object{
 		"access_log": []any{object{
 			"name":   "envoy.access_loggers.file",
-			"filter": object{"or_filter": object{"filters": rejections}},
+			"filter": object{"or_filter": object{"filters": matchDryRunDenials(rbacFilter)}},
 			"typed_config": object{
 				"@type":      "type.googleapis.com/envoy.extensions.access_loggers.file.v3.FileAccessLog",
 				"path":       "/dev/stdout",
@@ -60,26 +48,61 @@ func auditLogPatch(filter, message, rbacFilter, line string) *networking.EnvoyFi
 			},
 		}},
 	}
-	if filter == "tcp_proxy" { // By default a connection is logged when it closes, but a pooled connection may never close.
-		fields["access_log_options"] = object{"access_log_flush_interval": "30s"}
+	if filter == "tcp_proxy" {
+		fields["access_log_options"] = logOpenConnections()
 	}
-	return inboundPatch(filter, message, fields)
+	return networkFilterPatch(networking.EnvoyFilter_SIDECAR_INBOUND, filter, message, fields)
 }
 
-// inboundPatch merges fields into the configuration message of a network filter, in a sidecar's inbound listener.
-func inboundPatch(filter, message string, fields map[string]any) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
+// logOpenConnections returns the access log options of a TCP proxy. By default a connection is logged when it
+// closes, but a pooled connection may never close.
+func logOpenConnections() object { return object{"access_log_flush_interval": "30s"} }
+
+// The keys under which an RBAC filter stores the results of dry-run policies in the dynamic metadata.
+const (
+	dryRunAllowResult = "istio_dry_run_allow_shadow_engine_result"
+	dryRunDenyResult  = "istio_dry_run_deny_shadow_engine_result"
+)
+
+// matchDryRunDenials returns the access log filters that match the calls that dry-run policies would refuse.
+func matchDryRunDenials(rbacFilter string) []any {
+	return []any{matchDenial(rbacFilter, dryRunAllowResult), matchDenial(rbacFilter, dryRunDenyResult)}
+}
+
+// matchDenial returns an access log filter that matches if the RBAC filter has stored a denial under key.
+func matchDenial(rbacFilter, key string) object {
+	return object{"metadata_filter": object{
+		"match_if_key_not_found": false,
+		"matcher": object{
+			"filter": rbacFilter,
+			"path":   []any{object{"key": key}},
+			"value":  object{"string_match": object{"exact": "denied"}},
+		},
+	}}
+}
+
+// networkFilterPatch merges fields into the configuration message of a network filter, in the listeners of context.
+func networkFilterPatch(context networking.EnvoyFilter_PatchContext, filter, message string, fields object) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
 	fields["@type"] = "type.googleapis.com/envoy.extensions.filters.network." + filter + ".v3." + message
-	value, err := structpb.NewStruct(map[string]any{"typed_config": fields})
-	if err != nil {
-		panic(err) // unreachable: structpb supports all these types
-	}
 	chain := &networking.EnvoyFilter_ListenerMatch_FilterChainMatch{Filter: &networking.EnvoyFilter_ListenerMatch_FilterMatch{Name: "envoy.filters.network." + filter}}
 	return &networking.EnvoyFilter_EnvoyConfigObjectPatch{
 		ApplyTo: networking.EnvoyFilter_NETWORK_FILTER,
 		Match: &networking.EnvoyFilter_EnvoyConfigObjectMatch{
-			Context:     networking.EnvoyFilter_SIDECAR_INBOUND,
+			Context:     context,
 			ObjectTypes: &networking.EnvoyFilter_EnvoyConfigObjectMatch_Listener{Listener: &networking.EnvoyFilter_ListenerMatch{FilterChain: chain}},
 		},
-		Patch: &networking.EnvoyFilter_Patch{Operation: networking.EnvoyFilter_Patch_MERGE, Value: value},
+		Patch: &networking.EnvoyFilter_Patch{Operation: networking.EnvoyFilter_Patch_MERGE, Value: newStruct(object{"typed_config": fields})},
 	}
+}
+
+// An object is a message of Envoy's API, in its JSON form.
+type object = map[string]any
+
+// newStruct returns fields as the value of a patch.
+func newStruct(fields object) *structpb.Struct {
+	value, err := structpb.NewStruct(fields)
+	if err != nil {
+		panic(err) // unreachable: structpb supports all these types
+	}
+	return value
 }

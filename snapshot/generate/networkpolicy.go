@@ -29,8 +29,8 @@ func addNetworkPolicy(in *plan.Inbound, out output) {
 		}
 		spec.Ingress = append(spec.Ingress, rule)
 	}
-	object := kubernetes.NewSpec(&networkingv1.NetworkPolicy{Spec: spec})
-	out.add(resource.NetworkPolicy, in.Pods.Namespace, roleMain, object, in.NetworkPolicy.Origins...)
+	policy := kubernetes.NewSpec(&networkingv1.NetworkPolicy{Spec: spec})
+	out.add(resource.NetworkPolicy, in.Pods.Namespace, roleMain, policy, in.NetworkPolicy.Origins...)
 }
 
 func networkPeer(peer plan.Peer) networkingv1.NetworkPolicyPeer {

@@ -41,7 +41,7 @@ func addPathFilter(in *plan.Inbound, out output) {
 // pathPatch returns a patch for the inbound HTTP filter chains with the given port and chain name. Zero values
 // match all chains.
 func pathPatch(port int, chain string) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
-	patch := inboundPatch("http_connection_manager", "HttpConnectionManager", map[string]any{
+	patch := networkFilterPatch(networking.EnvoyFilter_SIDECAR_INBOUND, "http_connection_manager", "HttpConnectionManager", map[string]any{
 		"normalize_path": true, "merge_slashes": true, "path_with_escaped_slashes_action": "REJECT_REQUEST",
 	})
 	listener := patch.Match.GetListener()

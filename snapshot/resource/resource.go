@@ -26,14 +26,17 @@ const DryRunAnnotation = "istio.io/dry-run"
 // delivered before the policies, and removed after them.
 const PolicyFilterLabel = "meshwright.io/policy-filter"
 
+// FailedCallFilterName is the name of the EnvoyFilter that makes proxies report failed calls to the agent.
+const FailedCallFilterName = intent.GeneratedPrefix + "failed-calls"
+
 // The label that marks objects managed by Meshwright, and its value.
 const (
 	ManagedByLabel = "app.kubernetes.io/managed-by"
 	ManagedBy      = "meshwright"
 )
 
-// IntentsAnnotation holds the path of the intent or generator that owns an object. Only objects managed by
-// Meshwright have it.
+// IntentsAnnotation holds the path of the intent or generator that owns an object, or
+// [intent.ClusterProvidersPath] if the cluster record owns it. Only objects managed by Meshwright have it.
 const IntentsAnnotation = "meshwright.io/intents"
 
 // Config is the configuration of one object, before it is encoded.

@@ -33,6 +33,7 @@ func Compare(ctx context.Context, old, next *state.State, changes []state.Change
 type comparison struct {
 	fleet         *fleet
 	before, after *graphBuilder
+	changes       []state.Change
 	units         []intent.Path // the units whose calls may differ, sorted by path
 	groups        *clusterGroups
 }
@@ -42,7 +43,7 @@ type comparison struct {
 func newComparison(f *fleet, changes []state.Change, known []response.ClusterGroup) *comparison {
 	old, next := f.states[0], f.states[1]
 	changes = slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool { return c.Path.Kind() == intent.KindDrainingRoute }) // up-to-date callers don't use draining routes
-	c := &comparison{fleet: f, before: newGraphBuilder(old, f), after: newGraphBuilder(next, f), groups: newClusterGroups(f, known)}
+	c := &comparison{fleet: f, changes: changes, before: newGraphBuilder(old, f), after: newGraphBuilder(next, f), groups: newClusterGroups(f, known)}
 	f.hasSameKeys = !slices.ContainsFunc(changes, func(change state.Change) bool { return change.Path.Service() == "" })
 	var records []intent.Path
 	for _, change := range changes {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -16,11 +17,72 @@ import (
 // the mesh sets another drainDuration.
 const drainTime = "45 s"
 
-// drains returns the services whose open connections the changes will close. A sidecar keeps its policies and
+// A ClusterDrain is a change of cluster records that replaces the listeners of all proxies in the clusters.
+type ClusterDrain struct {
+	Clusters []intent.Path // in path order
+	reason   string
+}
+
+// ClusterDrains returns the drains that changes cause in whole clusters. A new cluster has no open connections,
+// and the proxies of a cluster that is deleted or shut out keep their configuration.
+func ClusterDrains(old, next *state.State, changes []state.Change) []ClusterDrain {
+	clusters := map[string][]intent.Path{} // by reason
+	for _, c := range changes {
+		if c.Path.Kind() != intent.KindCluster {
+			continue
+		}
+		was, is := old.Get(c.Path), next.Get(c.Path)
+		if was == nil || is == nil || is.IsShutOut() {
+			continue
+		}
+		if reason := listenerChange(was.ClusterSpec(), is.ClusterSpec()); reason != "" {
+			clusters[reason] = append(clusters[reason], c.Path)
+		}
+	}
+	var out []ClusterDrain
+	for _, reason := range sortedKeys(clusters) {
+		out = append(out, ClusterDrain{sorted.Unique(clusters[reason]), reason})
+	}
+	return out
+}
+
+// listenerChange returns why the difference between two versions of a cluster record affects all proxies, or "".
+func listenerChange(was, is *intent.ClusterSpec) string {
+	oldHost, oldPort := was.FailedCallsReceiver()
+	newHost, newPort := is.FailedCallsReceiver()
+	switch {
+	case !was.ReportsFailedCalls() && is.ReportsFailedCalls():
+		return "reportFailedCalls is turned on"
+	case was.ReportsFailedCalls() && !is.ReportsFailedCalls():
+		return "reportFailedCalls is turned off"
+	case is.ReportsFailedCalls() && (oldHost != newHost || oldPort != newPort):
+		return "the address for reports of failed calls changes"
+	}
+	return ""
+}
+
+// Describe returns a sentence about the drain, in which clusters stands for d.Clusters.
+func (d ClusterDrain) Describe(clusters string) string {
+	return fmt.Sprintf("open TCP connections of all sidecars and gateways on %s will be closed within %s, because %s", clusters, drainTime, d.reason)
+}
+
+func (d ClusterDrain) names() (names []string) {
+	for _, cluster := range d.Clusters {
+		names = append(names, cluster.ClusterName())
+	}
+	return sorted.Unique(names)
+}
+
+// drains returns the open connections that the changes will close. A sidecar keeps its policies and
 // TCP routes in its listeners' filter chains. When a filter chain changes, Envoy closes all of the chain's
 // connections, regardless of the caller.
 func (c *comparison) drains() (out []response.Drain) {
 	before, after, old, next := c.before, c.after, c.before.state, c.after.state
+	for _, all := range ClusterDrains(old, next, c.changes) {
+		d := response.Drain{Clusters: c.groups.shorten(all.names())}
+		d.Text = all.Describe(listClusters(d.Clusters))
+		out = append(out, d)
+	}
 	for _, path := range c.units {
 		was, is := old.Get(path), next.Get(path)
 		if path.Kind() != intent.KindService || was == nil && is == nil {

@@ -50,3 +50,52 @@ func TestDrains(t *testing.T) {
 		}
 	}
 }
+
+// TestClusterDrains checks which changes of a cluster record close all of the cluster's connections. None of them
+// changes a call, or keeps it from being evaluated.
+func TestClusterDrains(t *testing.T) {
+	store := fleettest.Fleet(t, 2)
+	put := func(i int, reports bool, edit func(*intent.ClusterSpec)) intent.Op {
+		spec := fleettest.ClusterSpec(i)
+		spec.ReportFailedCalls = reports
+		edit(spec)
+		return fleettest.PutOp(t, fleettest.ClusterPath(i), spec)
+	}
+	nothing := func(*intent.ClusterSpec) {}
+	noProbes := func(s *intent.ClusterSpec) { s.Probes = intent.ProbesDisabled }
+	address := func(text string) func(*intent.ClusterSpec) {
+		return func(s *intent.ClusterSpec) { s.FailedCallsAddress = text }
+	}
+	drain := func(clusters, reason string) []string {
+		return []string{"open TCP connections of all sidecars and gateways on " + clusters + " will be closed within 45 s, because " + reason}
+	}
+	const moves = "the address for reports of failed calls changes"
+	for _, step := range []struct {
+		name string
+		ops  []intent.Op
+		want []string
+	}{
+		{"an unused address", []intent.Op{put(0, false, address("192.0.2.1:80"))}, nil},
+		{"turned on", []intent.Op{put(0, true, nothing), put(1, true, nothing)}, drain("c0 and c1", "reportFailedCalls is turned on")},
+		{"no probes", []intent.Op{put(0, true, noProbes)}, nil},
+		{"the default address", []intent.Op{put(0, true, address("agent.istio-system.svc.cluster.local.:15019"))}, nil},
+		{"another port", []intent.Op{put(0, true, address("agent.istio-system.svc.cluster.local.:80"))}, drain("c0", moves)},
+		{"turned off", []intent.Op{put(0, false, nothing)}, drain("c0", "reportFailedCalls is turned off")},
+		{"a new cluster", []intent.Op{put(2, true, nothing)}, nil},
+		{"another cluster domain", []intent.Op{put(2, true, func(s *intent.ClusterSpec) { s.ClusterDomain = "k8s.local" })}, drain("c2", moves)},
+		{"a deleted cluster", []intent.Op{fleettest.RemoveOp(fleettest.ClusterPath(2))}, nil},
+	} {
+		old, next, changes := store.MustChange(t, step.ops...)
+		effects := effectsOf(t, old, next, changes)
+		var got []string
+		for _, d := range effects.Drains {
+			got = append(got, d.Text)
+		}
+		for _, call := range effects.Traffic {
+			got = append(got, call.Text)
+		}
+		if diff := cmp.Diff(step.want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", step.name, diff)
+		}
+	}
+}

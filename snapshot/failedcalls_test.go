@@ -1,0 +1,57 @@
+package snapshot
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// TestFailedCallFilter changes the settings of two clusters that have no intents, and checks every way of building
+// their snapshots.
+func TestFailedCallFilter(t *testing.T) {
+	first, second := fleettest.ClusterPath(0), fleettest.ClusterPath(1)
+	m := fleettest.Clusters(t, 2)
+	cache := newBuiltCache(m)
+	for _, step := range []struct {
+		name    string
+		spec    intent.ClusterSpec
+		want    []string
+		changes bool
+	}{
+		{"no probes", intent.ClusterSpec{Probes: intent.ProbesDisabled}, nil, false},
+		{"turned on", intent.ClusterSpec{ReportFailedCalls: true}, []string{"istio-system/mw-failed-calls"}, true},
+		{"another field", intent.ClusterSpec{ReportFailedCalls: true, Region: "north"}, []string{"istio-system/mw-failed-calls"}, false},
+		{"another address", intent.ClusterSpec{ReportFailedCalls: true, FailedCallsAddress: "192.0.2.1:80"}, []string{"istio-system/mw-failed-calls"}, true},
+		{"another root namespace", intent.ClusterSpec{ReportFailedCalls: true, Istio: &intent.IstioInstall{RootNamespace: "mesh"}}, []string{"mesh/mw-failed-calls"}, true},
+		{"turned off", intent.ClusterSpec{FailedCallsAddress: "192.0.2.1:80"}, nil, true},
+	} {
+		before := cache.Snapshot(first)
+		old, next, changes := m.MustChange(t, fleettest.PutOp(t, first, new(step.spec)), fleettest.PutOp(t, second, new(step.spec)))
+		cache.buildAll(next)
+		snap := cache.Snapshot(first)
+
+		var got []string
+		for o := range snap.XDSResources(resource.EnvoyFilter).All() {
+			got = append(got, o.FullName())
+		}
+		if !slices.Equal(got, step.want) || snap.Len() != len(step.want) || snap.HasObjectsOfIntents() {
+			t.Errorf("%s: got %d objects with the filters %q, want only %q", step.name, snap.Len(), got, step.want)
+		}
+		if hasChanged := snap.view != before.view; hasChanged != step.changes {
+			t.Errorf("%s: the snapshot has changed: %t, want %t", step.name, hasChanged, step.changes)
+		}
+		for name, other := range map[string]*Snapshot{
+			"an equivalent cluster": cache.Snapshot(second), "a full build": cache.Build(next, first), "a rebuild": cache.Rebuild(before, old, next, changes),
+		} {
+			if other.view != snap.view {
+				t.Errorf("%s: %s has another view", step.name, name)
+			}
+		}
+		if n := cache.Builder(next, fleettest.GroupPath(0))(first).Len(); n > 0 {
+			t.Errorf("%s: a group that doesn't exist has %d objects", step.name, n)
+		}
+	}
+}
