@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"runtime/debug"
@@ -88,6 +89,7 @@ func (o *agentOptions) flags() *pflag.FlagSet {
 	text(&c.XDSCert, "xds-cert", "PEM `file` with the certificate for --xds-tls-addr. It is reloaded when it changes.")
 	text(&c.XDSKey, "xds-key", "PEM `file` with the private key for --xds-cert.")
 	text(&c.HTTPAddr, "http-addr", "The `address` on which to serve /healthz, /readyz, /status and /metrics.")
+	text(&c.FailedCallsAddr, "failed-calls-addr", "The `address` on which to receive the proxies' reports of failed calls, without TLS. Requires access to the API server. By default, the agent receives no reports.")
 	list(&c.Insecure, "insecure", agent.Risks.Usage())
 
 	text(&c.IstiodNamespace, "istiod-namespace", "The `namespace` of istiod's pods. The agent finds them in the API server, and reports which objects they use.")
@@ -112,6 +114,9 @@ func (o *agentOptions) finish(cmd *cobra.Command) error {
 	}
 	if err := o.readKubeconfig(); err != nil {
 		return err
+	}
+	if o.config.FailedCallsAddr != "" && o.config.Kubernetes == nil {
+		return errors.New("--failed-calls-addr requires --kubeconfig, because the agent must watch the pods that send reports")
 	}
 	return o.config.CheckFiles()
 }

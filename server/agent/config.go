@@ -43,6 +43,8 @@ type Config struct {
 	XDSCert, XDSKey string
 	// HTTPAddr is the host:port for health, metrics and status.
 	HTTPAddr string
+	// FailedCallsAddr is the plaintext host:port on which to receive the proxies' reports of failed calls, or "".
+	FailedCallsAddr string
 	// Insecure lists the names of the [Risks] that the operator accepts.
 	Insecure []string
 
@@ -75,14 +77,16 @@ type Config struct {
 	connectTimeout time.Duration // the timeout of the first attempt
 }
 
-// istiods and HTTP clients can't authenticate to the agent.
+// istiods, HTTP clients and proxies can't authenticate to the agent.
 var (
 	unauthenticatedXDS  = access.Risk{Name: "unauthenticated-xds", Effect: "anyone who can reach an xDS address from another machine can read this cluster's configuration (except Secrets) and disrupt its delivery to istiod"}
 	unauthenticatedHTTP = access.Risk{Name: "unauthenticated-http", Effect: "anyone who can reach --http-addr from another machine can read the agent's status and metrics"}
+
+	unauthenticatedFailedCalls = access.Risk{Name: "unauthenticated-failed-calls", Effect: "any pod that can reach --failed-calls-addr can report calls of its own that never failed"}
 )
 
 // Risks are the values of [Config.Insecure].
-var Risks = access.Risks{unauthenticatedXDS, unauthenticatedHTTP}
+var Risks = access.Risks{unauthenticatedXDS, unauthenticatedHTTP, unauthenticatedFailedCalls}
 
 // DefaultConfig returns the configuration of an agent that only its own machine can reach.
 func DefaultConfig() Config {
@@ -117,6 +121,14 @@ func (c Config) Validate() error {
 	}
 	if err := c.checkListener("--http-addr", c.HTTPAddr, unauthenticatedHTTP); err != nil {
 		return err
+	}
+	if c.FailedCallsAddr != "" {
+		if c.RelayOnly {
+			return errors.New("--failed-calls-addr and --relay-only are mutually exclusive, because the agent must watch the pods that send reports")
+		}
+		if err := c.checkListener("--failed-calls-addr", c.FailedCallsAddr, unauthenticatedFailedCalls); err != nil {
+			return err
+		}
 	}
 	if (c.XDSCert == "") != (c.XDSKey == "") {
 		return errors.New("--xds-cert and --xds-key must be specified together")
@@ -198,5 +210,5 @@ func (c Config) checkListener(setting, addr string, risk access.Risk) error {
 	if host, _, _ := net.SplitHostPort(addr); slices.Contains(c.Insecure, risk.Name) || access.IsLocalHost(host) {
 		return nil
 	}
-	return fmt.Errorf("%s: other machines could reach %s without authentication: restrict access to istiods and your monitoring, and %s", setting, addr, risk.Acceptance())
+	return fmt.Errorf("%s: other machines could reach %s without authentication: restrict access to the clients that need it, and %s", setting, addr, risk.Acceptance())
 }
