@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os/exec"
@@ -19,6 +20,7 @@ import (
 	policy "k8s.io/api/policy/v1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/internal/testing/golden"
@@ -49,6 +51,9 @@ type release struct {
 	statefulSet apps.StatefulSet
 	deployment  apps.Deployment // only in the agent's chart
 	configMap   core.ConfigMap
+
+	service       core.Service // the last one, if the chart has several
+	networkPolicy networking.NetworkPolicy
 }
 
 // renderChart renders a chart. It fails the test if an object has a field that is not in the Kubernetes API.
@@ -61,8 +66,7 @@ func renderChart(t *testing.T, chart, values string) release {
 	var r release
 	objects := map[string]any{
 		"StatefulSet": &r.statefulSet, "Deployment": &r.deployment, "ConfigMap": &r.configMap,
-		"Service":             &core.Service{},
-		"PodDisruptionBudget": &policy.PodDisruptionBudget{}, "NetworkPolicy": &networking.NetworkPolicy{},
+		"Service": &r.service, "NetworkPolicy": &r.networkPolicy, "PodDisruptionBudget": &policy.PodDisruptionBudget{},
 	}
 	for document := range strings.SplitSeq(out, "\n---\n") {
 		var head struct{ Kind string }
@@ -230,6 +234,49 @@ func TestAgentChartPermissions(t *testing.T) {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(want, []any{config.StateSecret, config.RelayOnly, config.SecretNamespaces}); diff != "" {
+			t.Errorf("%q (-want +got):\n%s", values, diff)
+		}
+	}
+}
+
+// TestAgentChartReceivesFailedCalls follows a report from the default port of a cluster record, through the Service
+// and the NetworkPolicy, to the agent's flag.
+func TestAgentChartReceivesFailedCalls(t *testing.T) {
+	open := []string{"Service port tcp-failed-calls", `from [{"namespaceSelector":{}}]`, "container port 15019", "flag :15019"}
+	for values, want := range map[string][]string{
+		"":                               open,
+		"permissions: all":               open,
+		"permissions: none":              nil,
+		"settings: { relay-only: true }": nil,
+	} {
+		r := renderChart(t, agentChart, "hubs: ['hub.example:15012']\n"+values)
+		container := r.deployment.Spec.Template.Spec.Containers[0]
+		config, err := configureAgent(container.Args[1:], nil)
+		if err = errors.Join(err, config.Validate()); err != nil {
+			t.Fatalf("%q: the agent refuses its flags: %v", values, err)
+		}
+
+		const name = "failed-calls"
+		var got []string
+		for _, port := range r.service.Spec.Ports {
+			if port.Port == intent.FailedCallsPort && port.TargetPort.StrVal == name {
+				got = append(got, "Service port "+port.Name)
+			}
+		}
+		for _, rule := range r.networkPolicy.Spec.Ingress {
+			if peers, err := json.Marshal(rule.From); err == nil && rule.Ports[0].Port.StrVal == name {
+				got = append(got, "from "+string(peers))
+			}
+		}
+		for _, port := range container.Ports {
+			if port.Name == name {
+				got = append(got, fmt.Sprint("container port ", port.ContainerPort))
+			}
+		}
+		if config.FailedCallsAddr != "" {
+			got = append(got, "flag "+config.FailedCallsAddr)
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%q (-want +got):\n%s", values, diff)
 		}
 	}

@@ -34,6 +34,10 @@ type ClusterConfig struct {
 
 	HasOwnCA bool // istiod creates its own root, so other clusters do not trust it.
 
+	// ReportsFailedCalls makes the proxies report failed calls to the agent on the node. It requires a mesh from
+	// [NewWithFacts].
+	ReportsFailedCalls bool
+
 	Fields string // additional fields for the cluster record's spec, in YAML flow style
 
 	hasRecord bool // The cluster is already registered with the hub.
@@ -82,6 +86,9 @@ func (m *Mesh) Cluster(t testing.TB, name string) *Cluster {
 // that name, AddCluster returns the existing cluster.
 func (m *Mesh) AddCluster(t testing.TB, config ClusterConfig) *Cluster {
 	t.Helper()
+	if config.ReportsFailedCalls && !m.hasFacts {
+		t.Fatal("ReportsFailedCalls requires a mesh from NewWithFacts")
+	}
 	m.mu.Lock()
 	c := m.clusters[config.Name]
 	if c == nil {
@@ -164,13 +171,17 @@ func (c *Cluster) isDualStack() bool { return len(c.record.IPFamilies) > 1 }
 
 // Record returns the cluster record as a YAML document.
 func (c *Cluster) Record() string {
+	fields := c.Fields
+	if c.ReportsFailedCalls {
+		fields = fmt.Sprintf("reportFailedCalls: true, failedCallsAddress: %q, %s", failedCallsAddr, fields)
+	}
 	return fmt.Sprintf(`anchor: /v2/cluster-providers/edge/clusters
 metadata: { name: %s }
 spec: { network: %[1]s, region: %q, zone: %q, trustDomain: %s, authorities: [%[1]s.edge.example], allowUnauthenticated: true, gateways: [
   { name: istio-eastwestgateway, role: eastwest, addresses: [%[5]s] },
   { name: istio-ingressgateway, role: ingress, addresses: [%s], tcpPorts: [{ port: 7432, targetPort: 17432 }] },
   { name: istio-egressgateway, role: egress }], %s }
-`, c.Name, c.Region, c.Zone, c.TrustDomain, c.EastWestIP, c.IngressIP, c.Fields)
+`, c.Name, c.Region, c.Zone, c.TrustDomain, c.EastWestIP, c.IngressIP, fields)
 }
 
 // ownObjects are created in each cluster's API server before Meshwright is installed, to simulate a cluster

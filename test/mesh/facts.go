@@ -14,6 +14,9 @@ import (
 // localAgentAddr is the address at which the agent on a cluster's node serves istiod.
 const localAgentAddr = "127.0.0.1:15030"
 
+// failedCallsAddr is the address at which that agent receives reports of failed calls.
+const failedCallsAddr = nodeIP + ":15019"
+
 // NewWithFacts is like [New], but each cluster has an agent on its node. The agent serves istiod, and
 // reports the facts that it reads from istiod and the API server.
 func NewWithFacts(t testing.TB) *Mesh {
@@ -46,8 +49,12 @@ func startWithFacts(t testing.TB, atEnd func(func())) *Mesh {
 func (c *Cluster) startLocalAgent(t testing.TB) {
 	t.Helper()
 	c.RenewJoinToken(t)
+	flags := ""
+	if c.ReportsFailedCalls {
+		flags = " --failed-calls-addr " + failedCallsAddr + " --insecure unauthenticated-failed-calls"
+	}
 	agent := c.Host.start(t, fmt.Sprintf(`%s agent --hub %s:15012 --join-token-file join-token --xds-addr %s --http-addr 127.0.0.1:15020
-		--kubeconfig kubeconfig --istiod http://127.0.0.1:15014`, meshwright.Binary(t), c.mesh.HubIP, localAgentAddr))
+		--kubeconfig kubeconfig --istiod http://127.0.0.1:15014%s`, meshwright.Binary(t), c.mesh.HubIP, localAgentAddr, flags))
 	poll(t, "the agent to be ready", func() error {
 		if agent.HasExited() {
 			t.Fatalf("the agent has exited:\n%s", agent.Logs())

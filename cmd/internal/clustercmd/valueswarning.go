@@ -31,6 +31,10 @@ func istiodWarnings(record *intent.ClusterSpec, source configSource, hasAgent bo
 
 	host, _, _ := net.SplitHostPort(source.address) // istiodValues has validated the address
 	host = field.NormalizeAuthority(host)
+	if record.ReportsFailedCalls() && record.FailedCallsAddress == "" && !isDefaultAgent(record, host) {
+		warnings = append(warnings, "proxies will report failed calls to the Service agent in istio-system, which is not the configuration source; "+
+			"if the agent has another address, set failedCallsAddress in the cluster record")
+	}
 	switch {
 	case source.address == "" || slices.Contains(record.Authorities, host):
 		return append(warnings, directIstiodWarnings(record, source, hasAgent)...)
@@ -59,6 +63,12 @@ func directIstiodWarnings(record *intent.ClusterSpec, source configSource, hasAg
 			"and an applied copy of a policy stays in effect after a revocation: set delivery: xds in the cluster record; see docs/integrations/istiod.md")
 	}
 	return warnings
+}
+
+// isDefaultAgent reports whether host is a name of the Service to which proxies report failed calls by default.
+func isDefaultAgent(record *intent.ClusterSpec, host string) bool {
+	receiver, _ := record.FailedCallsReceiver()
+	return strings.HasPrefix(receiver, host+".")
 }
 
 // isClusterLocal reports whether host is a loopback address or looks like the name of a Kubernetes Service, as an

@@ -39,6 +39,8 @@ networkPolicy:
     - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: istio-system } }
       podSelector: { matchLabels: { app: istiod } }
   http: [] # health, status and metrics
+  failedCalls: # reports from sidecars and gateways, if the cluster record sets `reportFailedCalls`
+    - namespaceSelector: {}
 
 # Creates a ServiceMonitor for the Prometheus Operator.
 serviceMonitor:

@@ -7,14 +7,23 @@
 {{ if .Values.certificate }}{ name: xds-tls, port: 15012 }{{ else }}{ name: xds, port: 15010 }{{ end }}
 {{- end }}
 
+{{- /* The port for reports of failed calls, or nothing if the agent can't watch the pods that send them. */}}
+{{- define "meshwright-agent.failedCallsPort" -}}
+{{ if not (or (eq .Values.permissions "none") (get .Values.settings "relay-only")) }}15019{{ end }}
+{{- end }}
+
 {{- /* The agent's settings, keyed by flag name. */}}
 {{- define "meshwright-agent.settings" -}}
-{{- /* Neither istiod nor the kubelet can authenticate. The NetworkPolicy restricts access to the ports. */}}
+{{- /* istiod, the kubelet and the proxies can't authenticate. The NetworkPolicy restricts access to the ports. */}}
 {{- $s := dict "hub" .Values.hubs "state-secret" (printf "%s-state" (include "meshwright-agent.name" .)) "http-addr" ":15020" "insecure" (list "unauthenticated-xds" "unauthenticated-http") }}
 {{- if eq .Values.permissions "none" }}
 {{- $_ := set $s "relay-only" true }}
 {{- else }}
 {{- $_ := set $s "secret-namespaces" (prepend .Values.secretNamespaces .Release.Namespace) }}
+{{- end }}
+{{- with include "meshwright-agent.failedCallsPort" . }}
+{{- $_ := set $s "failed-calls-addr" (printf ":%s" .) }}
+{{- $_ := set $s "insecure" (append $s.insecure "unauthenticated-failed-calls") }}
 {{- end }}
 {{- if .Values.joinToken }}{{ $_ := set $s "join-token-file" "/etc/meshwright/join/token" }}{{ end }}
 {{- if .Values.certificate }}

@@ -37,6 +37,9 @@ spec:
           ports:
             - { name: {{ $port.name }}, containerPort: {{ $port.port }} }
             - { name: http, containerPort: 15020 }
+            {{- with include "meshwright-agent.failedCallsPort" . }}
+            - { name: failed-calls, containerPort: {{ . }} }
+            {{- end }}
           livenessProbe:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 10

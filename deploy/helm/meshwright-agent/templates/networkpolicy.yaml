@@ -17,4 +17,10 @@ spec:
       {{- with .Values.networkPolicy.http }}
       from: {{- toYaml . | nindent 8 }}
       {{- end }}
+    {{- if include "meshwright-agent.failedCallsPort" . }}
+    - ports: [{ port: failed-calls }]
+      {{- with .Values.networkPolicy.failedCalls }}
+      from: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
 {{- end }}
