@@ -41,7 +41,8 @@ func approveAgent(r *request) (*rest.Response, error) {
 		case !isRegistered && request.SharedToken == "":
 			return nil, objectNotFound(cluster)
 		case !isRegistered:
-			ops = append(ops, registerCluster(r.State.SharedToken(request.SharedToken).Cluster(cluster.Name())))
+			record := r.State.SharedToken(request.SharedToken).Cluster(cluster.Name())
+			ops = append(ops, registerCluster(withFailedCallReports(r.State, record)))
 		case request.SharedToken != "" && !canReplace:
 			return nil, intent.Errorf(intent.Conflict, "cluster %s is already registered, and this agent would replace its current agent and receive its configuration and Secrets; if you intend that, approve it with --replace, or replace=true", cluster.ShortClusterName())
 		case !canReplace && r.Delivery.IsAgentConnected(r.Context, r.State, cluster):

@@ -89,6 +89,9 @@ func addCluster(r *request) (*rest.Response, error) {
 		answer.Registered = stored == nil
 		if answer.Registered {
 			stored = withOwnTrustDomain(r.State, record)
+			if !statesReportFailedCalls(body["cluster"]) {
+				stored = withFailedCallReports(r.State, stored)
+			}
 			ops = slices.Insert(ops, 0, registerCluster(stored))
 		}
 		spec := stored.ClusterSpec()
@@ -114,6 +117,23 @@ func withOwnTrustDomain(st *state.State, record *intent.Object) *intent.Object {
 	}
 	named.Spec = &spec
 	return rules.WithClusterDefaults(st, record.Path, &named)
+}
+
+// withFailedCallReports turns on reports of failed calls for a new cluster whose Istio the join script installs. It
+// leaves them off for a cluster that was deleted and may still be running, because its connections would be closed.
+func withFailedCallReports(st *state.State, record *intent.Object) *intent.Object {
+	reporting, spec := *record, *record.ClusterSpec()
+	_, mayBeRunning := rules.PreviousIdentity(st, record.Path)
+	spec.ReportFailedCalls = !mayBeRunning && spec.CanReportFailedCalls()
+	reporting.Spec = &spec
+	return &reporting
+}
+
+// statesReportFailedCalls reports whether the body of a cluster record has the field, even with the value false.
+func statesReportFailedCalls(body any) bool {
+	record, _ := body.(map[string]any)
+	spec, _ := record["spec"].(map[string]any)
+	return spec["reportFailedCalls"] != nil
 }
 
 // checkReplacement requires spec.replace for a token whose use would disconnect a working agent.

@@ -2,6 +2,7 @@ package intent
 
 import (
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,12 +13,9 @@ import (
 // calls.
 const FailedCallsPort = 15019
 
-// The minor releases of Istio with which reports of failed calls are tested. The reports are configured in Envoy's
-// own API, and a proxy rejects all of its listeners if it doesn't know one of the fields.
-const (
-	oldestReportingRelease = 30
-	newestReportingRelease = 31
-)
+// ReportingReleases are the consecutive minor releases of Istio with which reports of failed calls are tested. The
+// reports are configured in Envoy's own API, and a proxy rejects its listeners if it doesn't know one of the fields.
+var ReportingReleases = []int{30, 31}
 
 // ReportsFailedCalls reports whether the cluster's sidecars and gateways report failed calls to its agent.
 func (c *ClusterSpec) ReportsFailedCalls() bool { return c.ReportFailedCalls }
@@ -35,13 +33,13 @@ func (c *ClusterSpec) FailedCallsReceiver() (host string, port int) {
 // no Istio release or a tested release.
 func (c *ClusterSpec) CanReportFailedCalls() bool {
 	minor, isStated := c.Istio.MinorRelease()
-	return !isStated || minor >= oldestReportingRelease && minor <= newestReportingRelease
+	return !isStated || slices.Contains(ReportingReleases, minor)
 }
 
 func (c *ClusterSpec) validateFailedCalls(v *field.Violations) {
 	if c.ReportFailedCalls && !c.CanReportFailedCalls() {
 		v.In("reportFailedCalls").Add("is tested only with Istio 1.%d to 1.%d, and the proxies of Istio %s might reject their configuration: remove this field",
-			oldestReportingRelease, newestReportingRelease, field.Clip(c.Istio.Version))
+			slices.Min(ReportingReleases), slices.Max(ReportingReleases), field.Clip(c.Istio.Version))
 	}
 	if c.FailedCallsAddress == "" {
 		return

@@ -84,6 +84,28 @@ func TestAddCluster(t *testing.T) {
 	h.mustFail("cluster other not found", "status", "edge/other")
 }
 
+// TestAddClusterReportsFailedCalls checks that reports are turned on only if the script is expected to install Istio.
+func TestAddClusterReportsFailedCalls(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	check := func(want bool, name string, flags ...string) {
+		t.Helper()
+		script := h.mustRun("", append([]string{"cluster", "add", name}, flags...)...)
+		reports := strings.Contains(h.mustRun("", "get", "cluster", name, "-o", "yaml"), "reportFailedCalls: true")
+		hasFilter := strings.Contains(h.mustRun("", "bundle", name), "name: mw-failed-calls")
+		if warns := strings.Contains(script, "reportFailedCalls"); reports != want || hasFilter != want || warns != want {
+			t.Errorf("%s: the record reports: %t, the bundle has the filter: %t, the script has warnings: %t; want %t", name, reports, hasFilter, warns, want)
+		}
+	}
+	check(true, "new")
+	check(true, "labeled", "--label", "tier=depot")
+	check(false, "running", "--report-failed-calls=false")
+	check(false, "running") // the record exists
+
+	h.mustRun("", "delete", "cluster", "new")
+	check(false, "new") // its pods may still be running
+}
+
 // TestPinnedHub checks that an agent sends its token only to the hub that issued it.
 func TestPinnedHub(t *testing.T) {
 	t.Parallel()
@@ -115,7 +137,8 @@ func TestSharedToken(t *testing.T) {
 	h.mustRun("", "cluster", "approve", "edge/shop-7", key)
 	shop = h.startWithToken(dir, tokenOf(script, "shop-7"))
 	shop.waitUntilConnected("edge/shop-7")
-	waitForPage(t, h.url()+"/v2/cluster-providers/edge/clusters/shop-7", `"labels":{"tier":"shop"}`, `"network":"shop-7"`, `"trustDomain":"shop-7.shops.example"`)
+	waitForPage(t, h.url()+"/v2/cluster-providers/edge/clusters/shop-7", `"labels":{"tier":"shop"}`, `"network":"shop-7"`, `"trustDomain":"shop-7.shops.example"`,
+		`"reportFailedCalls":true`)
 
 	denied := h.startWithToken(t.TempDir(), tokenOf(script, "shop-8"))
 	deniedKey := denied.waitForKey()

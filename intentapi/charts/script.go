@@ -44,6 +44,8 @@ type script struct {
 	AgentValues, IstiodValues       string   // YAML
 	ClusterValues                   []string // istiod values that identify the cluster and override the Helm release's current values
 	Gateways                        []gateway
+
+	ReportingReleases []int // set if the cluster reports failed calls
 }
 
 type gateway struct{ Name, Namespace, Values string }
@@ -80,6 +82,7 @@ func SharedScript(token *intent.SharedTokenSpec, in Invitation) (string, error) 
 		ClusterValues: []string{"global.multiCluster.clusterName=" + clusterPlaceholder, "global.network=" + record.Network, "meshConfig.trustDomain=" + record.TrustDomain},
 	}
 	record.Network, record.TrustDomain = "", ""
+	record.ReportFailedCalls = true // the approval sets this field
 	return s.render("", record, in)
 }
 
@@ -90,6 +93,9 @@ func (s script) render(name string, record *intent.ClusterSpec, in Invitation) (
 	}
 	s.IstiodValues, s.AgentValues, s.ExpiresAt = istiod.yaml(), agentValues(record, in.Hubs).yaml(), in.ExpiresAt.UTC().Format(time.RFC3339)
 	s.MeshRoots, s.IsAmbient = in.MeshRoots, record.DataPlane.HasZtunnel()
+	if record.ReportsFailedCalls() {
+		s.ReportingReleases = intent.ReportingReleases
+	}
 	var text strings.Builder
 	if err := scriptTemplate.Execute(&text, s); err != nil {
 		return "", fmt.Errorf("render the join script: %w", err)

@@ -2503,7 +2503,7 @@ components:
       type: object
       additionalProperties: false
       properties:
-        cluster: { $ref: '#/components/schemas/Cluster', description: 'The cluster record. Its `network` defaults to the cluster''s name.' }
+        cluster: { $ref: '#/components/schemas/Cluster', description: 'The cluster record. Its `network` defaults to the cluster''s name. `reportFailedCalls` defaults to true, because the script installs Istio: set it to false if the cluster already runs Istio.' }
         spec:
           type: object
           additionalProperties: false

@@ -220,3 +220,15 @@ func TestScriptAddsAmbientMode(t *testing.T) {
 	c.checkOutput(t, "helm get values -n istio-system istiod | grep normalization:", "normalization: DECODE_AND_MERGE_SLASHES")
 	c.checkOutput(t, "helm get values -n istio-system agent | grep permissions:", "permissions: ambient")
 }
+
+// TestScriptWarnsAboutFailedCallReports checks the two cases in which the hub's default for reportFailedCalls may be
+// wrong, and which only the script can detect.
+func TestScriptWarnsAboutFailedCallReports(t *testing.T) {
+	t.Parallel()
+	c := startJoiningCluster(t)
+	c.record.Gateways, c.record.ReportFailedCalls = nil, true
+	c.runScript(t, 0, "reportFailedCalls is not tested with Istio 1.0.0") // the version of the charts in Istio's source tree
+
+	c.record.Istio = &intent.IstioInstall{Revision: "canary"}
+	c.runScript(t, 0, "all open TCP connections close when that Istio first connects")
+}

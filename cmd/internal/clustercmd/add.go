@@ -28,6 +28,14 @@ type recordFlags struct {
 	labels  map[string]string
 	spec    intent.ClusterSpec
 	gateway []string // the addresses of the east-west gateway
+
+	omitsReports bool // the cluster does not report failed calls, contrary to the hub's default
+}
+
+// specWithoutReports is encoded with "reportFailedCalls": false, which a ClusterSpec would omit.
+type specWithoutReports struct {
+	*intent.ClusterSpec
+	ReportFailedCalls bool `json:"reportFailedCalls"`
 }
 
 // record returns the cluster record that the flags describe, or nil if no flag was specified.
@@ -38,14 +46,18 @@ func (f recordFlags) record(name string) *intent.Object {
 	if len(f.gateway) > 0 {
 		f.spec.Gateways = []intent.Gateway{{Name: "eastwestgateway", Role: intent.EastWest, Addresses: f.gateway}}
 	}
-	return &intent.Object{Metadata: intent.Metadata{Name: name, Labels: f.labels}, Spec: &f.spec}
+	record := &intent.Object{Metadata: intent.Metadata{Name: name, Labels: f.labels}, Spec: &f.spec}
+	if f.omitsReports {
+		record.Spec = specWithoutReports{ClusterSpec: &f.spec}
+	}
+	return record
 }
 
 func newAdd(conn *cli.Connection) *cobra.Command {
 	var f recordFlags
 	var validFor time.Duration
 	var confirm string
-	var replace bool
+	var replace, reportsFailedCalls bool
 	cmd := &cobra.Command{
 		Use:   "add CLUSTER",
 		Short: "Register a cluster and print the script that joins it to the fleet",
@@ -58,6 +70,7 @@ func newAdd(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			f.omitsReports = !reportsFailedCalls
 			token, err := c.AddCluster(cmd.Context(), cluster, f.record(cluster.Name()), validFor, replace, confirm)
 			if err != nil {
 				return err
@@ -78,6 +91,7 @@ func newAdd(conn *cli.Connection) *cobra.Command {
 	flags.StringVar((*string)(&f.spec.MeshCA), "mesh-ca", "", "The `source` of istiod's CA: hub or cluster. Defaults to hub if the hub has an issuing CA.")
 	flags.StringSliceVar(&f.gateway, "gateway-address", nil, "The `addresses` at which other clusters reach the east-west gateway. By default, the cluster has no gateway.")
 	flags.BoolVar(&f.spec.Planned, "planned", false, "Mark the cluster as planned. It receives no calls from other clusters until you remove the planned field from its record.")
+	flags.BoolVar(&reportsFailedCalls, "report-failed-calls", true, "Make the proxies of a new cluster report failed calls to the agent. Specify --report-failed-calls=false if the cluster already runs Istio.")
 	flags.DurationVar(&validFor, "valid-for", time.Hour, "How long the join token is valid, at most 168h.")
 	flags.BoolVar(&replace, "replace", false, replaceUsage)
 	cli.AddConfirmFlag(flags, &confirm)

@@ -3,6 +3,7 @@ apiVersion: meshwright.io/v1
 kind: Cluster
 metadata: { name: shop-1, labels: { tier: shop } }
 spec:
+  reportFailedCalls: true
   network: shop-1
   region: eu-north
   zone: eu-north-1
@@ -12,6 +13,7 @@ apiVersion: meshwright.io/v1
 kind: Cluster
 metadata: { name: shop-2, labels: { tier: shop } }
 spec:
+  reportFailedCalls: true
   network: shop-2
   region: eu-north
   zone: eu-north-2
