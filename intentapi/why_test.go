@@ -290,7 +290,7 @@ func TestWhyWithOneOfTwoDisconnected(t *testing.T) {
 		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}]}}`)
 	s.stayInSync("edge-1", "edge-2")
 	s.visit("edge-3")
-	diff(t, "the answer", "unknown Disconnected: acme/edge-3 is disconnected from the hub (last seen at T), so it may be switched off or unreachable" + configured,
+	diff(t, "the answer", "unknown Disconnected: acme/edge-3 is disconnected from the hub (last seen at T), so it may be switched off or unreachable"+configured,
 		timestamps.ReplaceAllString(s.why(whyBasket+"&method=GET&path=/basket/1"), "T"))
 }
 

@@ -2,6 +2,7 @@ package server
 
 import (
 	"encoding/json"
+	"slices"
 	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -29,13 +30,18 @@ type givenWorkloads struct {
 	digest   string
 	revision intent.Revision // the latest revision at which the list was known to be up to date
 	facts    string          // the digest of the cluster's facts at that time
+
+	// awaitsPorts is true if another cluster's gateway has no port to probe. That cluster's facts can add one.
+	awaitsPorts bool
 }
 
 // encode returns the cluster's list of workloads as JSON, for the response to the agent's report. It also records
 // the list as sent.
 func (w *agentWorkloads) encode(st *state.State, cluster intent.Path) ([]byte, error) {
-	text, err := json.Marshal(w.cache.Watchlist(st, cluster))
-	w.given.Store(cluster, givenWorkloads{agentpb.Digest(text), st.Revision(), st.Facts(cluster).Digest})
+	list := w.cache.Watchlist(st, cluster)
+	text, err := json.Marshal(list)
+	awaitsPorts := slices.ContainsFunc(list.Gateways, func(g intent.ProbeTarget) bool { return g.Cluster != "" && len(g.Ports) == 0 })
+	w.given.Store(cluster, givenWorkloads{agentpb.Digest(text), st.Revision(), st.Facts(cluster).Digest, awaitsPorts})
 	return text, err
 }
 
@@ -44,12 +50,12 @@ func (w *agentWorkloads) encode(st *state.State, cluster intent.Path) ([]byte, e
 func (w *agentWorkloads) areOutdated(st *state.State, cluster intent.Path) bool {
 	value, _ := w.given.Load(cluster)
 	given, ok := value.(givenWorkloads)
-	if !ok || given.revision == st.Revision() && given.facts == st.Facts(cluster).Digest {
+	if !ok || given.revision == st.Revision() && given.facts == st.Facts(cluster).Digest && !given.awaitsPorts {
 		return false
 	}
 	if text, err := json.Marshal(w.cache.Watchlist(st, cluster)); err != nil || agentpb.Digest(text) != given.digest {
 		return true
 	}
-	w.given.CompareAndSwap(cluster, given, givenWorkloads{given.digest, st.Revision(), st.Facts(cluster).Digest})
+	w.given.CompareAndSwap(cluster, given, givenWorkloads{given.digest, st.Revision(), st.Facts(cluster).Digest, given.awaitsPorts})
 	return false
 }

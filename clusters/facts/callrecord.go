@@ -28,7 +28,7 @@ type endpoints map[netip.Addr]endpoint
 func (c *cluster) endpoints(workloads []intent.Workload) endpoints {
 	out := endpoints{}
 	for _, w := range slices.Backward(workloads) { // the first workload that selects a pod wins
-		if n := c.namespaces[w.Namespace]; n != nil {
+		if n := c.namespaces[w.Namespace]; n != nil && !w.IsUnplaced {
 			for _, p := range n.podsOf(w) {
 				for _, address := range p.addresses {
 					out[address] = endpoint{intent.Pods{Namespace: w.Namespace, Selector: w.Selector}, w.IsGateway}

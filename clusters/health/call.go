@@ -91,7 +91,7 @@ func (x *CallExaminer) Examine(leg traffic.Leg, d *response.Destination) (notes 
 // doubtAbsentServer makes a call from another cluster unknown if the service's cluster may be down.
 func (c *examinedCall) doubtAbsentServer() {
 	switch {
-	case c.server == nil:
+	case c.server == nil, c.isReachedWhileDisconnected():
 	case !c.server.disconnectedAt.IsZero():
 		c.doubtGateway(c.server, c.server.describeDisconnection()+", so it may be switched off or unreachable")
 	case c.server.awaitsFacts:

@@ -57,7 +57,7 @@ func (r *Report) callKey() string {
 
 	for _, p := range r.facts.Probes {
 		if p.Cluster != "" {
-			fmt.Fprintln(&key, p.Cluster, p.Result.IsSuccess())
+			fmt.Fprintln(&key, p.Cluster, p.Result)
 		}
 	}
 	for _, w := range r.facts.Kubernetes.Workloads {

@@ -37,7 +37,7 @@ var noFacts = []*finding{{
 
 // Report runs all checks on a cluster.
 func (v *Evaluator) Report(cluster intent.Path, isAgentConnected bool) *Report {
-	r := &Report{cluster: cluster, facts: v.state.Facts(cluster).Facts, findings: noFacts}
+	r := &Report{cluster: cluster, at: v.now, facts: v.state.Facts(cluster).Facts, findings: noFacts}
 	agent := v.state.AgentStatus(cluster) // each report also shows that the facts are still current
 	if r.facts == nil {
 		e := checks{findings: slices.Clip(noFacts)}

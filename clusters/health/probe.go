@@ -357,3 +357,13 @@ func (c *examinedCall) showProbe(kind response.HopKind, r *Report, p *intent.Pro
 		Message: fmt.Sprintf("%s tried %s %s: %s", r.cluster.ShortClusterName(), target, when, outcome),
 	}
 }
+
+// isReachedWhileDisconnected reports whether the service's cluster has answered a probe from the client's cluster
+// since it disconnected from the hub. A connection is not enough, because a load balancer may accept it.
+func (c *examinedCall) isReachedWhileDisconnected() bool {
+	since := c.server.disconnectedAt
+	isVerified := func(p *intent.ProbeFacts) bool {
+		return p.Cluster == c.To.ClusterName() && p.Result == intent.ProbeVerified
+	}
+	return !since.IsZero() && c.client.at.Sub(since) > intent.MaxProbeAge && c.client.isCurrent && findProbe(c.client.facts, isVerified) != nil
+}

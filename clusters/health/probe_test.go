@@ -78,8 +78,10 @@ func (e *evidence) reporter(m *fleettest.MemoryStore) func(intent.Path) *health.
 		return fleettest.Epoch.Add(-age.Abs()), age > 0
 	}
 	return func(cluster intent.Path) *health.Report {
-		_, isConnected := v.ConnectedSince(cluster)
-		return v.Report(cluster, isConnected)
+		if since, isConnected := v.ConnectedSince(cluster); !isConnected {
+			return v.Report(cluster, false).WithConnection(since, false)
+		}
+		return v.Report(cluster, true)
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 // A Report holds the findings about one cluster, the worst first. It must not be modified.
 type Report struct {
 	cluster   intent.Path
+	at        time.Time            // when the report was made
 	facts     *intent.ClusterFacts // nil if no agent has reported any
 	isCurrent bool                 // the agent is connected and reporting, so the facts are up to date
 	findings  []*finding

@@ -93,7 +93,7 @@ func (s script) render(name string, record *intent.ClusterSpec, in Invitation) (
 	}
 	s.IstiodValues, s.AgentValues, s.ExpiresAt = istiod.yaml(), agentValues(record, in.Hubs).yaml(), in.ExpiresAt.UTC().Format(time.RFC3339)
 	s.MeshRoots, s.IsAmbient = in.MeshRoots, record.DataPlane.HasZtunnel()
-	if record.ReportsFailedCalls() {
+	if record.ReportFailedCalls {
 		s.ReportingReleases = intent.ReportingReleases
 	}
 	var text strings.Builder

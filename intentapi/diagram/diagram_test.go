@@ -23,10 +23,10 @@ func TestDiagrams(t *testing.T) {
 	}
 	inSync := traffic.QueryContext{
 		State: st, CanSee: func(intent.Path, ...intent.Path) bool { return true },
-		Confirmed: func(clusters ...intent.Path) map[intent.Path]intent.Revision {
-			revisions := map[intent.Path]intent.Revision{}
+		Confirmed: func(clusters ...intent.Path) map[intent.Path]traffic.Confirmation {
+			revisions := map[intent.Path]traffic.Confirmation{}
 			for _, cluster := range clusters {
-				revisions[cluster] = st.Revision()
+				revisions[cluster] = traffic.Confirmation{Revision: st.Revision()}
 			}
 			return revisions
 		},

@@ -114,6 +114,9 @@ func (a *Agent) startComponents(ctx context.Context) error {
 	if observer.renewMeshCA, err = a.newMeshCARenewer(); err != nil {
 		return err
 	}
+	if err := a.receiveFailedCalls(ctx, observer); err != nil {
+		return err
+	}
 	a.running.Go(func() error { return a.report(ctx, observer) })
 	a.running.Go(func() error { return a.link.Load().run(ctx) })
 	return nil
@@ -157,6 +160,20 @@ func (a *Agent) serveHTTP(ctx context.Context) (err error) {
 		}
 		return nil
 	})
+	return nil
+}
+
+// receiveFailedCalls accepts the proxies' reports of failed calls until ctx ends, if the agent is configured to.
+func (a *Agent) receiveFailedCalls(ctx context.Context, o *observer) error {
+	if a.config.FailedCallsAddr == "" || !a.config.appliesObjects() {
+		return nil
+	}
+	listener, err := a.config.Network.OrTCP().Listen(a.config.FailedCallsAddr)
+	if err != nil {
+		return fmt.Errorf("listen for reports of failed calls: %w", err)
+	}
+	a.log.Info("receiving reports of failed calls", "addr", listener.Addr().String())
+	a.running.Go(func() error { return o.reader.ReceiveFailedCalls(ctx, listener) })
 	return nil
 }
 

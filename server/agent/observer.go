@@ -23,7 +23,6 @@ type observer struct {
 	log    *slog.Logger
 
 	watchlist       intent.Watchlist
-	watchlistAt     time.Time
 	policiesVersion string // of the authorization policies at the last reading
 	workloadsDigest string // "" without an API server
 	facts           []byte // as JSON; nil before the first reading
@@ -77,5 +76,5 @@ func (o *observer) decodeWorkloads(text []byte) {
 		list = intent.Watchlist{} // the hub then shows the workloads' facts as unknown
 	}
 	list.Workloads = list.Workloads[:min(len(list.Workloads), intent.MaxFactWorkloads)]
-	o.watchlist, o.watchlistAt, o.workloadsDigest = list, time.Now(), agentpb.Digest(text)
+	o.watchlist, o.workloadsDigest = list, agentpb.Digest(text)
 }

@@ -25,6 +25,7 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 	own := a.link.Load().configuration
 	sender := &reportSender{upstream: a.upstream, observer: observer}
 	failure := ""
+	var previous *version
 	for backoff.Sleep(ctx, reportInterval) {
 		current := own.latest()
 		rejection := a.link.Load().status.lastRejection()
@@ -33,6 +34,11 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 				_ = sender.send(ctx, &agentpb.ReportRequest{Cluster: own.cluster.ClusterName(), Refusal: rejection}, time.Time{})
 			}
 			continue
+		}
+
+		if current != previous { // the hub also sends a checkpoint to ask for a report, whose answer has a new watchlist
+			previous = current
+			sender.repeatSoon()
 		}
 
 		// The order matters: the evidence about istiod and its proxies must be newer than the installation that

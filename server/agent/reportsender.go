@@ -2,13 +2,11 @@ package agent
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/server"
 )
@@ -43,7 +41,7 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 	}
 	proto.Merge(full, abridged)
 	abridged.Abridged = true
-	if proto.Equal(abridged, s.sent) && time.Since(s.sentAt) < s.repeatAfter() && linkSince.Equal(s.linkSince) {
+	if proto.Equal(abridged, s.sent) && time.Since(s.sentAt) < repeatInterval && linkSince.Equal(s.linkSince) {
 		return nil
 	}
 	request := abridged // after a restart, the hub may still have the full report
@@ -71,15 +69,8 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 	return nil
 }
 
-// repeatAfter returns how long after the last report an unchanged report is due. The ports to probe in another
-// cluster become known without a write, and arrive only in the answer to a report, so the agent asks for them with
-// exponential backoff.
-func (s *reportSender) repeatAfter() time.Duration {
-	if !slices.ContainsFunc(s.observer.watchlist.Gateways, func(g intent.ProbeTarget) bool { return g.Cluster != "" && len(g.Ports) == 0 }) {
-		return repeatInterval
-	}
-	return min(repeatInterval, max(10*time.Second, s.sentAt.Sub(s.observer.watchlistAt)))
-}
+// repeatSoon makes the next call of send report even if nothing has changed.
+func (s *reportSender) repeatSoon() { s.sentAt = time.Time{} }
 
 func (s *reportSender) call(ctx context.Context, request *agentpb.ReportRequest) (answer *agentpb.ReportResponse, err error) {
 	err = s.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {

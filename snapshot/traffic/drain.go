@@ -51,11 +51,11 @@ func listenerChange(was, is *intent.ClusterSpec) string {
 	oldHost, oldPort := was.FailedCallsReceiver()
 	newHost, newPort := is.FailedCallsReceiver()
 	switch {
-	case !was.ReportsFailedCalls() && is.ReportsFailedCalls():
+	case !was.ReportFailedCalls && is.ReportFailedCalls:
 		return "reportFailedCalls is turned on"
-	case was.ReportsFailedCalls() && !is.ReportsFailedCalls():
+	case was.ReportFailedCalls && !is.ReportFailedCalls:
 		return "reportFailedCalls is turned off"
-	case is.ReportsFailedCalls() && (oldHost != newHost || oldPort != newPort):
+	case is.ReportFailedCalls && (oldHost != newHost || oldPort != newPort):
 		return "the address for reports of failed calls changes"
 	}
 	return ""

@@ -18,8 +18,8 @@ const doctorLong = `Diagnose problems that would make calls fail in a cluster, a
 
 The cluster's agent reports facts about Istio's settings and root CA, and about the nodes, gateways, pods, proxies and
 Services. The hub compares these facts with the cluster record, the intents, and the clusters that this cluster calls
-or is called by. The agent also probes the gateways, and lists the calls that proxies have reported as failed or refused.
-Use -o yaml to print the facts too.
+or is called by. The agent also probes the gateways, and lists the calls that proxies have reported as failed or
+refused. Use -o yaml to print the facts too.
 
 The exit code is 0 if the cluster is InSync and Healthy, 79 if it is Degraded, Rejected or Incomplete, and otherwise 1.`
 

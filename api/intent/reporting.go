@@ -17,9 +17,6 @@ const FailedCallsPort = 15019
 // reports are configured in Envoy's own API, and a proxy rejects its listeners if it doesn't know one of the fields.
 var ReportingReleases = []int{30, 31}
 
-// ReportsFailedCalls reports whether the cluster's sidecars and gateways report failed calls to its agent.
-func (c *ClusterSpec) ReportsFailedCalls() bool { return c.ReportFailedCalls }
-
 // FailedCallsReceiver returns the host and port at which proxies reach the agent. The default is the Service of the
 // agent that the join script installs. The record must be valid.
 func (c *ClusterSpec) FailedCallsReceiver() (host string, port int) {
