@@ -6,6 +6,8 @@
 //
 //	server.go          the Server: startup, shutdown, and its streams
 //	listener.go        listen addresses and the connection limit
+//	socket.go          a listener that can release its address temporarily
+//	cutoff.go          sends istiods to other nodes while this node is cut off
 //	authentication.go  the identity in a client's certificate
 //	client.go          the cluster that a client belongs to
 //	unauthenticated.go which clusters an unauthenticated client may access

@@ -82,8 +82,12 @@ func restore(ctx context.Context, c *client.Client, file *os.File, store string,
 	resp.Body.Close()
 	id := resp.Header.Get("Meshwright-Store")
 	if store != id && !(o.DryRun && store == "") {
-		return cli.Usagef("--store %q does not match: the hub at %s has store %s, at revision %s; to replace its content, specify --store %s",
-			store, c.URL(), id, resp.Header.Get("Meshwright-Revision"), id)
+		problem := fmt.Sprintf("--store %q does not match", store)
+		if store == "" {
+			problem = "--store is required"
+		}
+		return cli.Usagef("%s: the hub at %s has store %s, at revision %s; to replace its content, specify --store %s",
+			problem, c.URL(), id, resp.Header.Get("Meshwright-Revision"), id)
 	}
 	info, err := file.Stat()
 	if err != nil {
