@@ -66,11 +66,13 @@ func (r *request) verdictOfApp(app *response.AppCalls) response.Verdict {
 	for _, call := range app.FailedCalls {
 		isOwn := call.Client == app.App && (call.Identity == "" || strings.HasPrefix(call.Identity, trustDomain+"/"))
 		isRecent := r.Delivery.Now().Sub(call.LastSeen) < intent.RecentFailedCallAge
+		project, _, _ := strings.Cut(app.App, "/")
+		isSameProject := strings.HasPrefix(call.Reporter, project+"/") // another project's pod could forge the record
 		switch isLocal := call.Cluster == app.Cluster; {
 		case call.Level != response.LevelInfo:
 			isUncertain = isUncertain || isOwn || isLocal
 		case !isOwn || !isRecent || call.Reason == intent.FailureAudited:
-		case call.Reason == intent.FailureDenied && isLocal: // other clusters may share the trust domain
+		case call.Reason == intent.FailureDenied && isLocal && isSameProject: // other clusters may share the trust domain
 			isRefused = true
 		default:
 			isUncertain = true

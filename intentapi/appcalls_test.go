@@ -61,8 +61,15 @@ func TestAppCalls(t *testing.T) {
 	t.Parallel()
 	s, issuer := startWithAccess(t)
 	s = s.withToken(issuer.Token("root"))
-	s.visit("edge-1", "edge-2")
+	var istiods []*clusters.Connection
+	for _, name := range []string{"edge-1", "edge-2"} {
+		istiods = append(istiods, s.connect(name, "sotw"))
+		s.confirmAll(istiods[len(istiods)-1], name)
+	}
 	diff(t, "without an agent", "allowed, reporting Off, basket DependsOnRequest", s.appCalls("web"))
+	for _, c := range istiods {
+		c.Close()
+	}
 
 	s.turnOnReports("edge-1")
 	s.turnOnReports("edge-2")

@@ -25,7 +25,7 @@ func texts(list any) string {
 func TestTraffic(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.visit("edge-1", "edge-2")
+	s.stayInSync("edge-1", "edge-2")
 	web, basket := groupPath+"/apps/web", groupPath+"/apps/basket"
 	want := parse(t, `{
 		"nodes": [

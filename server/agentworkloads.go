@@ -2,7 +2,6 @@ package server
 
 import (
 	"encoding/json"
-	"slices"
 	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -22,26 +21,44 @@ const workloadsRecheckFactor = 3
 // see [intent.Watchlist].
 type agentWorkloads struct {
 	cache health.Cache
-	given sync.Map // maps a cluster's path to its givenWorkloads
+	given sync.Map // maps a cluster's path to its *givenWorkloads
 }
 
 // givenWorkloads identifies the list of workloads that was last sent to an agent.
 type givenWorkloads struct {
 	digest   string
-	revision intent.Revision // the latest revision at which the list was known to be up to date
-	facts    string          // the digest of the cluster's facts at that time
+	clusters []intent.Path // the clusters whose facts the list depends on
+	inputs   string        // the result of inputsIn when the list was last known to be up to date
+}
 
-	// awaitsPorts is true if another cluster's gateway has no port to probe. That cluster's facts can add one.
-	awaitsPorts bool
+// inputsIn returns a string that changes if the list may have changed.
+func (g *givenWorkloads) inputsIn(st *state.State) string {
+	inputs := st.Revision().String()
+	for _, cluster := range g.clusters {
+		inputs += " " + st.Facts(cluster).Digest
+	}
+	return inputs
+}
+
+// compute returns the cluster's list of workloads as JSON.
+func (w *agentWorkloads) compute(st *state.State, cluster intent.Path) ([]byte, *givenWorkloads, error) {
+	list := w.cache.Watchlist(st, cluster)
+	text, err := json.Marshal(list)
+	given := &givenWorkloads{digest: agentpb.Digest(text), clusters: []intent.Path{cluster}}
+	for _, g := range list.Gateways {
+		if g.Cluster != "" { // that cluster's agent decides which ports may be probed
+			given.clusters = append(given.clusters, intent.ParseClusterName(g.Cluster))
+		}
+	}
+	given.inputs = given.inputsIn(st)
+	return text, given, err
 }
 
 // encode returns the cluster's list of workloads as JSON, for the response to the agent's report. It also records
 // the list as sent.
 func (w *agentWorkloads) encode(st *state.State, cluster intent.Path) ([]byte, error) {
-	list := w.cache.Watchlist(st, cluster)
-	text, err := json.Marshal(list)
-	awaitsPorts := slices.ContainsFunc(list.Gateways, func(g intent.ProbeTarget) bool { return g.Cluster != "" && len(g.Ports) == 0 })
-	w.given.Store(cluster, givenWorkloads{agentpb.Digest(text), st.Revision(), st.Facts(cluster).Digest, awaitsPorts})
+	text, given, err := w.compute(st, cluster)
+	w.given.Store(cluster, given)
 	return text, err
 }
 
@@ -49,13 +66,14 @@ func (w *agentWorkloads) encode(st *state.State, cluster intent.Path) ([]byte, e
 // its agent. It returns false if no list has been sent yet.
 func (w *agentWorkloads) areOutdated(st *state.State, cluster intent.Path) bool {
 	value, _ := w.given.Load(cluster)
-	given, ok := value.(givenWorkloads)
-	if !ok || given.revision == st.Revision() && given.facts == st.Facts(cluster).Digest && !given.awaitsPorts {
+	given, ok := value.(*givenWorkloads)
+	if !ok || given.inputs == given.inputsIn(st) {
 		return false
 	}
-	if text, err := json.Marshal(w.cache.Watchlist(st, cluster)); err != nil || agentpb.Digest(text) != given.digest {
+	_, current, err := w.compute(st, cluster)
+	if err != nil || current.digest != given.digest {
 		return true
 	}
-	w.given.CompareAndSwap(cluster, given, givenWorkloads{given.digest, st.Revision(), st.Facts(cluster).Digest, given.awaitsPorts})
+	w.given.CompareAndSwap(cluster, given, current)
 	return false
 }

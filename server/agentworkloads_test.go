@@ -1,6 +1,7 @@
 package server
 
 import (
+	"strconv"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -25,6 +26,26 @@ func TestWorkloadsFollowFacts(t *testing.T) {
 		}
 		if got, want := workloads.areOutdated(m.State(), cluster), service == "shop/svc0"; got != want {
 			t.Errorf("with the Service %s, areOutdated is %t, want %t", service, got, want)
+		}
+	}
+}
+
+// TestProbedPortsFollowFacts checks that a caller's agent is asked for a report when the serving cluster's agent
+// starts or stops probing a port. The port may have become a TCP port, on which a probe would reach the app.
+func TestProbedPortsFollowFacts(t *testing.T) {
+	m, server, caller := fleettest.Clusters(t, 2), fleettest.ClusterPath(0), fleettest.ClusterPath(1)
+	m.MustApply(t, append(fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 1)), fleettest.ServiceOps(t, 0, 0)...)...)
+	var workloads agentWorkloads
+	for i, probes := range [][]intent.ProbeFacts{{{Port: intent.PortRef{Namespace: "shop", Service: "svc0", Port: 8080}}}, nil} {
+		if _, err := workloads.encode(m.State(), caller); err != nil || workloads.areOutdated(m.State(), caller) {
+			t.Fatalf("a new list is outdated: %v", err)
+		}
+		facts := &intent.FactsStatus{Digest: strconv.Itoa(i), At: fleettest.Epoch.AddDate(0, 0, i), Facts: &intent.ClusterFacts{Probes: probes}}
+		if err := m.Run(rules.Command{Kind: rules.Acknowledge, At: facts.At, Acknowledgments: []intent.ClusterStatus{{Cluster: server, Facts: facts}}}); err != nil {
+			t.Fatal(err)
+		}
+		if !workloads.areOutdated(m.State(), caller) {
+			t.Errorf("the list is not outdated after the probes became %v", probes)
 		}
 	}
 }

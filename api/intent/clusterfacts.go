@@ -286,8 +286,8 @@ func (f *ClusterFacts) sanitize() {
 	sanitizeAllNames(reflect.ValueOf(f.FailedCalls))
 }
 
-// sanitizeAllNames sanitizes every string in v as a name, except for Message fields. It uses reflection so that
-// a newly added fact can't be missed.
+// sanitizeAllNames sanitizes every string in v as a name, except for Message fields, and every time. It uses
+// reflection so that a newly added fact can't be missed.
 func sanitizeAllNames(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.String:
@@ -299,6 +299,12 @@ func sanitizeAllNames(v reflect.Value) {
 			sanitizeAllNames(v.Index(i))
 		}
 	case reflect.Struct:
+		if at, isTime := v.Addr().Interface().(*time.Time); isTime {
+			if *at = at.UTC(); at.Year() < 1 || at.Year() > 9999 { // no member could decode the log entry
+				*at = time.Time{}
+			}
+			return
+		}
 		for i := range v.NumField() {
 			switch f := v.Type().Field(i); {
 			case f.Name == "Message":

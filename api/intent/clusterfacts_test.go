@@ -2,6 +2,7 @@ package intent
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -30,5 +31,17 @@ func TestFactsAreSanitized(t *testing.T) {
 	}
 	if diff := cmp.Diff(facts(field.InvalidName, "first; second?[2J"), got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+// TestTimesInFacts checks that a stolen agent can't report a time that the store would fail to decode.
+func TestTimesInFacts(t *testing.T) {
+	for _, at := range []string{"9999-12-31T23:59:59-01:00", "0000-01-01T00:00:00+01:00"} {
+		got, err := DecodeClusterFacts([]byte(strings.ReplaceAll(
+			`{"meshes":[{"caExpiry":"AT"}],"meshCA":{"issuedAt":"AT"},"probes":[{"failingSince":"AT"}],"failedCalls":[{"lastSeen":"AT"}]}`, "AT", at)))
+		want := &ClusterFacts{Meshes: []MeshFacts{{}}, MeshCA: &MeshCAFacts{}, Probes: []ProbeFacts{{}}, FailedCalls: []FailedCallFacts{{}}}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("%s: %v (-want +got):\n%s", at, err, diff)
+		}
 	}
 }

@@ -20,12 +20,14 @@ type FailedCallFacts struct {
 	// TrustDomain is the trust domain of the latest caller. It is not part of the key, so that the calls from
 	// many clusters share an entry.
 	TrustDomain string `json:"trustDomain,omitempty"`
+	// HasOtherTrustDomains is true if an earlier caller had another trust domain.
+	HasOtherTrustDomains bool `json:"hasOtherTrustDomains,omitempty"`
 	// Count is the number of records. A proxy may send several for one call.
 	Count int `json:"count"`
 	// FirstSeen and LastSeen are by the agent's clock.
 	FirstSeen time.Time `json:"firstSeen"`
 	LastSeen  time.Time `json:"lastSeen"`
-	// IsPersistent is true if there are records from three of the last five minutes.
+	// IsPersistent becomes true after records in three of five minutes, and false after three minutes without any.
 	IsPersistent bool `json:"isPersistent,omitempty"`
 }
 

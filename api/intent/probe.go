@@ -31,6 +31,10 @@ type PortRef struct {
 // a repeated success must not change the facts.
 const MaxProbeAge = 4 * time.Minute
 
+// HandshakeInterval is how often an agent makes a handshake with any of the other clusters' gateways. It takes
+// their addresses in turn, and between handshakes only connects.
+const HandshakeInterval = 15 * time.Minute
+
 // ProbeFacts are the latest result for an address of another cluster's gateway, or for a service behind the
 // cluster's own gateway.
 type ProbeFacts struct {

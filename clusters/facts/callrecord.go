@@ -114,11 +114,11 @@ func (r callRecord) reason(isIncoming bool) intent.FailureReason {
 	switch {
 	case strings.HasPrefix(r["details"], "rbac_access_denied"):
 		return intent.FailureDenied
+	case isIncoming && slices.Contains(flags, "NR"): // Envoy reports a TLS error for plaintext too
+		return intent.FailurePlaintext
 	// Envoy also reports a reset during the handshake as a TLS error, but not as an error in the SSL routines.
 	case r["handshake"] != "" || strings.Contains(strings.ReplaceAll(r["failure"], "_", " "), "SSL routines"):
 		return intent.FailureHandshake
-	case isIncoming && slices.Contains(flags, "NR"):
-		return intent.FailurePlaintext
 	}
 	for _, f := range flagReasons {
 		if slices.Contains(flags, f.flag) {

@@ -37,7 +37,7 @@ func TestCallKey(t *testing.T) {
 		incoming + "details=rbac_access_denied_matched_policy[none] method=GET path=/items/7": {IsIncoming: true, Reason: "Denied", Caller: till, Port: 8080, Method: "GET", Path: "/items/*"},
 		incoming + "audit=denied method=SECRET path=/":                                        {IsIncoming: true, Reason: "Audited", Caller: till, Port: 8080},
 		incoming + "audit=denied flags=UF":                                                    {IsIncoming: true, Reason: "NoConnection", Caller: till, Port: 8080},
-		"dst=10.0.0.1:8080 src=10.0.0.2 flags=NR":                                             {IsIncoming: true, Reason: "Plaintext", Peer: dbPods, Port: 8080},
+		"dst=10.0.0.1:8080 src=10.0.0.2 flags=NR handshake=TLS_error|":                        {IsIncoming: true, Reason: "Plaintext", Peer: dbPods, Port: 8080},
 		"dst=[fd00::1]:8080 src=10.0.0.4 flags=NR":                                            {IsIncoming: true, Reason: "Plaintext", IsPeerNode: true, Port: 8080},
 		"dst=10.0.0.1:8080 src=192.0.2.1 handshake=TLS_error caller=someone":                  {IsIncoming: true, Reason: "Handshake", Port: 8080},
 

@@ -39,10 +39,11 @@ type callTable struct {
 type callEntries map[intent.FailedCallKey]*callEntry
 
 type callEntry struct {
-	trustDomain         string
-	count               int
-	firstSeen, lastSeen time.Time
-	minutes             uint8 // bit n is set if there was a record n minutes before the minute of lastSeen
+	trustDomain                   string
+	hasOtherDomains, isPersistent bool
+	count                         int
+	firstSeen, lastSeen           time.Time
+	minutes                       uint8 // bit n is set if there was a record n minutes before the minute of lastSeen
 }
 
 // recentMinutes returns the bits of the last five minutes. Minutes start at the first record, so a failure that
@@ -50,6 +51,13 @@ type callEntry struct {
 func (e *callEntry) recentMinutes(now time.Time) uint8 {
 	elapsed := now.Sub(e.firstSeen)/time.Minute - e.lastSeen.Sub(e.firstSeen)/time.Minute
 	return e.minutes << max(elapsed, 0) & 0b11111
+}
+
+// updatePersistence sets isPersistent after three of five minutes with records, and clears it only after three
+// minutes without any. Otherwise a call that fails every other minute would change the summary every minute.
+func (e *callEntry) updatePersistence(now time.Time) {
+	recent := e.recentMinutes(now)
+	e.isPersistent = bits.OnesCount8(recent) >= 3 || e.isPersistent && recent&0b111 != 0
 }
 
 func (t *callTable) add(k intent.FailedCallKey, trustDomain string, now time.Time) {
@@ -60,6 +68,7 @@ func (t *callTable) add(k intent.FailedCallKey, trustDomain string, now time.Tim
 	}
 	if e := t.entryFor(k, now); e != nil {
 		e.minutes = e.recentMinutes(now) | 1
+		e.hasOtherDomains = e.hasOtherDomains || e.count > 0 && e.trustDomain != trustDomain
 		e.trustDomain, e.count, e.lastSeen = trustDomain, e.count+1, now
 	}
 }
@@ -147,7 +156,7 @@ func (t *callTable) restartDenials() {
 	for _, entries := range t.workloads {
 		for k, e := range entries {
 			if k.Reason == intent.FailureDenied {
-				e.minutes = 0
+				e.minutes, e.isPersistent = 0, false
 			}
 		}
 	}
@@ -175,8 +184,9 @@ func (t *callTable) summarize(now time.Time) []intent.FailedCallFacts {
 	for pods, entries := range t.workloads {
 		t.expire(pods, now.Add(-callRetention))
 		for k, e := range entries {
+			e.updatePersistence(now)
 			next = append(next, intent.FailedCallFacts{
-				FailedCallKey: k, TrustDomain: e.trustDomain, Count: e.count, IsPersistent: bits.OnesCount8(e.recentMinutes(now)) >= 3,
+				FailedCallKey: k, TrustDomain: e.trustDomain, HasOtherTrustDomains: e.hasOtherDomains, Count: e.count, IsPersistent: e.isPersistent,
 				FirstSeen: e.firstSeen.UTC().Truncate(time.Second), LastSeen: e.lastSeen.UTC().Truncate(time.Second),
 			})
 		}
@@ -189,7 +199,7 @@ func (t *callTable) summarize(now time.Time) []intent.FailedCallFacts {
 	})
 
 	isSame := slices.EqualFunc(next, t.summary, func(a, b intent.FailedCallFacts) bool {
-		return a.FailedCallKey == b.FailedCallKey && a.IsPersistent == b.IsPersistent
+		return a.FailedCallKey == b.FailedCallKey && a.IsPersistent == b.IsPersistent && a.HasOtherTrustDomains == b.HasOtherTrustDomains
 	})
 	if !isSame || age >= intent.FailedCallRefresh && !slices.Equal(next, t.summary) {
 		t.summary, t.summarizedAt = next, now

@@ -69,6 +69,19 @@ func TestPersistence(t *testing.T) {
 	}
 }
 
+// TestPeriodicFailure checks that a call that fails every other minute does not keep changing the summary.
+func TestPeriodicFailure(t *testing.T) {
+	r := &tableRun{now: epoch}
+	writes := r.advance(time.Hour, func() {
+		if r.now.Sub(epoch)%(2*time.Minute) == 0 {
+			r.table.add(noEndpoint, "", r.now)
+		}
+	})
+	if got, want := fmt.Sprint(r.describe(noEndpoint), " ", writes), "persistent 5"; got != want {
+		t.Errorf("the state and the writes are %q, want %q", got, want)
+	}
+}
+
 // TestFlood checks that a flood of different refusals causes few writes, and hides no call that really fails.
 func TestFlood(t *testing.T) {
 	for _, workloads := range []int{1, 20} {

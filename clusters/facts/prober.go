@@ -15,13 +15,12 @@ import (
 )
 
 // Probes of other clusters may use a metered link, where a handshake costs 15 times as much as a connection.
-// They therefore only connect, except after a change or a failure, and once per handshakeInterval in total.
+// They therefore only connect, except after a change or a failure, and once per [intent.HandshakeInterval] in total.
 const (
-	localInterval     = time.Minute
-	remoteInterval    = 3 * time.Minute // with the retries, this must stay within [intent.MaxProbeAge]
-	handshakeInterval = 15 * time.Minute
-	hurriedInterval   = 30 * time.Second // replaces remoteInterval while proxies fail to connect
-	firstRetry        = 3 * time.Second
+	localInterval   = time.Minute
+	remoteInterval  = 3 * time.Minute  // with the retries, this must stay within [intent.MaxProbeAge]
+	hurriedInterval = 30 * time.Second // replaces remoteInterval while proxies fail to connect
+	firstRetry      = 3 * time.Second
 
 	failureThreshold = 3 // consecutive failures before the result changes
 	maxRunningProbes = 8
@@ -75,7 +74,7 @@ func newProber() *prober {
 type probeConditions struct {
 	now       time.Time
 	roots     func() *x509.CertPool
-	isOnline  bool // the agent is connected to the hub
+	isOnline  bool // the hub has confirmed the watchlist on the current connection
 	isHurried bool // proxies are failing to connect
 }
 
@@ -106,7 +105,7 @@ func (r *prober) update(ctx context.Context, planned []plannedProbe, c probeCond
 			r.probes[want.probeKey] = p
 		}
 		if (c.isOnline || !want.isRemote()) && r.running < maxRunningProbes && p.isDue(want, c) {
-			r.start(ctx, p, p.next(want, time.Duration(remote)*handshakeInterval, c))
+			r.start(ctx, p, p.next(want, time.Duration(remote)*intent.HandshakeInterval, c))
 		}
 		if p.facts.Result != "" {
 			out = append(out, p.facts)

@@ -94,7 +94,7 @@ func TestProbeSchedule(t *testing.T) {
 			{"the link to the hub is down too", func() { r.isOffline, r.isHurried = true, false }, time.Hour, []string{""}},
 			{"the link returns", func() { r.isOffline = false; r.fail("") }, 10 * time.Second, []string{"Verified"}},
 			{"the hub restarts", func() { r.isOffline = true }, time.Minute, nil},
-			{"another root", func() { r.isOffline = false; r.fail(intent.ProbeUntrusted) }, handshakeInterval + intent.MaxProbeAge, []string{"Untrusted"}},
+			{"another root", func() { r.isOffline = false; r.fail(intent.ProbeUntrusted) }, intent.HandshakeInterval + intent.MaxProbeAge, []string{"Untrusted"}},
 			{"another address", func() { r.planned[0].address = "other:15443"; r.fail("") }, 10 * time.Second, []string{"", "Verified"}},
 		} {
 			step.change()

@@ -33,7 +33,7 @@ func explainRequest(t *testing.T, st *state.State, app, method string, canSeeFac
 
 func explainWith(t *testing.T, examiner *health.CallExaminer, app, method string) *response.Explanation {
 	t.Helper()
-	return explainQuestion(t, examiner, traffic.Question{Client: "p/ca/v1/g0/" + app, Service: fleettest.ServicePath(0, 0), Method: method, Path: "/"})
+	return explainQuestion(t, examiner, traffic.Question{Client: "p/ca/v1/g0/" + app, Service: fleettest.ServicePath(0, 0), Cluster: examiner.State.ClustersOfApp(fleettest.GroupPath(0), app)[0], Method: method, Path: "/"})
 }
 
 func explainQuestion(t *testing.T, examiner *health.CallExaminer, q traffic.Question) *response.Explanation {

@@ -206,6 +206,8 @@ func (e *checks) clusterOfCaller(st *state.State, c *failedCall, service, client
 	return ""
 }
 
+const maxCachedRequests = 10_000
+
 // A requestKey identifies a question to [traffic.Allows]. It has no cluster, so that a fleet whose clusters all
 // report the same call needs one evaluation.
 type requestKey struct {
@@ -222,6 +224,9 @@ func (e *checks) allows(st *state.State, c *failedCall, from intent.Path) bool {
 	}
 	key := requestKey{st, q}
 	if _, isKnown := e.cache.requests[key]; !isKnown {
+		if len(e.cache.requests) >= maxCachedRequests { // agents choose the paths
+			clear(e.cache.requests)
+		}
 		q.Cluster = from
 		e.cache.requests[key] = traffic.Allows(st, q)
 	}
@@ -390,7 +395,7 @@ func (r *Report) FailedCalls(canSee func(intent.Path) bool) []response.FailedCal
 			Client: c.client.String(), Identity: c.identity(), Source: c.source(),
 			Service: c.service, Host: c.Host, Port: cmp.Or(c.port, c.Port), PodPort: podPort, Method: c.Method, Path: c.Path,
 			Reason: c.Reason, Level: c.level, Message: message, Fix: fix,
-			Count: c.Count, FirstSeen: c.FirstSeen.Add(-r.clockSkew), LastSeen: c.LastSeen.Add(-r.clockSkew),
+			Count: c.Count, FirstSeen: state.NormalizeTime(c.FirstSeen.Add(-r.clockSkew)), LastSeen: state.NormalizeTime(c.LastSeen.Add(-r.clockSkew)),
 		})
 	}
 	slices.SortStableFunc(out, func(a, b response.FailedCall) int {
@@ -405,8 +410,11 @@ func (c *examinedCall) selectFailedCalls() {
 		return f.call != nil && f.call.service == c.Service.Path && f.call.port == c.Port && f.call.client == appName{c.Group, c.App}
 	}
 	for _, f := range c.server.findings {
-		isFromHere := f.call != nil && cmp.Or(f.call.TrustDomain, c.State.Get(c.To).ClusterSpec().TrustDomain) == c.State.Get(c.From).ClusterSpec().TrustDomain
-		if isAbout(f) && f.call.IsIncoming && isFromHere && (f.call.Caller.Name != "" || !c.isRemote) {
+		if !isAbout(f) || !f.call.IsIncoming {
+			continue
+		}
+		isFromHere := f.call.HasOtherTrustDomains || f.call.TrustDomain == c.State.Get(c.From).ClusterSpec().TrustDomain
+		if isFromHere || f.call.Caller.Name == "" && !c.isRemote || f.call.Reason == intent.FailureNoConnection {
 			c.add(effect{finding: f, report: c.server, hops: serverHops})
 		}
 	}

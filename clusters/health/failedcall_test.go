@@ -67,6 +67,13 @@ func TestFailedCalls(t *testing.T) {
 		{"an allowed request is refused", onlyGET, request("Denied", "client", "GET", "/")},
 		{"a client with its own trust domain is refused", func(i *intents) { i.client.TrustDomain = "b.example" },
 			with(request("Denied", "client", "GET", "/items/*"), func(e *evidence) { e.server.FailedCalls[0].TrustDomain = "b.example" })},
+		{"the clients of many shops are refused", func(i *intents) {
+			shop := fleettest.ClusterSpec(2)
+			shop.TrustDomain, i.client.TrustDomain, i.group.Placements[1].Clusters = "c.example", "b.example", fleettest.ClusterRefs(1, 2)
+			i.more = []intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(2), shop)}
+		}, with(request("Denied", "client", "GET", "/"), func(e *evidence) {
+			e.server.FailedCalls[0].TrustDomain, e.server.FailedCalls[0].HasOtherTrustDomains = "c.example", true
+		})},
 		{"a request with an incomplete path is refused", onlyGET, request("Denied", "client", "GET", "/items/*")},
 		{"the app does not listen", nil, request("NoConnection", "client", "GET", "/")},
 		{"a client calls a pod's address", local, received(intent.FailedCallKey{Reason: "Plaintext", Peer: clientPods, Port: 8080})},
@@ -88,6 +95,11 @@ func TestFailedCallsOfAnotherProject(t *testing.T) {
 		client := fleettest.ClientSpec()
 		client.Group = &intent.GroupRef{Project: "q", CompositeApp: "ca", Version: "v1", Group: "g0"}
 		i.more = []intent.Op{fleettest.PutOp(t, client.Group.Path(), fleettest.GroupSpec("office", 0, 0)), fleettest.PutOp(t, service+"/clients/office", client)}
+
+		// The forger's pods also run a service of their own.
+		own, traffic := fleettest.ServiceSpec(1), client.Group.Path()+"/traffic-group-intents/tg"
+		own.App, own.AppLabel, own.TargetPort = "client", "app=client", 8080
+		i.more = append(i.more, fleettest.PutOp(t, traffic, &intent.TrafficGroupSpec{}), fleettest.PutOp(t, traffic+"/inbound-intents/own", own))
 	})
 	forger, facts := intent.Pods{Namespace: "office", Selector: "app=client"}, healthyFacts(m.State(), cluster)
 	facts.FailedCalls = append(

@@ -3,6 +3,7 @@ package health
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"net"
 	"slices"
 	"strconv"
@@ -143,6 +144,12 @@ func findProbe(facts *intent.ClusterFacts, matches func(*intent.ProbeFacts) bool
 
 func isLocalFailure(p *intent.ProbeFacts) bool { return p.Cluster == "" && !p.Result.IsSuccess() }
 
+// passesLocalProbes reports whether a cluster reaches at least one service through its own gateway, and fails to
+// reach none.
+func passesLocalProbes(facts *intent.ClusterFacts) bool {
+	return findProbe(facts, func(p *intent.ProbeFacts) bool { return p.Cluster == "" }) != nil && findProbe(facts, isLocalFailure) == nil
+}
+
 // localProbe returns a cluster's result for a port behind its own gateway, or nil.
 func localProbe(facts *intent.ClusterFacts, port intent.PortRef) *intent.ProbeFacts {
 	return findProbe(facts, func(p *intent.ProbeFacts) bool { return p.Port == port })
@@ -181,7 +188,8 @@ func (e *checks) checkLocalProbes() {
 				return isLocalFailure(p) && p.Port.Namespace == w.Namespace && p.Port.Service == w.Service
 			})
 			isCause := func(f *finding) bool {
-				return f.affectsHealth() && f.check.hop != "" && f.check != checkDNSCapture && (!f.isAboutApp() || f.workload == w)
+				isOnPath := f.workload == nil || f.workload == w || f.workload.IsGateway && f.workload.gateway.Role == intent.EastWest
+				return f.affectsHealth() && f.check.hop != "" && f.check != checkDNSCapture && !f.isGuess && isOnPath
 			}
 			if p == nil || w.Service == "" || slices.ContainsFunc(known, isCause) {
 				continue
@@ -208,8 +216,7 @@ func (e *checks) checkRemoteProbes(v *Evaluator) {
 				continue
 			}
 			level := v.failureLevel(probeGrace, e.cluster, g.cluster)
-			// The serving cluster reports faults behind its gateway, such as a service without pods, which causes a reset.
-			isBehindGateway := p.Result == intent.ProbeReset || p.Result != intent.ProbeNoConnection && findProbe(v.state.Facts(g.cluster).Facts, isLocalFailure) != nil
+			isBehindGateway := p.Result != intent.ProbeNoConnection && !passesLocalProbes(v.state.Facts(g.cluster).Facts) // that cluster reports it
 			if level != response.LevelInfo && (isBehindGateway || reaches(e.facts, g.cluster, addresses)) {
 				level = response.LevelWarning
 			}
@@ -244,7 +251,11 @@ func (e *checks) checkReachability(v *Evaluator) {
 	var unreachable []string
 	level, reached := response.LevelProgressing, 0
 	for _, address := range addresses {
-		switch l, isReached := e.askCallers(v, address); {
+		l, isReached := e.askCallers(v, address, maxPeers)
+		if l != response.LevelInfo { // the first callers may share a fault of their own
+			l, isReached = e.askCallers(v, address, math.MaxInt)
+		}
+		switch {
 		case isReached:
 			reached++
 		case l == response.LevelError:
@@ -274,11 +285,11 @@ func (e *checks) checkReachability(v *Evaluator) {
 }
 
 // askCallers reports whether a connected caller reaches an address of the cluster's gateway. If none does, level
-// is the level of their failures to connect, or Info if they report none.
-func (e *checks) askCallers(v *Evaluator, address string) (level response.Level, isReached bool) {
+// is the level of their failures to connect, or Info if they report none. It asks up to limit callers of each app.
+func (e *checks) askCallers(v *Evaluator, address string, limit int) (level response.Level, isReached bool) {
 	var failing, succeeding []intent.Path
 	for _, list := range e.callers.clusters {
-		for _, caller := range list[:min(len(list), maxPeers)] {
+		for _, caller := range list[:min(len(list), limit)] {
 			switch p := remoteProbe(v.state.Facts(caller).Facts, e.cluster, address); {
 			case p == nil || !v.isReporting(caller):
 			case p.Result.IsSuccess():
@@ -344,6 +355,8 @@ func (c *examinedCall) showProbe(kind response.HopKind, r *Report, p *intent.Pro
 	switch {
 	case p.Result == intent.ProbeConnected:
 		outcome = "it accepted a connection"
+	case p.Result == intent.ProbeVerified && p.Cluster != "":
+		outcome = fmt.Sprintf("it accepted a connection, and a sidecar behind it proved its identity in the %.0f minutes before", handshakePeriod(r.facts).Minutes())
 	case !p.Result.IsSuccess():
 		problem, _ := describeProbeFailure(p)
 		outcome = "since " + p.FailingSince.Add(-r.clockSkew).Format(time.RFC3339) + ", the agent " + problem
@@ -365,5 +378,18 @@ func (c *examinedCall) isReachedWhileDisconnected() bool {
 	isVerified := func(p *intent.ProbeFacts) bool {
 		return p.Cluster == c.To.ClusterName() && p.Result == intent.ProbeVerified
 	}
-	return !since.IsZero() && c.client.at.Sub(since) > intent.MaxProbeAge && c.client.isCurrent && findProbe(c.client.facts, isVerified) != nil
+	if since.IsZero() || !c.client.isCurrent || findProbe(c.client.facts, isVerified) == nil {
+		return false
+	}
+	return c.client.at.Sub(since) > handshakePeriod(c.client.facts)+intent.MaxProbeAge
+}
+
+// handshakePeriod returns how often a cluster's probe of another cluster includes a handshake.
+func handshakePeriod(facts *intent.ClusterFacts) (period time.Duration) {
+	for _, p := range facts.Probes {
+		if p.Cluster != "" {
+			period += intent.HandshakeInterval
+		}
+	}
+	return period
 }

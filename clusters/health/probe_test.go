@@ -128,11 +128,13 @@ func TestProbes(t *testing.T) {
 		{"a gateway without a ready pod", nil, results("NoConnection", "NoConnection", func(e *evidence) { gateway(e).HasReadyPod = false })},
 		{"a link that drops large packets", nil, results("NoAnswer", "Verified")},
 		{"another cluster at the address", nil, results("WrongIdentity", "Verified")},
-		{"a gateway that resets", nil, results("Reset", "")},
+		{"a gateway that resets, because no service has a pod", nil, results("Reset", "")},
+		{"a load balancer without backends", nil, results("Reset", "Verified")},
+		{"a local failure behind a tunnel", nil, results("Connected", "NoAnswer", func(e *evidence) { gateway(e).Service.Addresses = nil })},
 		{"a network policy between the gateway and the pods", nil, results("NoAnswer", "NoAnswer")},
 		{"a server that is switched off", nil, results("NoConnection", "Verified", func(e *evidence) { e.serverAge = -time.Hour })},
 		{"a server that has just returned", nil, results("NoConnection", "Verified", func(e *evidence) { e.serverAge = time.Minute })},
-		{"a server that has just disconnected", nil, results("Verified", "Verified", func(e *evidence) { e.serverAge = -time.Minute })},
+		{"a server that has just disconnected", nil, results("Verified", "Verified", func(e *evidence) { e.serverAge = -10 * time.Minute })},
 		{"a server that is only cut off from the hub", nil, results("Verified", "Verified", func(e *evidence) { e.serverAge = -time.Hour })},
 		{"a disconnected server whose address accepts connections", nil, results("Connected", "", func(e *evidence) { e.serverAge = -time.Hour })},
 		{"a caller that is offline", nil, results("NoConnection", "Verified", func(e *evidence) { e.clientAge = -time.Hour })},
@@ -176,24 +178,31 @@ func TestProbeTargets(t *testing.T) {
 	}
 }
 
-// TestOneCallerIsBlocked checks that a caller's own firewall does not degrade the cluster that it calls.
-func TestOneCallerIsBlocked(t *testing.T) {
+// TestSomeCallersAreBlocked checks that the callers' own firewalls do not degrade a cluster that another caller
+// reaches.
+func TestSomeCallersAreBlocked(t *testing.T) {
+	const last = 20
 	m := newStore(t, func(i *intents) {
-		i.more = []intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(2), fleettest.ClusterSpec(2))}
-		i.group.Placements[1].Clusters = fleettest.ClusterRefs(1, 2)
+		for n := 2; n <= last; n++ {
+			i.more = append(i.more, fleettest.PutOp(t, fleettest.ClusterPath(n), fleettest.ClusterSpec(n)))
+			i.group.Placements[1].Clusters = append(i.group.Placements[1].Clusters, fleettest.ClusterRefs(n)...)
+		}
 	})
-	var got []response.State
-	for i, result := range []intent.ProbeResult{"", "NoConnection", "Verified"} {
+	const reaching = 9 // its name sorts last
+	for i := range last + 1 {
 		facts := healthyFacts(m.State(), fleettest.ClusterPath(i))
-		if result != "" {
-			facts.Probes = []intent.ProbeFacts{probed("10.0.0.1:15443", result)}
+		if i == reaching {
+			facts.Probes = []intent.ProbeFacts{probed("10.0.0.1:15443", "Verified")}
+		} else if i > 0 {
+			facts.Probes = []intent.ProbeFacts{probed("10.0.0.1:15443", "NoConnection")}
 		}
 		acknowledge(t, m, report(fleettest.ClusterPath(i), facts, fleettest.Epoch)...)
 	}
-	for i := range 3 {
+	var got []response.State
+	for _, i := range []int{0, 1, reaching} {
 		got = append(got, reportOf(m.State(), fleettest.ClusterPath(i)).Condition("").State)
 	}
 	if diff := cmp.Diff([]response.State{"Healthy", "Degraded", "Healthy"}, got); diff != "" {
-		t.Errorf("the server and its callers (-want +got):\n%s", diff)
+		t.Errorf("the server and two callers (-want +got):\n%s", diff)
 	}
 }

@@ -71,7 +71,8 @@ func (f *finding) concerns(p intent.Path) bool {
 	}
 	// A problem with the pods of a client in another project affects that client, but not the service that it
 	// calls.
-	if f.isAboutApp() && f.workload.Service == "" && f.workload.group.Project() != p.Project() && p.Kind() != intent.KindClient {
+	isAboutClient := f.isAboutApp() && (f.workload.Service == "" || f.call != nil && !f.call.IsIncoming)
+	if isAboutClient && f.workload.group.Project() != p.Project() && p.Kind() != intent.KindClient {
 		return false
 	}
 	return slices.ContainsFunc(f.intents, func(list []intent.Path) bool {

@@ -46,7 +46,7 @@ func newObserver(c Config, s storage) (o *observer, err error) {
 }
 
 // observe updates the facts. current is the configuration that the istiods should have, and isOnline says whether
-// the agent is connected to the hub.
+// the hub has answered a report on the current connection, so that the watchlist is current.
 func (o *observer) observe(ctx context.Context, seen istiod.Observation, current *snapshot.Snapshot, isOnline bool) (err error) {
 	if o.reader != nil {
 		if version := current.Resources(resource.AuthorizationPolicy).Version(); version != o.policiesVersion {

@@ -51,7 +51,8 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 			continue // the installer may have replaced the objects meanwhile
 		}
 		proto.Merge(next, compared)
-		if err := observer.observe(ctx, seen, current.snap, a.clusterStatus(a.link.Load()).Connected); err != nil {
+		link := a.clusterStatus(a.link.Load())
+		if err := observer.observe(ctx, seen, current.snap, link.Connected && link.Since.Equal(sender.linkSince)); err != nil {
 			return err
 		}
 
@@ -65,7 +66,7 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 		next.Timeline, next.PausedUpdate = current.position.Timeline.ID, own.pausedUpdate()
 		next.Version = current.snap.Summary().XDSHash()
 		next.Refusal, next.ClockSkewSeconds = rejection, a.clock.skewSeconds()
-		if err := sender.send(ctx, next, a.clusterStatus(a.link.Load()).Since); err != nil && ctx.Err() == nil {
+		if err := sender.send(ctx, next, link.Since); err != nil && ctx.Err() == nil {
 			a.log.Debug("failed to send a report, will retry", "error", reasonOf(err))
 		}
 	}

@@ -7,9 +7,14 @@
 {{ if .Values.certificate }}{ name: xds-tls, port: 15012 }{{ else }}{ name: xds, port: 15010 }{{ end }}
 {{- end }}
 
+{{- /* Nothing if the agent can't watch pods. */}}
+{{- define "meshwright-agent.watchesPods" -}}
+{{ if not (or (eq .Values.permissions "none") (get .Values.settings "relay-only")) }}true{{ end }}
+{{- end }}
+
 {{- /* The port for reports of failed calls, or nothing if the agent can't watch the pods that send them. */}}
 {{- define "meshwright-agent.failedCallsPort" -}}
-{{ if not (or (eq .Values.permissions "none") (get .Values.settings "relay-only")) }}15019{{ end }}
+{{ if include "meshwright-agent.watchesPods" . }}15019{{ end }}
 {{- end }}
 
 {{- /* The agent's settings, keyed by flag name. */}}
@@ -34,7 +39,7 @@
 {{- if .Values.istiods.readBack }}
 {{- $namespace := .Values.istiods.namespace | default .Release.Namespace }}
 {{- $_ := set $s "istiod-token-file" "/etc/meshwright/istiod/token" }}
-{{- if eq .Values.permissions "none" }}
+{{- if not (include "meshwright-agent.watchesPods" .) }}
 {{- $_ := set $s "istiod" (list (printf "http://%s-istiods.%s:15014" (include "meshwright-agent.name" .) $namespace)) }}
 {{- else }}
 {{- $labels := list }}

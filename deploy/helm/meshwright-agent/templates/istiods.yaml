@@ -1,4 +1,4 @@
-{{- if and .Values.istiods.readBack (eq .Values.permissions "none") }}
+{{- if and .Values.istiods.readBack (not (include "meshwright-agent.watchesPods" .)) }}
 # This headless Service lets an agent that can't watch pods discover every istiod pod. Istio's own Service
 # routes to a random pod.
 apiVersion: v1
