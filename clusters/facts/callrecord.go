@@ -105,8 +105,13 @@ var flagReasons = []struct {
 	flag   string
 	reason intent.FailureReason
 }{
-	{"UH", intent.FailureNoEndpoint}, {"UF", intent.FailureNoConnection}, {"NR", intent.FailureNoRoute}, {"NC", intent.FailureNoRoute},
-	{"UO", intent.FailureOverflow}, {"UT", intent.FailureTimeout}, {"UC", intent.FailureReset},
+	{"UH", intent.FailureNoEndpoint},
+	{"UF", intent.FailureNoConnection},
+	{"NR", intent.FailureNoRoute},
+	{"NC", intent.FailureNoRoute},
+	{"UO", intent.FailureOverflow},
+	{"UT", intent.FailureTimeout},
+	{"UC", intent.FailureReset},
 }
 
 func (r callRecord) reason(isIncoming bool) intent.FailureReason {

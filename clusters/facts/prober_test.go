@@ -133,8 +133,16 @@ func TestProbedPorts(t *testing.T) {
 	gateway := "{metadata: {name: gateway}, spec: {clusterIP: 10.0.0.1, ports: [{protocol: TCP, port: 15443}]}}"
 	manifests, target := []string{gateway}, intent.ProbeTarget{Service: intent.PortRef{Service: "gateway", Port: 30001}}
 	for _, s := range [][3]string{
-		{"web", "web", "http"}, {"db", "db", "mysql"}, {"unnamed", "db", ""}, {"shared", "shared", "http"}, {"shared-tcp", "shared", "tcp"},
-		{"unready", "unready", "http"}, {"mixed", "mixed", "http"}, {"excluded", "excluded", "http"}, {"proxyless", "proxyless", "grpc"}, {"web-grpc", "web", "grpc"},
+		{"web", "web", "http"},
+		{"db", "db", "mysql"},
+		{"unnamed", "db", ""},
+		{"shared", "shared", "http"},
+		{"shared-tcp", "shared", "tcp"},
+		{"unready", "unready", "http"},
+		{"mixed", "mixed", "http"},
+		{"excluded", "excluded", "http"},
+		{"proxyless", "proxyless", "grpc"},
+		{"web-grpc", "web", "grpc"},
 	} {
 		manifests = append(manifests, fmt.Sprintf("{metadata: {name: %s}, spec: {selector: {app: %s}, ports: [{name: %q, protocol: TCP, port: 80, targetPort: 8080}]}}", s[0], s[1], s[2]))
 		target.Ports = append(target.Ports, intent.PortRef{Service: s[0], Port: 81}, intent.PortRef{Service: s[0], Port: 80})

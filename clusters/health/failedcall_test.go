@@ -54,8 +54,10 @@ func TestFailedCalls(t *testing.T) {
 		{"the server has just returned", nil, with(noEndpoint, func(e *evidence) { e.serverAge = time.Minute })},
 		{"the caller has just returned", nil, with(noEndpoint, func(e *evidence) { e.clientAge = time.Minute })},
 		{"the Kubernetes name", nil, sent("NoRoute", "svc0.shop.svc.cluster.local", 8080)},
-		{"a per-cluster name", func(i *intents) { i.service.PerClusterNames = true },
-			sent("NoConnection", "c0."+fleettest.ClusterPath(0).Segment(2)+"."+global, 8080)},
+		{
+			"a per-cluster name", func(i *intents) { i.service.PerClusterNames = true },
+			sent("NoConnection", "c0."+fleettest.ClusterPath(0).Segment(2)+"."+global, 8080),
+		},
 		{"an undeclared port", nil, sent("NoRoute", global, 9090)},
 		{"a host outside the mesh", nil, sent("NoConnection", "svc0.shop.example", 8080)},
 		{"a timeout", nil, sent("Timeout", global, 8080)},
@@ -65,8 +67,10 @@ func TestFailedCalls(t *testing.T) {
 		{"the client's account in an unknown trust domain", nil, with(request("Denied", "client", "GET", "/"), func(e *evidence) { e.server.FailedCalls[0].TrustDomain = "stolen.example" })},
 		{"a forbidden request is refused", onlyGET, request("Denied", "client", "DELETE", "/")},
 		{"an allowed request is refused", onlyGET, request("Denied", "client", "GET", "/")},
-		{"a client with its own trust domain is refused", func(i *intents) { i.client.TrustDomain = "b.example" },
-			with(request("Denied", "client", "GET", "/items/*"), func(e *evidence) { e.server.FailedCalls[0].TrustDomain = "b.example" })},
+		{
+			"a client with its own trust domain is refused", func(i *intents) { i.client.TrustDomain = "b.example" },
+			with(request("Denied", "client", "GET", "/items/*"), func(e *evidence) { e.server.FailedCalls[0].TrustDomain = "b.example" }),
+		},
 		{"the clients of many shops are refused", func(i *intents) {
 			shop := fleettest.ClusterSpec(2)
 			shop.TrustDomain, i.client.TrustDomain, i.group.Placements[1].Clusters = "c.example", "b.example", fleettest.ClusterRefs(1, 2)

@@ -123,8 +123,10 @@ func TestProbes(t *testing.T) {
 		{"a forwarded port", forwarded, func(e *evidence) { e.client.Probes = []intent.ProbeFacts{probed("10.0.0.1:30001", "Connected")} }},
 		{"a forwarded port that nobody has tried", forwarded, func(*evidence) {}},
 		{"a result for an earlier address", forwarded, results("NoConnection", "")},
-		{"one of two addresses", func(i *intents) { i.server.Gateways[0].Addresses = []string{"10.0.0.1", "10.0.0.2"} },
-			results("NoConnection", "Verified", func(e *evidence) { e.client.Probes = append(e.client.Probes, probed("10.0.0.2:15443", "Verified")) })},
+		{
+			"one of two addresses", func(i *intents) { i.server.Gateways[0].Addresses = []string{"10.0.0.1", "10.0.0.2"} },
+			results("NoConnection", "Verified", func(e *evidence) { e.client.Probes = append(e.client.Probes, probed("10.0.0.2:15443", "Verified")) }),
+		},
 		{"a gateway without a ready pod", nil, results("NoConnection", "NoConnection", func(e *evidence) { gateway(e).HasReadyPod = false })},
 		{"a link that drops large packets", nil, results("NoAnswer", "Verified")},
 		{"another cluster at the address", nil, results("WrongIdentity", "Verified")},
