@@ -242,6 +242,9 @@ func (e *checks) checkFailedCalls(v *Evaluator, clockSkew time.Duration) {
 			continue
 		}
 		message, fix := c.describe()
+		if !c.IsPersistent {
+			message += " The last known failure was at " + c.LastSeen.Add(-clockSkew).Format(time.RFC3339) + "."
+		}
 		f := e.add(c.level, checkFailedCalls, c.reporter, fix, "%s", message)
 		f.intents, f.call = [][]intent.Path{{c.allowedBy}}, c
 		f.detail = fmt.Sprint(c.IsIncoming, c.allowedBy, c.port)

@@ -28,7 +28,8 @@ func (f *fleet) breakPrerequisites(t *testing.T) {
 	s.shell.Exec(t, upgradeIstiod+` --set env.PILOT_SKIP_VALIDATE_TRUST_DOMAIN=false \
 		--set meshConfig.configSources=null,meshConfig.defaultConfig.proxyMetadata=null,meshConfig.dnsRefreshRate=null`)
 	s.awaitRollouts(t, "istio-system")
-	f.awaitFindings(t, s,
+	// The gateway has lost its configuration too. Whether the probes have noticed that yet is a matter of timing.
+	f.awaitFindingsExcept(t, s, []string{"Probe", "GatewayAddress"},
 		"Error ConfigSource", "Error DNSCapture", "Error Injection", "Error OtherTrustDomains", "Error ServiceAccount", "Error TargetPort",
 		"Warning DNSRefreshRate", "Warning Locality", "Warning PortName")
 	f.hub.await(t, "meshwright doctor shop-2; echo exit code $?", "exit code 79")
@@ -41,8 +42,15 @@ func (f *fleet) breakPrerequisites(t *testing.T) {
 }
 
 // awaitFindings waits until a cluster's doctor findings have exactly the levels and checks in want, which must
-// be in alphabetical order.
+// be in alphabetical order. It ignores FailedCalls, because the calls that a stage breaks remain a warning for
+// 20 minutes.
 func (f *fleet) awaitFindings(t *testing.T, s *cluster, want ...string) {
+	t.Helper()
+	f.awaitFindingsExcept(t, s, nil, want...)
+}
+
+// awaitFindingsExcept is like [fleet.awaitFindings], but also ignores the findings of other checks.
+func (f *fleet) awaitFindingsExcept(t *testing.T, s *cluster, ignored []string, want ...string) {
 	t.Helper()
 	wait.Every(t, time.Second, patience, fmt.Sprintf("doctor to find %q", want), func() error {
 		output, exitErr := f.meshwright("doctor", s.Name, "-o", "json")
@@ -52,7 +60,9 @@ func (f *fleet) awaitFindings(t *testing.T, s *cluster, want ...string) {
 		}
 		var got []string
 		for _, finding := range d.Findings {
-			got = append(got, string(finding.Level)+" "+finding.Check)
+			if finding.Check != "FailedCalls" && !slices.Contains(ignored, finding.Check) {
+				got = append(got, string(finding.Level)+" "+finding.Check)
+			}
 		}
 		slices.Sort(got)
 		if !slices.Equal(slices.Compact(got), want) {

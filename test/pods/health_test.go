@@ -190,3 +190,30 @@ func (f *fleet) changeGatewayAddress(t *testing.T) {
 		repair: func() { f.edit(t, "198.51.100.10", "198.51.100.11") },
 	})
 }
+
+// refusePods makes Pod Security refuse the next pod of a service, because its init container changes iptables.
+func (f *fleet) refusePods(t *testing.T) {
+	f.calls.suspend(callsToStock...)
+	f.provoke(t, fault{
+		cluster: f.shop2, reason: "Pods",
+		calls: map[why.Call]int{frontendReadsStock: http.StatusServiceUnavailable},
+		cause: func() {
+			f.shop2.Run(t, "kubectl label namespace shop pod-security.kubernetes.io/enforce=baseline; kubectl -n shop delete pod --selector app=stock")
+		},
+		repair: func() {
+			f.shop2.Run(t, "kubectl label namespace shop pod-security.kubernetes.io/enforce-; kubectl -n shop rollout restart deployment/stock")
+		},
+	})
+}
+
+// stopIstiod scales istiod to zero. The running proxies keep their configuration.
+func (f *fleet) stopIstiod(t *testing.T) {
+	start := time.Now()
+	f.shop2.Run(t, "kubectl -n istio-system scale deployment/istiod --replicas=0")
+	f.awaitFindings(t, f.shop2, "Error Istiod", "Unknown Facts")
+	t.Logf("doctor named Istiod after %s", since(start))
+
+	f.shop2.Run(t, "kubectl -n istio-system scale deployment/istiod --replicas=1")
+	f.shop2.awaitRollouts(t, "istio-system")
+	f.shop2.awaitProxies(t, "stock", "frontend")
+}

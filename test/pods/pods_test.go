@@ -45,6 +45,8 @@ func TestPods(t *testing.T) {
 		{name: "LabelsSelectNoPod", run: f.selectNoPod},
 		{name: "LabelsSelectTooMany", run: f.selectTooManyPods},
 		{name: "GatewayAddress", run: f.changeGatewayAddress},
+		{name: "PodsRefused", run: f.refusePods, isOptional: true},
+		{name: "NoIstiod", run: f.stopIstiod, isOptional: true},
 		{name: "Doctor", run: f.breakPrerequisites},
 
 		// A cluster keeps working without the hub.
