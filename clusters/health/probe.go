@@ -172,7 +172,7 @@ func describeProbeFailure(p *intent.ProbeFacts) (problem, fix string) {
 	case intent.ProbeWrongIdentity:
 		return "receives the wrong certificate", "Check that the address belongs to this gateway, and that the pods have the trust domain in their cluster record."
 	}
-	return "can't complete a TLS handshake", "Check that the address belongs to this gateway, and that the gateway has a route and an endpoint for the service: `istioctl proxy-config endpoints`."
+	return "can't complete a TLS handshake", "Check that the address belongs to this gateway, and that any load balancer at that address forwards to the gateway."
 }
 
 // checkLocalProbes reports the services that the agent can't reach through the cluster's own gateway, unless
@@ -195,8 +195,11 @@ func (e *checks) checkLocalProbes() {
 				continue
 			}
 			problem, fix := describeProbeFailure(p)
-			if p.Result == intent.ProbeNoConnection {
+			switch p.Result {
+			case intent.ProbeNoConnection:
 				fix = "Check that the gateway listens on its port, and that no network policy blocks the agent. To stop the probes, set `probes: disabled` in the cluster record."
+			case intent.ProbeReset:
+				fix = "Check that no network policy separates the gateway from the pods, and that the gateway has an endpoint for the service: `istioctl proxy-config endpoints`."
 			}
 			e.add(response.LevelError, checkProbe, w, fix, "The agent %s when it tries Service %s/%s through the cluster's east-west gateway: %s.", problem, w.Namespace, w.Service, p.Message)
 		}
