@@ -236,6 +236,20 @@ const configured = "; the configuration allows the call"
 
 var timestamps = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:]+Z`)
 
+// TestWhyBeforeAnyAcknowledgment checks that an answer from the intents still mentions a disconnected cluster.
+func TestWhyBeforeAnyAcknowledgment(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.connect("edge-1", clusters.AgentProtocol).Close()
+	var e response.Explanation
+	parseInto(t, timestamps.ReplaceAllString(s.must(200, "GET", whyBasket+"&method=GET&path=/basket/1", "").body, "T"), &e)
+	diff(t, "the cause and the notes", []string{
+		"NotAcknowledged",
+		"acme/edge-1 is disconnected from the hub (last seen at T), so it may be switched off or unreachable.",
+		"No agent reports facts for acme/edge-2 and acme/edge-1, so pods and certificates there were not checked.",
+	}, append([]string{string(e.Cause)}, e.Notes...))
+}
+
 // TestWhyWhileDisconnected asks about calls into, out of and inside a cluster that has lost its connection to the hub.
 func TestWhyWhileDisconnected(t *testing.T) {
 	const (

@@ -117,6 +117,9 @@ func (c *examinedCall) doubtGateway(r *Report, message string) {
 		message += "; the configuration allows the call"
 	}
 	for i, hop := range c.destination.Hops {
+		if hop.Kind == response.HopGateway && hop.Cause == response.CauseNotAcknowledged && r == c.server {
+			c.notes = append(c.notes, message+".")
+		}
 		if hop.Kind == response.HopGateway && hop.Verdict == response.VerdictAllowed {
 			c.destination.Hops[i].Outcome = response.Outcome{
 				Verdict: response.VerdictUnknown, Cause: response.CauseDisconnected, Message: message,

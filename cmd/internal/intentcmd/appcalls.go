@@ -44,7 +44,7 @@ func writeAppCalls(w io.Writer, app *response.AppCalls) {
 var reportingNotes = map[response.Reporting]string{
 	response.ReportingCurrent: "reports failed calls, but sidecars don't see every failure, such as a name that doesn't resolve or an app's own error.",
 	response.ReportingStale:   "reports failed calls, but its agent is offline, so recent failures are missing.",
-	response.ReportingOff:     "does not report failed calls. That requires an agent, and reportFailedCalls in the cluster record.",
+	response.ReportingOff:     "does not report failed calls. That requires reportFailedCalls in the cluster record, and an agent with --failed-calls-addr.",
 }
 
 func writeDeclaredCalls(w io.Writer, calls []response.DeclaredCall) {
