@@ -153,7 +153,7 @@ func TestDeletionOnOfflineCluster(t *testing.T) {
 	p.checkAccessibility("a cluster that is behind")
 	p.open(node.URL() + "/ui/graph?cluster=shop-1")
 	p.see("the last revision that shop-1 acknowledged")
-	p.seeCall("frontend → catalog.shop.mesh.internal:8080", "Unknown") // shop-1 is disconnected
+	p.seeCall("frontend → catalog.shop.mesh.internal:8080", "Refused") // shop-1 still allows the call, but shop-2 has dropped its route
 
 	p.click("Activity")
 	p.do("the deleted client", "[...document.querySelectorAll('a')].find((e) => e.textContent === 'client frontend')", "e.click()")
