@@ -1,7 +1,6 @@
 package intentapi
 
 import (
-	"cmp"
 	"errors"
 	"net/http"
 	"slices"
@@ -126,13 +125,9 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 	options.Consent = impliedConsent
 	done, err := r.commitDocuments(func(st *state.State) (rules.Command, error) {
 		var ops []intent.Op
-		var pending map[intent.Path]*intent.Object
-		if ignoreAbsent {
-			pending = pendingObjects(st)
-		}
 		sources = nil
 		for _, e := range slices.Backward(entries) {
-			if !ignoreAbsent || cmp.Or(st.Stored(e.Path), pending[e.Path]) != nil {
+			if !ignoreAbsent || st.Stored(e.Path) != nil || st.IsOnlyHeld(e.Path) {
 				ops, sources = append(ops, e.op), append(sources, e.Document)
 			}
 		}
@@ -235,10 +230,10 @@ func (r *request) commitDocuments(operations pipeline.Operations, options pipeli
 // documentResponse returns the response to a write of documents, with one result for each object.
 // existing lists described objects that needed no operation.
 func (c *commitResult) documentResponse(existing ...intent.Path) *rest.Response {
-	if !c.isStored() {
+	if !c.isComplete() {
 		return c.pendingResponse()
 	}
-	out := response.Transaction{Revision: c.Revision, Results: []response.OperationResult{}, Running: c.running, Warnings: c.Warnings}
+	out := response.Transaction{Revision: c.Revision, Results: []response.OperationResult{}, Running: c.Running, Warnings: c.Warnings}
 	if c.Repeated {
 		out.Warnings = append(out.Warnings, "a request with this Idempotency-Key was already applied at revision "+c.Revision.String())
 		return &rest.Response{Status: http.StatusOK, Body: out, Revision: c.Revision}

@@ -13,19 +13,6 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// pendingObjects returns the objects that active rollouts write.
-func pendingObjects(st *state.State) map[intent.Path]*intent.Object {
-	pending := map[intent.Path]*intent.Object{}
-	for _, o := range st.ActiveRollouts() {
-		for _, op := range o.RolloutSpec().Ops {
-			if op.Object != nil {
-				pending[op.Path] = op.Object
-			}
-		}
-	}
-	return pending
-}
-
 // setOf returns the apply set that o belongs to, or "". o may be nil.
 func setOf(o *intent.Object) string {
 	if o == nil {
@@ -39,9 +26,8 @@ func checkSetOwnership(st *state.State, written []*documents.Document, set strin
 	if set == "" {
 		return nil
 	}
-	pending := pendingObjects(st)
 	for i, d := range written {
-		other := setOf(cmp.Or(pending[d.Path], st.Get(d.Path)))
+		other := setOf(st.Get(d.Path))
 		if d.Part == "" && other != "" && other != set {
 			return &intent.Error{Kind: intent.Conflict, Op: i, Path: d.Path, Detail: "the object belongs to apply set " + other + "; describe it in only one apply set, or apply it once without an apply set"}
 		}
@@ -49,10 +35,9 @@ func checkSetOwnership(st *state.State, written []*documents.Document, set strin
 	return nil
 }
 
-// pruneSet returns entries that delete the objects in c's apply set that c does not describe, including objects
-// that exist only in a rollout. An object is kept, with a warning, if it contains an object that is kept.
+// pruneSet returns entries that delete the objects in c's apply set that c does not describe. An object
+// is kept, with a warning, if it contains an object that is kept.
 func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (deletions []changeEntry, warnings []string) {
-	pending := pendingObjects(st)
 	isDescribed, isReplaced := map[intent.Path]bool{}, map[intent.Path]bool{}
 	for _, e := range c.entries {
 		isDescribed[e.Path], isReplaced[e.Path] = true, e.IsWhole
@@ -61,12 +46,12 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (de
 	// Collect the objects in the apply set, and all objects that could prevent their deletion.
 	isCandidate := map[intent.Path]bool{}
 	paths := slices.Collect(maps.Keys(isDescribed))
-	for _, p := range slices.AppendSeq(slices.Collect(maps.Keys(pending)), st.Lookup(state.BySet, c.set)) {
+	for p := range st.Lookup(state.BySet, c.set) {
 		if isDescribed[p] || !canRead(p) {
 			continue
 		}
 		paths = append(paths, p)
-		if setOf(cmp.Or(pending[p], st.Get(p))) == c.set {
+		if setOf(st.Get(p)) == c.set {
 			isCandidate[p] = true
 			for child := range st.Children(p) {
 				paths = append(paths, child.Path)
@@ -85,7 +70,7 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (de
 		case !isCandidate[p] && p.Kind() == intent.KindGeneratorResult:
 			continue // it is deleted with its generator
 		case isCandidate[p] && keptFor[p] == "":
-			deletions = append(deletions, changeEntry{Document: &documents.Document{Path: p}, op: intent.Op{Method: intent.Delete, Path: p, Prune: true}})
+			deletions = append(deletions, changeEntry{Document: &documents.Document{Path: p}, op: intent.Op{Method: intent.Delete, Path: p}})
 			continue
 		case isCandidate[p]:
 			warnings = append(warnings, fmt.Sprintf("%s was not pruned, because it still contains %s", document.Name(p), document.Name(keptFor[p])))

@@ -23,14 +23,12 @@ func (r *request) commit(operations pipeline.Operations, options pipeline.Option
 
 	if options.DryRun {
 		done.preview, err = r.previewWrite(result)
-		r.noteRunningRollouts(result.Diff.Old, result.Command.Ops, &done)
 		return done, err
 	}
 	st := r.Store.State()
 	if o := st.Get(result.Rollout); o != nil {
 		done.rollout = describeRollout(st, o, nil)
 	}
-	r.noteRunningRollouts(st, result.Command.Ops, &done)
 	return done, nil
 }
 
@@ -68,23 +66,22 @@ func (r *request) commitOperation(op intent.Op) (done commitResult, err error) {
 // commitResult is the result of a transaction, or of its dry run.
 type commitResult struct {
 	pipeline.Result
-	rollout *response.Rollout // the rollout that the transaction started, or that already contains it
-	running []string          // rollouts that were already delivering some of the operations
+	rollout *response.Rollout // the rollout that the transaction started
 	preview *response.Preview // set for a dry run
 }
 
-// isStored reports whether the transaction took effect, as opposed to being a dry run or starting a rollout.
-func (c *commitResult) isStored() bool { return c.preview == nil && c.rollout == nil }
+// isComplete reports whether the transaction applies to all clusters, as opposed to being a dry run or starting a rollout.
+func (c *commitResult) isComplete() bool { return c.preview == nil && c.rollout == nil }
 
 // pendingResponse returns the response for a dry run or for a started rollout, and nil otherwise.
 func (c *commitResult) pendingResponse() *rest.Response {
 	switch {
 	case c.preview != nil:
 		c.preview.Warnings = append(c.preview.Warnings, c.Warnings...)
-		c.preview.Running = c.running
+		c.preview.Running = c.Running
 		return &rest.Response{Status: http.StatusOK, Body: c.preview}
 	case c.rollout != nil:
-		c.rollout.Warnings, c.rollout.Running = c.Warnings, c.running
+		c.rollout.Warnings, c.rollout.Running = c.Warnings, c.Running
 		return &rest.Response{Status: http.StatusAccepted, Body: c.rollout, Location: "/v2/rollouts/" + c.rollout.Name, Revision: c.Revision}
 	}
 	return nil

@@ -3,7 +3,6 @@ package intentapi
 import (
 	"fmt"
 	"net/http"
-	"slices"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -27,11 +26,6 @@ func hasIntent(st *state.State, p intent.Path) bool {
 
 // deletionStatus returns the clusters on which a deleted intent is still in effect.
 func (r *request) deletionStatus(p intent.Path, marksOffline bool) (*response.IntentStatus, error) {
-	for _, o := range r.State.ActiveRollouts() {
-		if spec := o.RolloutSpec(); spec.HasProject(p.Project()) && slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return op.Object != nil && op.Path.IsWithin(p) }) {
-			return nil, intent.Errorf(intent.NotFound, "rollout %s has not finished creating %s; check the rollout's status", o.Path.Name(), document.Name(p))
-		}
-	}
 	last := r.State.LastDeletion(p)
 	if last == nil {
 		if suggestion := r.suggestNames(referenceTo(p), response.WithDeleted); suggestion != "" {

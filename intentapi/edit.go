@@ -9,7 +9,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/documents"
@@ -49,8 +48,7 @@ func jsonFile(value any) ([]document.File, error) {
 	return []document.File{{Data: text}}, err
 }
 
-// editDocument edits the document that the URL names. It writes only the objects that the edit changes, because
-// writing the other objects would remove them from their rollouts.
+// editDocument edits the document that the URL names. It writes only the objects that the edit changes.
 func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) {
 	p, err := r.namedObject(http.MethodPut, response.WithoutDeleted)
 	if err != nil {
@@ -70,12 +68,6 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 			return command, err
 		}
 		objects, isChanged, err := r.compareEdit(st, p, edit)
-		var stagedObjects []documents.Document
-		staged, changesRollout := withRollouts(st, p), isChanged
-		if err == nil && staged != st && r.Route.Method == http.MethodPatch {
-			stagedObjects, changesRollout, err = r.compareEdit(staged, p, edit)
-			maps.Copy(isChanged, changesRollout) // write a patch that reverts a rollout, even if the stored object is unchanged
-		}
 		if err != nil {
 			return command, err
 		}
@@ -87,16 +79,11 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 
 		command, err = change.Operations(st)
 		sources = change.written
-		for i, op := range command.Ops {
-			if o := staged.Get(op.Path); o != nil && !changesRollout[op.Path] {
-				command.Ops[i].Object = o // the rollout's version already satisfies the patch, so leave the object in the rollout
-			}
-		}
-		for _, d := range slices.Concat(objects, stagedObjects) {
+		for _, d := range objects {
 			delete(isChanged, d.Path)
 		}
 		for _, removed := range slices.Backward(slices.Sorted(maps.Keys(isChanged))) {
-			command.Ops = append(command.Ops, intent.Op{Method: intent.Delete, Path: removed, Prune: true})
+			command.Ops = append(command.Ops, intent.Op{Method: intent.Delete, Path: removed})
 		}
 		return command, err
 	}, options)
@@ -104,21 +91,6 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 		return nil, err
 	}
 	return done.documentResponse(), nil
-}
-
-// withRollouts returns the state as it will be after the rollout that is changing the document at p, or st if
-// no rollout is changing it.
-func withRollouts(st *state.State, p intent.Path) *state.State {
-	for _, o := range rolloutsWithin(st, p) {
-		spec := o.RolloutSpec()
-		if spec.Progress.Phase == waves.RollingBack || !hasEntries(p) && !spec.Writes(p) {
-			continue
-		}
-		if staged := st.WithRollout(o); staged.Get(p) != nil {
-			return staged
-		}
-	}
-	return st
 }
 
 // compareEdit returns the objects of a document after an edit, and the paths that the edit adds, changes or removes.

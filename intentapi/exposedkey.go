@@ -44,6 +44,13 @@ func exposedKeys(ctx context.Context, st *state.State, cluster intent.Path) ([]r
 			}
 		}
 	}
+	for _, rollout := range st.ActiveRollouts() {
+		for _, key := range codec.KeysOf(rollout.Path, rollout) {
+			if !slices.Contains(users[key.Fingerprint], key.Path) {
+				users[key.Fingerprint] = append(users[key.Fingerprint], key.Path)
+			}
+		}
+	}
 	keys := []response.ExposedKey{}
 	for e := range found {
 		keys = append(keys, response.ExposedKey{Fingerprint: e.fingerprint, Intent: e.intent, UsedBy: append([]intent.Path{}, users[e.fingerprint]...)})

@@ -66,7 +66,7 @@ func deleteImplied(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusNoContent}, nil
 }
 
-// isInUse reports whether the implied resource at p contains any object.
+// isInUse reports whether the implied resource at p contains any object, or any version that a rollout holds.
 func isInUse(st *state.State, p intent.Path) bool {
 	if group := st.Get(p.Group()); group != nil { // a generic placement intent, or one of the group's intents
 		return p.Collection() == string(group.Path)+"/generic-placement-intents" && len(emco.AppIntentsOf(st, group, p.Name())) > 0
@@ -76,5 +76,5 @@ func isInUse(st *state.State, p intent.Path) bool {
 			return true
 		}
 	}
-	return false
+	return len(st.RolloutsHolding(p)) > 0
 }

@@ -31,7 +31,7 @@ func postKeyValues(r *request) (*rest.Response, error) {
 	done, err := r.updateObject(p, []any{"kv-pairs", p, pairs}, impliedConsent, func(_ *state.State, old *intent.Object) (*intent.Object, error) {
 		return setKeyValues(p, old, pairs, fields)
 	})
-	if err != nil || !done.isStored() {
+	if err != nil || !done.isComplete() {
 		return done.pendingResponse(), err
 	}
 	resp, err := objectResponse(done)

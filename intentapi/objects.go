@@ -92,7 +92,7 @@ func deleteObject(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	done, err := r.commitOperation(op)
-	if err != nil || !done.isStored() {
+	if err != nil || !done.isComplete() {
 		return done.pendingResponse(), err
 	}
 	return &rest.Response{Status: http.StatusNoContent, Warnings: done.Warnings, Revision: done.Revision}, nil
@@ -122,7 +122,7 @@ func (r *request) writeBody(method intent.Method, p intent.Path, isCollection bo
 		spec.TrustDomain = cmp.Or(spec.TrustDomain, intent.IstioTrustDomain)
 	}
 	done, err := r.commitOperation(intent.Op{Method: method, Path: o.Path, Object: o})
-	if err != nil || !done.isStored() {
+	if err != nil || !done.isComplete() {
 		return done.pendingResponse(), err
 	}
 	return objectResponse(done)
@@ -134,7 +134,7 @@ func (r *request) writeGroupPart(u *update, body any, err error) (*rest.Response
 		return nil, err
 	}
 	done, _, err := r.commitUpdate(u, []any{"group", u.part.Owner, body})
-	if err != nil || !done.isStored() {
+	if err != nil || !done.isComplete() {
 		return done.pendingResponse(), err
 	}
 	return objectResponse(done)

@@ -178,7 +178,7 @@ func writePart(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	done, isNew, err := r.commitUpdate(u, []any{r.Route.Method, p, body})
-	if err != nil || !done.isStored() {
+	if err != nil || !done.isComplete() {
 		return done.pendingResponse(), err
 	}
 	if r.Route.Method == http.MethodDelete {

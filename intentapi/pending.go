@@ -23,7 +23,7 @@ func (r *request) addPendingCalls(cluster intent.Path, pending *response.Pending
 	}
 	confirmed, undone := r.State.AsOf(pending.AcknowledgedRevision)
 	from, to := confirmed.ForCluster(cluster), r.State.ForCluster(cluster)
-	changes := from.ChangesTo(to, append(state.ChangedPaths(undone), from.RolloutPathsApart(to)...))
+	changes := from.ChangesTo(to, append(state.ChangedPaths(undone), from.HeldPathsApart(to)...))
 
 	// Changes that only other clusters enforce are not pending here.
 	changes = slices.DeleteFunc(changes, func(c state.Change) bool { return c.Path.Service() != "" && !isPending(c.Path.Service()) })

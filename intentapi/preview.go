@@ -40,12 +40,12 @@ func (r *request) previewChanges(d *diff.Diff, changes []state.Change, canSee fu
 // previewWrite returns the response to a dry run.
 func (r *request) previewWrite(result *pipeline.Result) (*response.Preview, error) {
 	d := result.Diff
-	preview, err := r.previewChanges(d, changesWithRollouts(d, result.Command.Ops), r.CanSee)
+	preview, err := r.previewChanges(d, d.Changes, r.CanSee)
 	if err != nil {
 		return nil, err
 	}
 	preview.NeedsConfirmation = result.Losses
-	if plan := result.Command.Rollout; plan != nil {
+	if plan := result.Command.Rollout; plan != nil && len(plan.Steps) > 0 {
 		preview.Steps, _ = groupSteps(d.Old, plan.Steps, nil, &preview.ClusterGroups)
 	}
 	return preview, nil

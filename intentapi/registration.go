@@ -55,7 +55,7 @@ func postBundle(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	resp.Warnings = slices.Concat(resp.Warnings, done.Warnings) // the bundle's warning comes first, because the number of headers is limited
-	if done.isStored() && done.Effects[0] == intent.Created {
+	if done.isComplete() && done.Effects[0] == intent.Created {
 		resp.Status, resp.Location = http.StatusCreated, string(p)
 	}
 	return resp, nil

@@ -7,7 +7,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
@@ -96,13 +95,8 @@ func (a *API) revalidateObject(o *intent.Object) (*intent.Object, error) {
 }
 
 // restoreOperations returns the operations that restore the intent at top and its descendants to their versions
-// in earlier. It fails if a rollout is changing them or if they are no longer valid.
+// in earlier. It fails if they are no longer valid.
 func restoreOperations(st, earlier *state.State, top intent.Path) ([]intent.Op, error) {
-	for _, o := range rolloutsWithin(st, top) {
-		if o.RolloutSpec().Progress.Phase != waves.RollingBack {
-			return nil, intent.Errorf(intent.Conflict, "rollout %s would change the %s again; abort the rollout first", o.Path.Name(), top.Kind().Noun())
-		}
-	}
 	// Restoring a client must not also restore its service, even if the store has written a limit into that
 	// service.
 	ops := slices.DeleteFunc(rules.OpsToRestore(st, earlier, top), func(op intent.Op) bool { return !op.Path.IsWithin(top) })

@@ -2,19 +2,11 @@ package intentapi_test
 
 import (
 	"fmt"
-	"log/slog"
 	"math"
-	"path"
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/clusters/rollout"
-	"github.com/meshwright/meshwright/intentapi"
-	"github.com/meshwright/meshwright/internal/testing/background"
-	"github.com/meshwright/meshwright/internal/testing/wait"
-	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -58,6 +50,7 @@ func TestEachProjectHasItsShareOfRollouts(t *testing.T) {
 		s.must(200, "POST", rollout+"/abort", "")
 		s.must(200, "POST", rollout+"/promote", "")
 	}
+	root.grant("shop", `"namespaces":["shop"],"quota":{"rollouts":4}`)
 	ofBank := bank.rollOut(putService("bank", "first", "")...)
 	end(bank, ofBank)
 	var ofShop []string
@@ -90,97 +83,31 @@ func TestTenantCannotEndTheRolloutOfAnother(t *testing.T) {
 		root.grant(project, `"namespaces":["`+project+`"],"hostSuffixes":["shared.example"]`)
 	}
 	const name = `,"globalName":"api.shared.example"`
-	rollout := bank.rollOut(putService("bank", "api", name)...)
+	bank.must(200, "POST", "/v2/transactions", tx(putService("bank", "api", name)...))
+	rollout := bank.rollOut(op("DELETE", groupOf("bank", "api"), `,"cascade":true`))
 	before := bank.must(200, "GET", rollout, "").header.Get("ETag")
 	for _, query := range []string{"", "?dryRun=true", allAtOnce} {
-		diff(t, "the same name with "+query, problemJSON(409, "this write uses a name that is already taken, or removes an object that is in use: choose another name, try again later, or ask an admin"),
+		diff(t, "the held name with "+query, problemJSON(409, "this write uses a name that is already taken, or removes an object that is in use: choose another name, try again later, or ask an admin"),
 			shop.do("POST", "/v2/transactions"+query, tx(putService("shop", "api", name)...)).problem(t))
 	}
+	root.must(409, "POST", "/v2/transactions?confirm=true", tx(putService("shop", "api", name)...))
 	diff(t, "the version of the rollout", before, bank.must(200, "GET", rollout, "").header.Get("ETag"))
-	bank.must(200, "POST", "/v2/transactions?confirm=true", tx(putService("bank", "other", name)...))
-	diff(t, "after a write of its own project", waves.Superseded, bank.rollout(rollout).Phase)
-
-	const next = `,"globalName":"next.shared.example"`
-	rollout = bank.rollOut(putService("bank", "next", next)...)
-	root.must(200, "POST", "/v2/transactions?confirm=true", tx(putService("shop", "secret", next)...))
-	diff(t, "after a write of an admin", "a later write conflicts with the rollout: the rollout's change is no longer valid; use a dry run to see why", bank.rollout(rollout).Reason)
 }
 
-func TestRolloutEndsWithTheRoleOfItsAuthor(t *testing.T) {
+// TestRolloutOutlivesGrants checks that a rollout stays in effect like any other write, and that the admin who removes
+// a grant learns about the held versions that need it.
+func TestRolloutOutlivesGrants(t *testing.T) {
 	s, issuer := startWithAccess(t)
-	root, colleague := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
-	author, user, team := s.withToken(issuer.Token("ann", "team")), `{"user":"`+issuer.URL+`#ann"}`, `{"group":"`+issuer.URL+`#team"}`
-	bind := func(role, project, subject string) string {
-		return putOp("/v2/role-bindings/ann", `{"metadata":{"name":"ann"},"spec":{"role":"`+role+`","project":"`+project+`","subjects":[`+subject+`]}}`)
-	}
-	lost := "its author " + issuer.URL + "#ann no longer has the role "
-	for i, tc := range []struct{ before, after, reason string }{
-		{bind("editor", "shop", user), op("DELETE", "/v2/role-bindings/ann", ""), lost + "editor of project shop or admin"},
-		{bind("editor", "shop", user), bind("viewer", "shop", user), lost + "editor of project shop or admin"},
-		{bind("editor", "shop", team), bind("editor", "bank", team), lost + "editor of project shop or admin"},
-		{bind("editor", "shop", team), bind("editor", "shop", `{"group":"others"}`), lost + "editor of project shop or admin"},
-		{bind("editor", "*", user), bind("editor", "shop", user), lost + "admin or editor of all projects"},
-		{bind("editor", "shop", user), bind("editor", "shop", team), ""},
-	} {
-		root.must(200, "POST", "/v2/transactions", tx(tc.before))
-		old, name := root.bundles(""), fmt.Sprint("s", i)
-		rollout := author.rollOut(putService("shop", name, "")...)
-		author.must(200, "POST", rollout+"/pause", "")
-		var write response.Transaction
-		parseInto(t, root.must(200, "POST", "/v2/transactions", tx(tc.after)).body, &write)
-		if tc.reason == "" {
-			colleague.must(200, "POST", rollout+"/resume", "")
-			diff(t, "with the role by another binding", "Succeeded", colleague.must(200, "POST", rollout+"/promote", "").member(t, "phase"))
-			continue
-		}
-		diff(t, "the last warning", "rollout "+path.Base(rollout)+" is being rolled back: "+tc.reason, write.Warnings[len(write.Warnings)-1])
-		root.must(200, "POST", "/v2/transactions", tx(tc.before))
-		colleague.must(409, "POST", rollout+"/resume", "")
-		root.must(200, "POST", rollout+"/promote", "")
-		got := colleague.rollout(rollout)
-		diff(t, "the end", "RolledBack: "+tc.reason, fmt.Sprint(got.Phase, ": ", got.Reason))
-		diff(t, "the bundles", old, root.bundles(""))
-		root.must(404, "GET", groupOf("shop", name), "")
-	}
-}
+	root, bank := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
+	bank.must(200, "POST", "/v2/transactions", tx(putService("bank", "api", `,"globalName":"api.bank.example"`)...))
+	rollout := bank.rollOut(putService("bank", "api", "")...)
 
-func TestRolloutEndsWithTheGrantsOfItsProject(t *testing.T) {
-	store := &faultyStore{}
-	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { store.Store, c.Store = c.Store, store })
-	root, shop := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
-	const name = `,"globalName":"api.shop.example"`
-	paused, granted := shop.rollOut(putService("shop", "paused", name)...), shop.rollOut(putService("shop", "granted", "")...)
-	waiting, ofAdmin := shop.rollOut(putService("shop", "waiting", `,"globalName":"b.shop.example"`)...), root.rollOut(putService("shop", "admin", `,"globalName":"c.shop.example"`)...)
-	shop.must(200, "POST", paused+"/pause", "")
-
-	// The grant is revoked just before a promotion is proposed to the log.
-	store.beforePropose = func() {
-		store.beforePropose = nil
-		root.grant("shop", `"namespaces":["shop"]`)
-	}
-	root.must(409, "POST", waiting+"/promote", "")
-
-	reason := "the rollout's author is no longer allowed to make the change: " + objectName(groupOf("shop", "paused")+"/traffic-group-intents/t/inbound-intents/in") + ": the service needs grants that project shop does not have: " +
-		`/spec/globalName needs the host "api.shop.example": an admin must add it to spec.hostSuffixes of project shop`
-	diff(t, "resume", "rollout "+path.Base(paused)+" can only be rolled back, because "+reason, root.must(409, "POST", paused+"/resume", "").member(t, "detail"))
-	root.must(409, "POST", waiting+"/promote", "")
-
-	controller, err := rollout.NewController(rollout.Config{Store: s.store, Delivery: s.delivery, Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer background.Run(t, controller.Run)()
-	hasEnded := func(rollout string) func() bool {
-		return func() bool { return root.rollout(rollout).Phase == waves.RolledBack }
-	}
-	wait.True(t, "the rollback of the paused rollout", hasEnded(paused))
-	wait.True(t, "the rollback of the waiting rollout", hasEnded(waiting))
-	diff(t, "the reason", reason, shop.rollout(paused).Reason)
-	diff(t, "a rollout that is still granted", waves.Progressing, shop.rollout(granted).Phase)
-
-	root.must(204, "DELETE", "/v2/projects/shop", "")
-	wait.True(t, "the rollback without a project", hasEnded(granted))
-	diff(t, "the rollout of an admin", "Succeeded", root.must(200, "POST", ofAdmin+"/promote", "").member(t, "phase"))
+	service := objectName(groupOf("bank", "api") + "/traffic-group-intents/t/inbound-intents/in")
+	diff(t, "the warnings", []any{"project bank: " + service + " exceeds the grants, but remains in effect until it is changed or deleted: /spec/globalName " +
+		needs("host", "api.bank.example", "hostSuffixes") + " (in a version that a rollout holds)"},
+		root.must(200, "PUT", "/v2/projects/bank", `{"metadata":{"name":"bank"},"spec":{"clusters":["*"],"namespaces":["bank"]}}`).member(t, "warnings"))
+	root.must(204, "DELETE", "/v2/role-bindings/editor-elsewhere", "")
+	diff(t, "the phase", "Succeeded", root.must(200, "POST", rollout+"/promote", "").member(t, "phase"))
 }
 
 // TestFailuresCountForTheirOwnProject has a cluster report failed objects during a rollout of the project

@@ -25,7 +25,7 @@ import (
 // describeRollout returns the API representation of a rollout. states holds the states of its clusters, and may
 // be nil.
 func describeRollout(st *state.State, o *intent.Object, states map[string]response.RolloutCluster) *response.Rollout {
-	out := outlineRollout(o)
+	out := outlineRollout(st, o)
 	out.Steps, out.Clusters = groupSteps(st, out.Steps, states, &out.ClusterGroups)
 	return out
 }
@@ -82,13 +82,18 @@ func countSteps(steps []waves.Step) []waves.Step {
 }
 
 // outlineRollout returns the API representation of a rollout, with its steps as they are stored.
-func outlineRollout(o *intent.Object) *response.Rollout {
+func outlineRollout(st *state.State, o *intent.Object) *response.Rollout {
 	spec := o.RolloutSpec()
 	out := &response.Rollout{Name: o.Path.Name(), By: spec.By, CreatedAt: o.Metadata.CreatedAt, Strategy: spec.Strategy, Progress: spec.Progress}
-	for _, op := range spec.Ops {
-		change := response.RolloutChange{Method: op.Method, Path: op.Path}
-		if op.Object != nil {
-			change.Object, _ = manifest.EncodeJSON(codec.RedactKeys(op.Object)) // can't fail: the store has encoded the object before
+	out.ContinuedBy, out.BlocksRepetition = spec.ContinuedBy.Name(), spec.Aborted != nil
+	for _, c := range spec.Changes {
+		change := response.RolloutChange{Method: c.Method, Path: c.Path}
+		version, isHeld := spec.Hold.Version(c.Path)
+		if spec.Progress.Phase != waves.RollingBack {
+			version = st.Stored(c.Path)
+		}
+		if change.IsReleased = spec.Hold != nil && !isHeld; isHeld && version != nil {
+			change.Object, _ = manifest.EncodeJSON(codec.RedactKeys(version)) // can't fail: the store has encoded the object before
 		}
 		out.Changes = append(out.Changes, change)
 	}
@@ -130,7 +135,7 @@ func (r *request) readStrategy() (*waves.Strategy, error) {
 
 // canReadRollout reports whether the caller may read all objects that a rollout changes.
 func (r *request) canReadRollout(o *intent.Object) bool {
-	return !slices.ContainsFunc(o.RolloutSpec().Ops, func(op intent.Op) bool { return !r.CanRead(op.Path) })
+	return !slices.ContainsFunc(o.RolloutSpec().Paths(), func(p intent.Path) bool { return !r.CanRead(p) })
 }
 
 // canAudit reports whether the caller may see e in the audit log. For rollouts, only user actions are shown,
@@ -151,7 +156,7 @@ func listRollouts(r *request) (*rest.Response, error) {
 	out := []*response.Rollout{}
 	for _, o := range slices.Backward(r.State.Rollouts()) {
 		if r.canReadRollout(o) {
-			listed := outlineRollout(o)
+			listed := outlineRollout(r.State, o)
 			listed.Steps = countSteps(listed.Steps)
 			out = append(out, listed)
 		}
@@ -201,8 +206,8 @@ func controlRollout(action waves.Action) handler {
 			return nil, err
 		}
 		var ops []intent.Op
-		for _, op := range o.RolloutSpec().Ops {
-			ops = append(ops, intent.Op{Method: op.Method, Path: op.Path})
+		for _, c := range o.RolloutSpec().Changes {
+			ops = append(ops, intent.Op{Method: c.Method, Path: c.Path})
 		}
 		if r.AuthorizeOps(ops) != nil {
 			return nil, intent.Errorf(intent.Forbidden, "%s is not allowed to write all the objects that the rollout changes", r.Caller.Name)
@@ -227,15 +232,4 @@ func controlRollout(action waves.Action) handler {
 		resp.Warnings = done.Warnings
 		return resp, nil
 	}
-}
-
-// rolloutsWithin returns the active rollouts that change an object or anything below it.
-func rolloutsWithin(st *state.State, p intent.Path) []*intent.Object {
-	if p == p.Project() {
-		return slices.DeleteFunc(st.ActiveRollouts(), func(o *intent.Object) bool { return !o.RolloutSpec().HasProject(p) })
-	}
-	return slices.DeleteFunc(st.RolloutsAt(p), func(o *intent.Object) bool {
-		spec := o.RolloutSpec()
-		return !spec.Writes(p) && !slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return op.Path.IsWithin(p) })
-	})
 }

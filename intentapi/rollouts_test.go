@@ -39,7 +39,7 @@ func TestRollout(t *testing.T) {
 	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary, "Idempotency-Key: k").header.Get("Location")
 	diff(t, "the same write again", rollout, s.must(202, "PUT", canaryPath+serverFirst, canary, "Idempotency-Key: k").header.Get("Location"))
 	first, started := s.bundles(""), s.currentRevision()
-	s.must(404, "GET", canaryPath, "")
+	s.must(200, "GET", canaryPath, "")
 	s.must(409, "POST", rollout+"/resume", "")
 	s.must(412, "POST", rollout+"/promote", "", `If-Match: "1"`)
 	s.must(200, "POST", rollout+"/promote", "")
@@ -71,21 +71,20 @@ func TestRolloutConflicts(t *testing.T) {
 
 	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
 	name := path.Base(rollout)
-	diff(t, "a second rollout", "rollout "+name+" is changing the same objects or services; wait for it to finish, or abort it", s.must(409, "PUT", guestPath+serverFirst, guest).member(t, "detail"))
-	diff(t, "a plain write", []any{"this change overrides " + objectName(canaryPath) + " in rollout " + name + ", and takes effect on all clusters immediately; the rollout is canceled, and its other changes are reverted on all clusters"},
-		s.must(201, "PUT", canaryPath, otherCanary).member(t, "warnings"))
-	diff(t, "reason", "a later write conflicts with the rollout: both change "+objectName(canaryPath), s.must(200, "GET", rollout, "").member(t, "reason"))
+	diff(t, "a plain write", []any{"rollout " + name + " no longer holds back " + objectName(canaryPath) + ", so all clusters receive the stored version at once; the rollout has nothing left to deliver"},
+		s.must(200, "PUT", canaryPath, otherCanary).member(t, "warnings"))
+	diff(t, "reason", "a later write has replaced its changes", s.must(200, "GET", rollout, "").member(t, "reason"))
 }
 
 // TestRolloutReverted checks that a write that restores the pre-rollout content is not lost.
 func TestRolloutReverted(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	old, client := s.bundles(""), s.must(200, "GET", clientPath, "").body
-	s.must(202, "DELETE", clientPath+withStrategy(`{"waves":[{"percent":100}]}`)+"&cascade=true", "")
-	s.must(409, "POST", shortPath("rollback", groupPath)+"?cascade=true", `{"to":`+s.currentRevision()+`}`)
-	s.must(200, "PUT", clientPath, client)
+	old, before := s.bundles(""), s.currentRevision()
+	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
+	s.must(200, "POST", shortPath("rollback", groupPath)+"?cascade=true", `{"to":`+before+`}`)
 	diff(t, "bundles", old, s.bundles(""))
+	diff(t, "rollout", "Superseded canary", s.outline(rollout))
 }
 
 func TestRolloutAccess(t *testing.T) {

@@ -171,34 +171,19 @@ func (s *search) listInOwnProjects(k intent.Kind, top intent.Path) iter.Seq[*int
 	}
 }
 
-// absentPaths yields paths that may have no stored object: first the paths that active rollouts are delivering,
-// and then the paths that the history records as deleted or as written by a rollout.
+// absentPaths yields paths that may have no stored object: first the paths of the versions that rollouts hold, and
+// then the paths that the history records as deleted.
 func (s *search) absentPaths(yield func(intent.Path, response.Absence) bool) {
-	yieldWrites := func(o *intent.Object, absence response.Absence) bool {
-		if rollout, ok := o.Spec.(*intent.RolloutSpec); ok {
-			for _, op := range rollout.Ops {
-				if op.Object != nil && !yield(op.Path, absence) {
-					return false
-				}
+	for _, o := range s.State.ActiveRollouts() {
+		for held := range o.RolloutSpec().Hold.Objects {
+			if !yield(held.Path, response.InRollout) {
+				return
 			}
 		}
-		return true
 	}
-	for _, o := range s.State.ActiveRollouts() {
-		if !yieldWrites(o, response.InRollout) {
-			return
-		}
-	}
-	isSeen := map[intent.Path]bool{} // each step of a rollout has an entry with the same writes
 	for e := range s.State.History() {
 		if e.Effect == intent.Deleted && !yield(e.Path, response.WasDeleted) {
 			return
-		}
-		if e.Before != nil && e.Path.Kind() == intent.KindRollout && !isSeen[e.Path] {
-			isSeen[e.Path] = true
-			if !yieldWrites(e.Before, response.WasDeleted) {
-				return
-			}
 		}
 	}
 }

@@ -145,7 +145,7 @@ func (r *request) intentStatus(p intent.Path, marksOffline bool) (*response.Inte
 	}
 	out := &response.IntentStatus{Path: p, Revision: r.State.Revision(), Warnings: delivery.ReadableProblems(warnings, r.CanRead)}
 	out.Warnings = append(out.Warnings, delivery.ReadableProblems(r.Delivery.DrainingRouteWarnings(r.Context, r.State, p), r.CanRead)...)
-	for _, o := range rolloutsWithin(r.State, p) {
+	for _, o := range r.State.RolloutsHolding(p) {
 		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " is changing this object, so some clusters' configuration differs from the stored version"})
 	}
 	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.State, p, 0, marksOffline, r.CanRead)
@@ -216,5 +216,5 @@ func (r *request) dnsNames(services []*intent.Object) []response.DNSName {
 	}
 	slices.Sort(names)
 	names = slices.Compact(names)
-	return r.DNSNames.Status(r.Context, r.State, names[:min(len(names), r.MaxPage)])
+	return r.DNSNames.Status(r.Context, r.State.BeforeRollouts(), names[:min(len(names), r.MaxPage)])
 }

@@ -45,11 +45,11 @@ func postTransaction(r *request) (*rest.Response, error) {
 		return command, err
 	}, options)
 	done.Warnings = append(done.Warnings, warnings...)
-	if err != nil || !done.isStored() {
+	if err != nil || !done.isComplete() {
 		return done.pendingResponse(), locateOperation(err, ops)
 	}
 
-	out := response.Transaction{Revision: done.Revision, Results: []response.OperationResult{}, Running: done.running, Warnings: done.Warnings}
+	out := response.Transaction{Revision: done.Revision, Results: []response.OperationResult{}, Running: done.Running, Warnings: done.Warnings}
 	for i, op := range ops {
 		out.Results = append(out.Results, response.OperationResult{Path: op.Path, Effect: done.Effects[i], Object: objectBody(done.Objects[i])})
 	}
@@ -60,12 +60,6 @@ func postTransaction(r *request) (*rest.Response, error) {
 // ops.
 func resolveTransaction(st *state.State, ops []intent.Op, updates map[int]*update) (rules.Command, []string, error) {
 	resolved, warnings, err := resolveUpdates(st, ops, updates)
-	if err == nil && len(updates) > 0 {
-		preferRolloutContent(st, resolved, func(staged *state.State) ([]intent.Op, error) {
-			trial, _, err := resolveUpdates(staged, ops, updates)
-			return trial, err
-		})
-	}
 	return pipeline.Transaction(resolved...), warnings, err
 }
 

@@ -26,15 +26,9 @@ func (r *request) updateObject(p intent.Path, content []any, consent pipeline.Co
 	options.Consent = consent
 
 	done, err := r.commit(func(st *state.State) (_ rules.Command, err error) {
-		ops := []intent.Op{{Method: intent.Put, Path: p, IfMatch: ifMatch, IfNoneMatch: ifNoneMatch}}
-		preferRolloutContent(st, ops, func(staged *state.State) ([]intent.Op, error) {
-			o, err := update(st, staged.Stored(p))
-			return []intent.Op{{Method: intent.Put, Path: p, Object: o}}, err
-		})
-		if ops[0].Object == nil {
-			ops[0].Object, err = update(st, st.Stored(p))
-		}
-		return pipeline.Transaction(ops...), err
+		op := intent.Op{Method: intent.Put, Path: p, IfMatch: ifMatch, IfNoneMatch: ifNoneMatch}
+		op.Object, err = update(st, st.Stored(p))
+		return pipeline.Transaction(op), err
 	}, options)
 	return done, locateViolations(err, p)
 }

@@ -3,7 +3,6 @@ package test
 import (
 	"fmt"
 	"net/http"
-	"net/url"
 	"path"
 	"slices"
 	"strings"
@@ -168,6 +167,7 @@ func TestRolloutLeaderKilled(t *testing.T) {
 	f.node.WaitForRollout(t, rollout, "RolledBack", "aborted it")
 	f.waitForHashes(t, before)
 
+	f.node.Run(t, "", "rollout", "forget", rollout)
 	rollout = f.rollOutServices(t, byRing+`,"soak":"1s"`, 80, "reviews")
 	f.killLeader(t)
 	f.node.Run(t, "", "rollout", "status", "--wait", rollout)
@@ -180,15 +180,15 @@ func TestRolloutAmongOthers(t *testing.T) {
 	f := startRolloutFleet(t)
 	f.hashes(t)
 	f.xdsClients[3].Disconnect()
-	const strategy = byRing + `,"absent":{"policy":"skip","after":"1s"}`
+	const strategy = byRing + `,"absentAfter":"1s"`
 	slow := f.rollOutServices(t, strategy+`,"soak":"1h"`, 80, "reviews")
 	f.node.WaitForRollout(t, slow, "Soaking", "wave 1")
 
-	// This write cannot replace the rollout, because it does not include the client that the rollout adds.
-	const otherPort = `{"metadata":{"name":"reviews"},"spec":{"app":"catalog","appLabel":"app=reviews","serviceName":"reviews","port":81,"protocol":"HTTP"}}`
-	status, answer, err := f.node.Send(http.MethodPut, shopIntents+"/inbound-intents/reviews?rollout="+url.QueryEscape("{"+byRing+"}"), otherPort)
+	// The clusters that the rollout has not reached lack the service of this client.
+	const client = `{"metadata":{"name":"other"},"spec":{"app":"frontend","appLabel":"app=other","namespaces":[],"cidrs":[]}}`
+	status, answer, err := f.node.Send(http.MethodPut, shopIntents+"/inbound-intents/reviews/clients/other", client)
 	if status != http.StatusConflict || !strings.Contains(string(answer), "rollout "+path.Base(slow)) {
-		t.Errorf("a rollout that touches the first: %d %s %v", status, answer, err)
+		t.Errorf("a write that depends on the rollout: %d %s %v", status, answer, err)
 	}
 	f.node.Put(t, shopIntents+"/outbound-intents/payments", "{metadata: {name: payments}, spec: {app: frontend, externalServiceName: pay.example.com, port: 443, protocol: TLS}}")
 	f.node.WaitForRollout(t, f.rollOutServices(t, strategy, 80, "ratings"), "Succeeded", "")

@@ -1,7 +1,5 @@
 package intent
 
-import "github.com/fxamacker/cbor/v2"
-
 // MaxOps is the maximum number of operations in a POST /v2/transactions request, and in a batch that the hub
 // writes itself.
 const MaxOps = 1000
@@ -24,7 +22,6 @@ type Op struct {
 	IfMatch     []string `json:"ifMatch,omitempty"`     // the object must have one of these resourceVersions; "*" matches any
 	IfNoneMatch bool     `json:"ifNoneMatch,omitempty"` // the object must not exist
 	Cascade     bool     `json:"cascade,omitempty"`     // also delete the object's descendants
-	Prune       bool     `json:"prune,omitempty"`       // the Delete is implied by a missing document, not requested by name
 
 	State *ObjectState `json:"state,omitempty"` // exported state for an object that the operation creates
 }
@@ -32,20 +29,6 @@ type Op struct {
 // PutOp returns the operation that creates or replaces an object whose only metadata is its name.
 func PutOp(p Path, spec Spec) Op {
 	return Op{Method: Put, Path: p, Object: &Object{Path: p, Metadata: Metadata{Name: p.Name()}, Spec: spec}}
-}
-
-// UnmarshalCBOR decodes an operation, using its path to determine the type of the object's spec.
-func (op *Op) UnmarshalCBOR(data []byte) error {
-	type plain Op
-	aux := struct {
-		*plain
-		Object cbor.RawMessage `json:"object"`
-	}{plain: (*plain)(op)}
-	err := CBORDecoding.Unmarshal(data, &aux)
-	if err == nil && len(aux.Object) > 0 {
-		op.Object, err = DecodeObjectWith(op.Path, aux.Object, CBORDecoding.Unmarshal)
-	}
-	return err
 }
 
 // PathsOf returns the path of each operation.

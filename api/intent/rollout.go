@@ -1,41 +1,54 @@
 package intent
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
+
+	"github.com/fxamacker/cbor/v2"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/intent/waves"
 )
 
-// RolloutSpec is a change that is delivered to clusters in waves. Until the last wave has acknowledged the
-// change, the stored objects remain unmodified, and state.State.ForCluster overlays the resolved change on
-// them. As a result, later writes reach all clusters, and a rollback has no stored objects to restore.
+// RolloutSpec is a write that is delivered to clusters in waves. The write is stored like any other write, and the
+// rollout holds the previous versions of its objects for the clusters that it has not reached. See
+// docs/design/rollouts.md.
 type RolloutSpec struct {
 	Strategy waves.Strategy `json:"strategy"`
 	Progress waves.Progress `json:"progress"`
 	By       string         `json:"by,omitempty"`
 	Confined bool           `json:"confined,omitempty"` // the author may write only to certain projects
 
-	// The author, or one of the author's Groups, must hold the Required roles until the rollout ends.
-	Groups   []string          `json:"groups,omitempty"`
-	Required []RoleRequirement `json:"required,omitempty"`
-
-	// Projects is the result of [ProjectsOf] for the operations that the rollout started with.
+	// Changes lists the objects that the rollout started with, in path order. It determines who may read and control
+	// the rollout, so it stays the same when objects are released, and when the rollout ends.
+	Changes []RolloutChange `json:"changes"`
+	// Projects is the result of [ProjectsOf] for Changes.
 	Projects []Path `json:"projects"`
 
-	// Ops are the rollout's operations, without preconditions. Their objects are dropped when the rollout ends.
-	Ops []Op `json:"ops"`
-	// Resolved is the effect of Ops on the stored objects. It is nil once the rollout has ended.
-	Resolved *ResolvedChange `json:"resolved,omitempty"`
+	// Hold is what the clusters receive for which [waves.Progress.Holds] is true. It is nil once the rollout has ended.
+	Hold *Hold `json:"hold,omitempty"`
 
-	// ReservedVIPs are the addresses of the hosts that the change adds.
-	ReservedVIPs map[string]VIP `json:"reservedVips,omitempty"`
+	// Aborted has a digest of each version that an abort has reverted, or 0 if the abort has reverted a deletion.
+	// A write that stores all of these versions again is rejected.
+	Aborted map[Path]uint64 `json:"aborted,omitempty"`
+	// ContinuedBy is the newer rollout that has taken over this rollout's changes, or "".
+	ContinuedBy Path `json:"continuedBy,omitempty"`
+
 	// KnownFailures holds the objects that were already failing before the rollout started, keyed by
 	// provider/cluster.
 	KnownFailures map[string]Failures `json:"knownFailures,omitempty"`
 	// KnownProblems has the sorted hashes of the health problems that clusters had before their step.
 	KnownProblems []uint32 `json:"knownProblems,omitempty"`
+	// Exposed lists the clusters that received part of the change from a rollout that this rollout continues, as
+	// sorted provider/cluster names. Their known failures and problems date from before that rollout.
+	Exposed []string `json:"exposed,omitempty"`
+}
+
+// RolloutChange identifies an object that a rollout writes or deletes.
+type RolloutChange struct {
+	Method Method `json:"method"` // Put or Delete
+	Path   Path   `json:"path"`
 }
 
 // MaxKnownProblems limits [RolloutSpec.KnownProblems].
@@ -47,14 +60,73 @@ func (r *RolloutSpec) IsKnownProblem(hash uint32) bool {
 	return isKnown || len(r.KnownProblems) == MaxKnownProblems
 }
 
-// ResolvedChange is a validated change that can be applied without evaluating any rules. It is immutable, and
-// is shared by all versions of a rollout that have the same change.
-type ResolvedChange struct {
-	// Ops contains one operation for each changed object: a PUT with the final object, or a DELETE.
-	Ops []Op `json:"ops"`
+// A Hold contains the versions of objects that some clusters receive instead of the stored versions: the previous
+// versions while a rollout advances, and the aborted versions while it rolls back. A Hold is immutable, and is shared
+// by all versions of a rollout that hold the same objects.
+type Hold struct {
+	Versions []HeldVersion  `json:"versions"`       // in path order
+	VIPs     map[string]VIP `json:"vips,omitempty"` // reserved for the hosts of the held versions
 
-	// Keys is the write set of the change, as a state.Keys.
+	// Keys is the write set of replacing the stored versions with the held versions, as a state.Keys.
 	Keys []uint64 `json:"keys"`
+}
+
+// HeldVersion is one version of an object.
+type HeldVersion struct {
+	Path   Path    `json:"path"`
+	Object *Object `json:"object,omitempty"` // nil if the object does not exist in this version
+}
+
+// UnmarshalCBOR decodes a version, using its path to determine the type of the object's spec.
+func (v *HeldVersion) UnmarshalCBOR(data []byte) error {
+	var encoded struct {
+		Path   Path            `json:"path"`
+		Object cbor.RawMessage `json:"object"`
+	}
+	err := CBORDecoding.Unmarshal(data, &encoded)
+	if v.Path = encoded.Path; err == nil && len(encoded.Object) > 0 {
+		v.Object, err = DecodeObjectWith(v.Path, encoded.Object, CBORDecoding.Unmarshal)
+	}
+	return err
+}
+
+// Version returns the held version of the object at p, and whether the object is held. h may be nil.
+func (h *Hold) Version(p Path) (_ *Object, isHeld bool) {
+	if h == nil {
+		return nil, false
+	}
+	i, isHeld := slices.BinarySearchFunc(h.Versions, p, func(v HeldVersion, p Path) int { return cmp.Compare(v.Path, p) })
+	if !isHeld {
+		return nil, false
+	}
+	return h.Versions[i].Object, true
+}
+
+// Paths returns the paths of the held objects, in order. h may be nil.
+func (h *Hold) Paths() (paths []Path) {
+	if h != nil {
+		for _, v := range h.Versions {
+			paths = append(paths, v.Path)
+		}
+	}
+	return paths
+}
+
+// Objects yields the held versions that exist. h may be nil.
+func (h *Hold) Objects(yield func(*Object) bool) {
+	if h == nil {
+		return
+	}
+	for _, v := range h.Versions {
+		if v.Object != nil && !yield(v.Object) {
+			return
+		}
+	}
+}
+
+// HasWithin reports whether the object at p, or an object below it, is held.
+func (h *Hold) HasWithin(p Path) bool {
+	return slices.ContainsFunc(h.Versions, func(v HeldVersion) bool { return v.Path.IsWithin(p) })
 }
 
 // Failures are the objects that a cluster's installer and agent report as failed.
@@ -91,10 +163,11 @@ func ProjectsOf(paths []Path) []Path {
 // writes clusters.
 func (r *RolloutSpec) HasProject(project Path) bool { return slices.Contains(r.Projects, project) }
 
-// Writes reports whether the rollout writes or deletes the object at a path.
-func (r *RolloutSpec) Writes(p Path) bool {
-	return slices.ContainsFunc(r.Ops, func(op Op) bool {
-		isCascadingDelete := op.Method == Delete && op.Cascade
-		return op.Path == p || isCascadingDelete && p.IsDeletedWith(op.Path)
-	})
+// Paths returns the paths of the rollout's Changes.
+func (r *RolloutSpec) Paths() []Path {
+	paths := make([]Path, len(r.Changes))
+	for i, c := range r.Changes {
+		paths[i] = c.Path
+	}
+	return paths
 }

@@ -26,7 +26,7 @@ type Absence string
 
 // Valid values of [Absence].
 const (
-	InRollout  Absence = "InRollout"
+	InRollout  Absence = "InRollout" // deleted, but a rollout still holds it for some clusters
 	WasDeleted Absence = "Deleted"
 )
 

@@ -17,6 +17,9 @@ type Rollout struct {
 	Strategy  waves.Strategy  `json:"strategy"`
 	waves.Progress
 
+	ContinuedBy      string `json:"continuedBy,omitempty"`      // the newer rollout that delivers the changes of a Superseded rollout
+	BlocksRepetition bool   `json:"blocksRepetition,omitempty"` // the change was aborted, and a write that repeats it is rejected
+
 	// The following fields are set only in the response for a single active rollout.
 	Message  string                    `json:"message,omitempty"`  // why the rollout is waiting
 	Clusters map[string]RolloutCluster `json:"clusters,omitempty"` // clusters that have received the change, keyed by their names in Steps
@@ -25,14 +28,16 @@ type Rollout struct {
 
 	// The following fields are set only in the response to a write.
 	Warnings []string `json:"warnings,omitempty"`
-	Running  []string `json:"running,omitempty"` // as in a Transaction; includes Name if the write did not start a new rollout
+	Running  []string `json:"running,omitempty"` // as in a Transaction
 }
 
 // RolloutChange is one operation of a rollout.
 type RolloutChange struct {
 	Method intent.Method   `json:"method"`
 	Path   intent.Path     `json:"path"`
-	Object json.RawMessage `json:"object,omitempty"` // without private keys
+	Object json.RawMessage `json:"object,omitempty"` // the new version without private keys, while some clusters have another version
+
+	IsReleased bool `json:"released,omitempty"` // a later write has changed the object on all clusters
 }
 
 // RolloutCluster says whether a cluster has a rollout's change or, after a rollback, the configuration without

@@ -75,9 +75,9 @@ func (h *history) of(p intent.Path) *history {
 // rewritesOf returns the revisions after since that wrote an object that was later overwritten, newest first.
 // It considers the intent p, its children, its parents and its rollouts, and the cluster records of clusters.
 func (h *history) rewritesOf(p intent.Path, clusters []intent.Path, since intent.Revision) (revisions []intent.Revision) {
-	isRelated := func(op intent.Op) bool {
-		_, isMember := slices.BinarySearch(clusters, op.Path)
-		return isMember || op.Path.IsWithin(p) || p.IsWithin(op.Path)
+	isRelated := func(other intent.Path) bool {
+		_, isMember := slices.BinarySearch(clusters, other)
+		return isMember || other.IsWithin(p) || p.IsWithin(other)
 	}
 	isWrittenLater := map[intent.Path]bool{}
 	for e := range h.current.History() {
@@ -87,7 +87,7 @@ func (h *history) rewritesOf(p intent.Path, clusters []intent.Path, since intent
 		rollout, isRollout := cmp.Or(e.Before, &intent.Object{}).Spec.(*intent.RolloutSpec)
 		if isWrittenLater[e.Path] {
 			revisions = append(revisions, e.Revision)
-		} else if isRelated(intent.Op{Path: e.Path}) || isRollout && slices.ContainsFunc(rollout.Ops, isRelated) {
+		} else if isRelated(e.Path) || isRollout && slices.ContainsFunc(rollout.Paths(), isRelated) {
 			isWrittenLater[e.Path] = true
 		}
 	}

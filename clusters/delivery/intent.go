@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
@@ -81,11 +82,13 @@ type query struct {
 	deletedAt    intent.Revision                         // 0 if the intent exists
 	affected     []intent.Path                           // the clusters that should have the intent's objects
 	unanswered   map[intent.Path]response.IntentDelivery // the clusters for which an external generator has no current response
+	rollouts     []*intent.Object                        // the active rollouts that hold versions of the intent
 	omitsObjects bool                                    // the caller needs only the states
 }
 
 func (s *States) newQuery(ctx context.Context, o *Observer, p intent.Path, deletedAt intent.Revision) *query {
 	q := &query{States: s, state: s.history.current, path: p, deletedAt: deletedAt}
+	q.rollouts = q.state.RolloutsHolding(p)
 	if s.unit == nil || s.unit.path != plan.UnitOf(p) {
 		s.unit = s.history.of(plan.UnitOf(p))
 	}
@@ -103,6 +106,7 @@ type batch struct {
 	*class
 	isAffected      bool
 	isBeyondHistory bool
+	heldBy          intent.Path // the rollout that holds another version of the intent for these clusters, or ""
 	unanswered      intent.Path // the batch's only cluster, if an external generator has no current response for it
 }
 
@@ -112,7 +116,7 @@ func (q *query) deliveries(listed []intent.Path) iter.Seq2[[]intent.Path, respon
 	var batches []batch
 	members, affected := map[batch][]intent.Path{}, q.affected
 	for _, cluster := range listed {
-		b := batch{class: q.classOf(cluster), isBeyondHistory: q.isBeyondHistory(cluster)}
+		b := batch{class: q.classOf(cluster), isBeyondHistory: q.isBeyondHistory(cluster), heldBy: q.heldBy(cluster)}
 		if len(affected) > 0 && affected[0] == cluster {
 			b.isAffected, affected = true, affected[1:]
 		}
@@ -142,13 +146,26 @@ func (q *query) deliveries(listed []intent.Path) iter.Seq2[[]intent.Path, respon
 	}
 }
 
+// heldBy returns the rollout that keeps cluster from receiving the stored version of the intent, or "". A cluster that
+// is in none of a rollout's steps is not affected by its change, unless the cluster is newer than the rollout.
+func (q *query) heldBy(cluster intent.Path) intent.Path {
+	for _, o := range q.rollouts {
+		progress, name := &o.RolloutSpec().Progress, cluster.ClusterName()
+		isAffected := slices.ContainsFunc(progress.Steps, func(s waves.Step) bool { return s.Has(name) })
+		if record := q.state.Get(cluster); progress.Holds(name) && (isAffected || record != nil && record.Metadata.CreatedAt.After(o.Metadata.CreatedAt)) {
+			return o.Path
+		}
+	}
+	return ""
+}
+
 // delivery returns the intent's delivery status on cluster, which belongs to batch b.
 func (q *query) delivery(b batch, cluster intent.Path, past past) response.IntentDelivery {
 	d := response.IntentDelivery{
 		Sync: response.Condition{State: response.StateInSync}, Health: b.health.Condition(q.path),
 		Objects: []response.ObjectRef{}, Problems: []response.IntentProblem{},
 	}
-	isComplete := b.isInSync && b.summary.Problems == 0 && b.unanswered == ""
+	isComplete := b.isInSync && b.summary.Problems == 0 && b.unanswered == "" && b.heldBy == ""
 	if q.omitsObjects && isComplete {
 		return d
 	}
@@ -177,6 +194,12 @@ func (q *query) delivery(b batch, cluster intent.Path, past past) response.Inten
 	}
 	if b.evidence != nil {
 		q.addFormerObjects(&d, b, cluster, past)
+	}
+	if b.heldBy != "" && !isWorse(d.Sync.State, response.StatePending) {
+		d.Sync = response.Condition{State: response.StatePending, Message: "rollout " + b.heldBy.Name() + " has not reached the cluster"}
+		if b.evidence != nil && !b.isOnline() {
+			d.Sync.State = response.StateDisconnected
+		}
 	}
 	if u, ok := q.unanswered[cluster]; ok && !isWorse(d.Sync.State, u.Sync.State) {
 		d.Sync, d.Problems = u.Sync, append(d.Problems, u.Problems...)

@@ -21,6 +21,9 @@ func (q *query) withFormerClusters() []intent.Path {
 			return q.state.Get(cluster) == nil || q.state.IsShutOut(cluster) // such a cluster will never acknowledge the deletion, so don't wait for it
 		})
 	}
+	for _, o := range q.rollouts {
+		known = state.UniteClusters(known, plan.ClustersOf(q.state.WithHold(o), q.path))
+	}
 	var others []intent.Path
 	for _, cluster := range q.behind() {
 		hadIntent := func(revision intent.Revision) bool {
@@ -93,7 +96,8 @@ func (q *query) pastOf(c *class, members []intent.Path) past {
 	}
 	slices.Sort(out.revisions)
 	out.revisions = slices.DeleteFunc(slices.Compact(out.revisions), func(revision intent.Revision) bool {
-		return revision >= cmp.Or(q.deletedAt, q.state.Revision())
+		// A rollout may have held a deleted intent at later revisions.
+		return revision >= q.state.Revision() || q.deletedAt > 0 && revision >= q.deletedAt && len(q.history.stateAt(revision).RolloutsHolding(q.path)) == 0
 	})
 	slices.Reverse(out.revisions)
 	return out

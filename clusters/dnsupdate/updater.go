@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
 // Store is the replicated store.
@@ -67,7 +68,7 @@ func (u *Updater) Run(ctx context.Context) error {
 		zones = append(zones, newZone(settings, owner, &u.config, u.metrics))
 	}
 	u.setZones(zones)
-	u.publish(st, externalNames(st))
+	u.publish(st, externalNames(st.BeforeRollouts()))
 	var running sync.WaitGroup
 	for _, z := range zones {
 		running.Go(func() { z.run(ctx) })
@@ -90,12 +91,13 @@ func (u *Updater) Run(ctx context.Context) error {
 	}
 }
 
-// publish sets the desired records for each of names in its zone.
+// publish sets the desired records for each of names in its zone. A record applies to all callers at once, so it
+// changes only when a rollout has succeeded.
 func (u *Updater) publish(st *state.State, names map[string]bool) {
 	zones := u.currentZones()
 	for name := range names {
 		if z := zoneOf(zones, name); z != nil {
-			records, _ := recordsOf(st, name)
+			records, _ := recordsOf(st.BeforeRollouts(), name)
 			z.set(name, records)
 		}
 	}
@@ -116,7 +118,7 @@ func externalNames(st *state.State) map[string]bool {
 func (u *Updater) affectedNames(old, next *state.State) map[string]bool {
 	transactions, ok := u.config.Store.Since(old.Revision())
 	if !ok || next.Revision() < old.Revision() {
-		names := externalNames(next)
+		names := externalNames(next.BeforeRollouts())
 		for _, z := range u.currentZones() {
 			for _, name := range z.publishedNames() {
 				names[name] = true
@@ -125,9 +127,9 @@ func (u *Updater) affectedNames(old, next *state.State) map[string]bool {
 		return names
 	}
 	names := map[string]bool{}
-	units, _ := affected.Units(old, next, affected.ChangesOf(transactions))
-	for _, unit := range units {
-		for _, st := range []*state.State{old, next} {
+	d := diff.New(old, next, affected.ChangesOf(transactions)).BeforeRollouts()
+	for _, unit := range d.Units() {
+		for _, st := range []*state.State{d.Old, d.New} {
 			if o := st.Get(unit); o != nil && o.Kind() == intent.KindService {
 				names[st.ExternalHost(o)] = true
 			}

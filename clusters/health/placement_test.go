@@ -85,7 +85,7 @@ func TestMigration(t *testing.T) {
 	addUnplacedServer(source)
 	acknowledge(t, m, append(report(fleettest.ClusterPath(0), target, fleettest.Epoch), report(fleettest.ClusterPath(1), source, fleettest.Epoch)...)...)
 
-	rollout := &intent.RolloutSpec{Ops: fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 1))}
+	rollout := &intent.RolloutSpec{Changes: []intent.RolloutChange{{Method: intent.Put, Path: fleettest.GroupPath(0)}}}
 	for i := range 2 {
 		r := reportOf(m.State(), fleettest.ClusterPath(i))
 		got := fmt.Sprintln(r.Condition("").State, r.Condition(service).State, r.RolloutCondition(m.State(), rollout).State)

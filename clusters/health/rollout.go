@@ -42,7 +42,7 @@ func (r *Report) RolloutCondition(st *state.State, rollout *intent.RolloutSpec) 
 		if changesCluster || f.check == checkProxyRejection {
 			return true
 		}
-		return slices.ContainsFunc(rollout.Ops, func(op intent.Op) bool { return f.concerns(op.Path) })
+		return slices.ContainsFunc(rollout.Changes, func(c intent.RolloutChange) bool { return f.concerns(c.Path) })
 	})
 }
 

@@ -27,15 +27,13 @@ func (c ClusterState) failure(s *waves.Strategy) string {
 		return "has been degraded for " + s.Timeout + " since the change: " + c.Message
 	case (c.State == response.StatePending || c.State == response.StateUnverified) && isLate:
 		return "has not acknowledged the change within " + s.Timeout + ": " + c.Message
-	case c.isAbsent(s) && isLate && s.Absent.Policy == waves.Late:
-		return "has been offline for " + s.Timeout
 	}
 	return ""
 }
 
 func (c ClusterState) isAbsent(s *waves.Strategy) bool {
 	isOffline := c.State == response.StateDisconnected || c.State == response.StateNeverSeen
-	return isOffline && c.For >= waves.Duration(s.Absent.After)
+	return isOffline && c.For >= waves.Duration(s.AbsentAfter)
 }
 
 // decisiveCondition returns the cluster's health condition if that blocks the rollout, and its sync condition
@@ -56,7 +54,6 @@ func decisiveCondition(phase waves.Phase, c response.RolloutCluster) response.Co
 type watch struct {
 	verified *state.State                                // the State at which the rollout's steps were last verified
 	lasted   map[string]map[response.State]time.Duration // the time spent in each state, by cluster
-	grants   grantWatch
 	seenAt   time.Time
 	phase    waves.Phase
 

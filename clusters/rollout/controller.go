@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"reflect"
 	"slices"
 	"time"
 
@@ -103,18 +102,13 @@ func (c *Controller) check(ctx context.Context) {
 
 func (c *Controller) decide(ctx context.Context, st *state.State, o *intent.Object, w *watch) Decision {
 	r := o.RolloutSpec()
-	if NeedsGrants(r, waves.Resume) {
-		if reason := w.grants.lostGrant(ctx, st, o); reason != "" {
-			return Decision{waves.Abort, reason}
-		}
-	}
 	if r.Progress.Phase == waves.Paused {
-		*w = watch{grants: w.grants}
+		*w = watch{}
 		return Decision{}
 	}
 	if r.Progress.Phase != waves.RollingBack && c.isAffected(w.verified, st, o) {
 		if err := Verify(ctx, st, o); err != nil {
-			return Decision{waves.Abort, "a later write conflicts with the rollout: " + document.DescribeError(err)}
+			return Decision{waves.Cancel, "a later write conflicts with the rollout: " + document.DescribeError(err)}
 		}
 	}
 	w.verified = st
@@ -133,14 +127,18 @@ func (c *Controller) isAffected(old, st *state.State, o *intent.Object) bool {
 	if old == nil || old.Revision() == st.Revision() {
 		return old == nil
 	}
-	if !reflect.DeepEqual(old.Get(o.Path).RolloutSpec().Ops, r.Ops) {
+	if old.Get(o.Path).RolloutSpec().Hold != r.Hold {
 		return true // a write has amended the rollout
 	}
 	transactions, isKnown := c.config.Store.Since(old.Revision())
 	if !isKnown {
 		return true
 	}
-	written, _ := affected.Units(old, st.WithRollout(o), affected.ChangesOf(transactions))
+	changes := affected.ChangesOf(transactions)
+	written, _ := affected.Units(old, st, changes)
+	if slices.ContainsFunc(changes, func(c state.Change) bool { return c.Path.Kind() == intent.KindCluster }) {
+		written = append(written, diff.New(old, st, changes).WithHold(o.Path).Units()...) // the cluster may run only held versions
+	}
 	written = slices.DeleteFunc(written, func(p intent.Path) bool { return isOfOtherTenant(st, r.Projects, p) })
 	if len(written) == 0 {
 		return false
@@ -178,11 +176,6 @@ func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision) {
 		if st.Get(o.Path) != o {
 			return nil, errors.New("the rollout has changed since it was checked")
 		}
-		if NeedsGrants(o.RolloutSpec(), d.Action) { // grants also depend on clusters, so check them again
-			if reason := LostGrant(ctx, st, o); reason != "" {
-				d = Decision{waves.Abort, reason}
-			}
-		}
 		control := &rules.RolloutControl{Rollout: o.Path, Action: d.Action, Reason: d.Reason}
 		decided, err := rules.Decide(st, rules.Command{
 			Kind: rules.ControlRollout, At: time.Now().Truncate(time.Millisecond), By: Author, Control: control,
@@ -200,7 +193,7 @@ func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision) {
 	switch {
 	case err != nil:
 		log.Warn("failed to advance a rollout, will retry", "error", err.Error())
-	case d.Action == waves.Abort:
+	case d.Action == waves.Abort, d.Action == waves.Cancel:
 		c.failures.Inc()
 		log.Warn("rollout failed, rolling back")
 	default:

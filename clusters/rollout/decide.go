@@ -94,27 +94,20 @@ func decideStep(st *state.State, r *intent.RolloutSpec, states map[string]Cluste
 	if servers := unconfirmed(step.Required[waves.Progressing], states); len(servers) > 0 {
 		return wait("waiting for %s, which clients on other clusters depend on", listClusters(st, servers))
 	}
-	acknowledged, acknowledgedInWave := 0, 0
-	for _, reached := range p.Steps[:p.Reached] {
-		n := len(slices.DeleteFunc(slices.Clone(reached.Clusters), func(name string) bool { return states[name].State != response.StateInSync }))
-		if acknowledged += n; reached.Wave == step.Wave {
-			acknowledgedInWave += n
-		}
-	}
 	// Until at least one cluster has acknowledged the change, there is no evidence that it works.
-	skipsByPolicy := s.Absent.Policy == waves.Skip && acknowledged > 0
-	hasEnough := s.Absent.WaitFor > 0 && acknowledgedInWave >= s.Absent.WaitFor
-	skipsAbsent := skipsByPolicy || hasEnough
+	isTested := slices.ContainsFunc(p.Steps[:p.Reached], func(reached waves.Step) bool {
+		return slices.ContainsFunc(reached.Clusters, func(name string) bool { return states[name].State == response.StateInSync })
+	})
 	missing := unconfirmed(step.Clusters, states)
 	awaited := slices.DeleteFunc(slices.Clone(missing), func(name string) bool {
-		return states[name].failure(s) != "" || skipsAbsent && states[name].isAbsent(s)
+		return states[name].failure(s) != "" || isTested && states[name].isAbsent(s)
 	})
 	switch {
 	case len(awaited) > 0:
 		return wait("waiting for %s", listClusters(st, awaited))
-	case acknowledged == 0 && len(missing) == 0:
-		return Decision{waves.Abort, "the clusters that were to test the change were deleted or quarantined"}
-	case acknowledged == 0:
+	case !isTested && len(missing) == 0:
+		return Decision{waves.Cancel, "the clusters that were to test the change were deleted or quarantined"}
+	case !isTested:
 		return Decision{waves.Abort, "no cluster has acknowledged the change, and " + intent.FormatClusters(missing[0]) + " " + states[missing[0]].failure(s)}
 	case len(missing) > 0:
 		return Decision{waves.Promote, fmt.Sprintf("wave %d continues without %s", step.Wave, listClusters(st, missing)) + describeEvidence(st, step.Clusters, states)}

@@ -115,11 +115,11 @@ func (m *explorer) checkPull(w world, i int, getsChange bool) {
 	}
 }
 
-// checkEnd checks that the change is stored for all clusters or for none.
-func (m *explorer) checkEnd(w world, policy waves.AbsencePolicy) {
+// checkEnd checks that the change is offered to all clusters or to none, and that no rollout succeeds without its server.
+func (m *explorer) checkEnd(w world) {
 	phase := m.progress(w).Phase
 	for i, e := range w.clusters {
-		if phase.IsFinal() && m.isOffered(w, i) != (phase == waves.Succeeded) || phase == waves.Succeeded && policy != waves.Skip && !e.hasChange {
+		if phase.IsFinal() && m.isOffered(w, i) != (phase == waves.Succeeded) || phase == waves.Succeeded && i == newServer && !e.hasChange {
 			m.Fatalf("the rollout is %s, but c%d is %+v after %s", phase, i, e, w.path)
 		}
 	}
@@ -137,29 +137,27 @@ func TestModel(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-long runs this test")
 	}
-	for _, policy := range []waves.AbsencePolicy{waves.Wait, waves.Skip, waves.Late} {
-		store := fleettest.Fleet(t, modelClusters)
-		store.MustApply(t, place(t, []int{oldServer}, []int{1, 2}))
-		strategy := firstWave("c1")
-		strategy.Soak, strategy.Absent.Policy = "1m", policy
-		m := &explorer{T: t, old: store.State().Get(fleettest.GroupPath(0)).Spec}
-		m.rollout = start(t, store, strategy, place(t, []int{newServer}, []int{1, 2}))
-		queue := slices.Repeat([]world{{state: store.State(), path: string(policy)}}, modelClusters+1)
-		for i := range modelClusters {
-			queue[i].clusters[i].refuses = true
-		}
-		seen, phases := map[string]bool{}, map[waves.Phase]bool{}
-		for ; len(queue) > 0; queue = queue[1:] {
-			phases[m.progress(queue[0]).Phase] = true
-			m.checkEnd(queue[0], policy)
-			for _, next := range m.successors(queue[0]) {
-				if key := m.key(next); !seen[key] {
-					seen[key], queue = true, append(queue, next)
-				}
+	store := fleettest.Fleet(t, modelClusters)
+	store.MustApply(t, place(t, []int{oldServer}, []int{1, 2}))
+	strategy := firstWave("c1")
+	strategy.Soak = "1m"
+	m := &explorer{T: t, old: store.State().Get(fleettest.GroupPath(0)).Spec}
+	m.rollout = start(t, store, strategy, place(t, []int{newServer}, []int{1, 2}))
+	queue := slices.Repeat([]world{{state: store.State(), path: "the start"}}, modelClusters+1)
+	for i := range modelClusters {
+		queue[i].clusters[i].refuses = true
+	}
+	seen, phases := map[string]bool{}, map[waves.Phase]bool{}
+	for ; len(queue) > 0; queue = queue[1:] {
+		phases[m.progress(queue[0]).Phase] = true
+		m.checkEnd(queue[0])
+		for _, next := range m.successors(queue[0]) {
+			if key := m.key(next); !seen[key] {
+				seen[key], queue = true, append(queue, next)
 			}
 		}
-		if t.Logf("%s: %d states", policy, len(seen)); len(phases) != 6 {
-			t.Errorf("%s: the model reaches only %v", policy, phases)
-		}
+	}
+	if t.Logf("%d states", len(seen)); len(phases) != 6 {
+		t.Errorf("the model reaches only %v", phases)
 	}
 }

@@ -50,12 +50,16 @@ func firstWave(cluster string) waves.Strategy {
 func startCommand(st *state.State, s waves.Strategy, ops ...intent.Op) (c rules.Command, warnings []string, err error) {
 	s.Normalize()
 	c = rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: ops}
-	next, result, err := rules.Apply(st, c)
-	if err != nil {
+	c.Rollout = &rules.RolloutPlan{Strategy: s}
+	d, err := rules.Decide(st, c)
+	if err != nil || d.IsRevocation {
 		return c, nil, err
 	}
-	c.Rollout = &rules.RolloutPlan{Strategy: s}
-	c.Rollout.Steps, warnings, err = Plan(context.Background(), diff.New(st, next, result.Changes), &s)
+	paths := state.ChangedPaths(d.Changes)
+	for _, o := range st.ActiveRollouts() {
+		paths = append(paths, o.RolloutSpec().Hold.Paths()...)
+	}
+	c.Rollout.Steps, warnings, err = Plan(context.Background(), diff.New(d.Unreached, d.Next, d.Unreached.ChangesTo(d.Next, paths)), &s)
 	return c, warnings, err
 }
 

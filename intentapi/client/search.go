@@ -12,7 +12,7 @@ import (
 // SearchOptions says how [Client.Search] compares names, and where it looks.
 type SearchOptions struct {
 	Match          string // exact or prefix; "" is exact
-	IncludesAbsent bool   // include objects that were deleted, or that exist only in a rollout
+	IncludesAbsent bool   // include objects that were deleted, even if a rollout still holds them
 	Limit          int
 }
 

@@ -161,14 +161,14 @@ func KeyFingerprint(o *intent.Object) string {
 }
 
 // KeysOf returns references to the private key of the object o at p or, for a rollout, to the keys in its
-// operations.
+// held versions.
 func KeysOf(p intent.Path, o *intent.Object) (keys []intent.KeyRef) {
 	if key := privateKey(o); key != "" {
 		return []intent.KeyRef{{Path: p, Fingerprint: intent.KeyFingerprint(key)}}
 	}
 	if o != nil && p.Kind() == intent.KindRollout {
-		for _, op := range o.RolloutSpec().Ops {
-			keys = append(keys, KeysOf(op.Path, op.Object)...)
+		for held := range o.RolloutSpec().Hold.Objects {
+			keys = append(keys, KeysOf(held.Path, held)...)
 		}
 	}
 	return keys

@@ -175,12 +175,11 @@ components:
       in: query
       description: |
         Deliver the change to the clusters in waves. The value is a RolloutStrategy, as YAML or JSON. The objects are
-        stored once the last wave has acknowledged the change.
+        stored at once, and each cluster keeps the previous versions until the rollout reaches it.
 
-        A write that changes no cluster's configuration is stored immediately, as are new and deleted clusters, projects
-        and role bindings. If an active rollout changes the same objects or services, a write that only reverts that
-        rollout or revokes access is also stored immediately. Any other overlapping write replaces the active rollout,
-        and must contain all of its objects (409).
+        No rollout starts for a write that only revokes access, or that changes no cluster's configuration. New and
+        deleted clusters, projects and role bindings always take effect at once. If an active rollout changes the same
+        objects or services, the new rollout continues it from the first wave.
       schema: { type: string }
       example: '{"waves":[{"percent":10}]}'
     rolloutName:
@@ -290,7 +289,7 @@ components:
       name: absent
       in: query
       description: >-
-        After the stored objects, also return objects that exist only in a rollout, followed by deleted objects that are
+        After the stored objects, also return deleted objects that a rollout still holds, followed by those that are
         still in the history.
       schema: { type: boolean }
     searchLimit:
@@ -608,8 +607,7 @@ components:
   responses:
     RolloutStarted:
       description: >-
-        The rollout has started, or an existing rollout is already delivering the same change. The Location header
-        contains the rollout's path.
+        The write is stored, and its rollout has started. The Location header contains the rollout's path.
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
@@ -2203,10 +2201,10 @@ components:
               additionalProperties: false
               description: 'Limits for the project''s viewers and editors. Omitted limits use their defaults.'
               properties:
-                rollouts: { type: integer, description: 'The maximum number of unfinished rollouts that the project''s tenants may have. Defaults to 4.' }
+                rollouts: { type: integer, description: 'The maximum number of unfinished rollouts that the project''s tenants may have. Defaults to 32.' }
                 watches: { type: integer, description: 'The maximum number of concurrent watches and waiting requests from the project''s viewers and editors, per node. Defaults to 256.' }
                 addresses: { type: integer, description: 'The maximum number of services and external services with a virtual address. Defaults to 1/64 of the address range, which is 1,024 for the default range.' }
-                intents: { type: integer, description: 'The maximum number of stored objects, including those in running rollouts. Defaults to 10,000.' }
+                intents: { type: integer, description: 'The maximum number of stored objects, including the versions that rollouts hold. Defaults to 10,000.' }
                 intentBytes: { type: integer, description: 'The maximum total size of the project''s stored objects, in bytes. Defaults to 32 MiB.' }
                 keySets: { type: integer, description: 'The maximum number of `jwt` entries whose keys Meshwright fetches. Defaults to 256.' }
     RoleBinding:
@@ -2642,14 +2640,7 @@ components:
         description: { type: string, description: 'The purpose of the change.' }
         timeout: { type: string, default: 10m, description: 'How long a connected cluster may take to acknowledge the change before it counts as failed.' }
         maxFailures: { type: integer, default: 0, description: 'The number of clusters that may fail before the rollout is rolled back.' }
-        absent:
-          type: object
-          additionalProperties: false
-          description: 'How to handle clusters that are not connected.'
-          properties:
-            policy: { type: string, enum: [wait, skip, late], default: wait, description: 'With `wait`, the wave waits for an absent cluster. With `skip`, it continues without the cluster. With `late`, the cluster counts as failed after the timeout.' }
-            waitFor: { type: integer, description: 'With the policy `wait`, a wave continues without its absent clusters once this many clusters have acknowledged the change.' }
-            after: { type: string, default: 2m, description: 'How long a cluster may be disconnected before it counts as absent.' }
+        absentAfter: { type: string, default: 2m, description: 'How long a wave waits for a disconnected cluster that no other cluster depends on.' }
         metric:
           type: object
           required: [query]
@@ -2663,8 +2654,7 @@ components:
       type: array
       items: { type: string }
       description: >-
-        The rollouts that were already delivering some of this write's operations. Those operations have no further
-        effect.
+        The other rollouts that are still delivering some of this write's objects.
     RolloutStep:
       type: object
       required: [wave, clusters]
@@ -2700,13 +2690,16 @@ components:
             required: [method, path]
             additionalProperties: false
             properties:
-              method: { type: string, enum: [POST, PUT, DELETE] }
+              method: { type: string, enum: [PUT, DELETE] }
               path: { type: string }
-              object: { type: object, description: 'The object to write. Present only until the rollout ends.' }
+              object: { type: object, description: 'The new version. Present only while some clusters have another version.' }
+              released: { type: boolean, description: 'Whether a later write has changed the object on all clusters. Omitted once the rollout has ended.' }
         strategy: { $ref: '#/components/schemas/RolloutStrategy' }
         phase: { type: string, enum: [Progressing, Soaking, Paused, RollingBack, Succeeded, RolledBack, Superseded] }
         since: { type: string, format: date-time, description: 'The time of the last event.' }
         reason: { type: string, description: 'Why the rollout was paused, rolled back or superseded.' }
+        continuedBy: { type: string, description: 'The newer rollout that delivers the changes of a superseded rollout.' }
+        blocksRepetition: { type: boolean, description: 'Whether a write that repeats the aborted change is rejected.' }
         steps: { type: array, items: { $ref: '#/components/schemas/RolloutStep' } }
         reached: { type: integer, description: 'The number of steps that the change has been released to.' }
         events:
@@ -2717,7 +2710,7 @@ components:
             required: [action, revision, at]
             additionalProperties: false
             properties:
-              action: { type: string, enum: [start, promote, pause, resume, abort, supersede, amend] }
+              action: { type: string, enum: [start, promote, pause, resume, abort, cancel, forget, supersede, amend] }
               revision: { type: integer }
               at: { type: string, format: date-time }
               by: { type: string }
@@ -3168,8 +3161,7 @@ components:
         pending:
           type: object
           description: >-
-            The outcome once all clusters have received the stored intents and the running rollouts. Omitted if nothing
-            would change.
+            The outcome once all clusters have received the stored intents. Omitted if nothing would change.
           required: [verdict, message, hops]
           additionalProperties: false
           properties:

@@ -26,24 +26,16 @@ func pruneChildren(_ context.Context, w *write) error {
 		return isWritten
 	})
 	for _, p := range slices.Backward(unwritten) { // children first
-		w.command.Ops = append(w.command.Ops, intent.Op{Method: intent.Delete, Path: p, Prune: true})
+		w.command.Ops = append(w.command.Ops, intent.Op{Method: intent.Delete, Path: p})
 	}
 	return nil
 }
 
-// listBelow returns the sorted paths of the descendants of roots, including objects that exist only in a
-// rollout.
+// listBelow returns the sorted paths of the descendants of roots.
 func listBelow(st *state.State, roots []intent.Path) (paths []intent.Path) {
 	for _, root := range roots {
 		for o := range st.Children(root) {
 			paths = append(paths, o.Path)
-		}
-		for _, o := range st.RolloutsAt(root) {
-			for _, op := range o.RolloutSpec().Resolved.Ops {
-				if op.Path != root && op.Path.IsWithin(root) {
-					paths = append(paths, op.Path)
-				}
-			}
 		}
 	}
 	slices.Sort(paths)

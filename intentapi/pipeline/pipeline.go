@@ -16,11 +16,9 @@ import (
 var stages = []func(context.Context, *write) error{
 	// Complete the operations.
 	pruneChildren,
-	leaveDeletionsToRollouts,
 
 	// Apply them to a copy of the state. The rules cover idempotency keys, roles, references and quotas.
 	applyRules,
-	replaceRollouts,
 
 	// Check what the clusters would receive.
 	checkIntentGrants,
@@ -30,6 +28,7 @@ var stages = []func(context.Context, *write) error{
 
 	// Decide how the change is delivered, and whether the author must confirm it.
 	planRollout,
+	checkHeldStates,
 	guardLosses,
 }
 
@@ -49,6 +48,7 @@ var warners = []func(context.Context, *write) ([]string, error){
 	warnOfGrants,
 	warnOfUnencryptedKeys,
 	warnOfAmendedRollouts,
+	warnOfHeldRevocations,
 }
 
 // Submit runs a write through the stages and commits it, unless it is a dry run.

@@ -102,16 +102,16 @@ func TestWriteDuringRollout(t *testing.T) {
 	second := fleettest.PutOp(t, service+"/clients/d", fleettest.ClientSpec())
 	for name, test := range map[string]struct {
 		ops  func(hub) []intent.Op
-		want string // the phases of all rollouts, and the objects that were stored immediately
+		want string // the phases of all rollouts, and the objects that the write has changed
 	}{
 		"the same change": {func(h hub) []intent.Op { return []intent.Op{h.allow("PUT")} }, "Progressing"},
-		"a revert":        {func(h hub) []intent.Op { return []intent.Op{h.allow("GET")} }, "Superseded"},
-		"a correction":    {func(h hub) []intent.Op { return []intent.Op{h.allow("POST")} }, "Superseded Progressing"},
+		"a revert":        {func(h hub) []intent.Op { return []intent.Op{h.allow("GET")} }, "Superseded ap"},
+		"a correction":    {func(h hub) []intent.Op { return []intent.Op{h.allow("POST")} }, "Superseded Progressing ap"},
 		"a revocation":    {func(h hub) []intent.Op { return []intent.Op{h.allow("PUT"), fleettest.RemoveOp(second.Path)} }, "Progressing d"},
 		"another service": {func(h hub) []intent.Op { return append(fleettest.ServiceOps(t, 0, 1), h.allow("PUT")) }, "Progressing Progressing"},
 		"a deletion that allows more": {func(hub) []intent.Op {
 			return []intent.Op{fleettest.PutOp(t, service+"/clients/c", fleettest.ClientSpec()), fleettest.RemoveOp(service + "/clients/c/access-points/ap")}
-		}, "Superseded Progressing"},
+		}, "Superseded Progressing ap"},
 		"a new cluster": {func(h hub) []intent.Op {
 			return append(fleettest.ServiceOps(t, 0, 1), h.allow("PUT"), fleettest.PutOp(t, fleettest.ClusterPath(7), fleettest.ClusterSpec(7)))
 		}, "Progressing Progressing c7"},

@@ -1,7 +1,9 @@
 package pipeline
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -11,184 +13,133 @@ import (
 	"github.com/meshwright/meshwright/clusters/rollout"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/grant"
 )
 
-// leaveDeletionsToRollouts finds the write's deletions that an active rollout is already delivering, and marks
-// them as Prune so that the rollout continues to deliver them in waves. It does so only if the write requests a
-// rollout, because the author then does not want the deletions to take effect immediately.
-func leaveDeletionsToRollouts(_ context.Context, w *write) error {
-	if w.Strategy == nil {
+// planRollout plans the steps of the rollout that the write requests. The new rollout continues the active rollouts
+// that change the same objects or services, just as updating a Deployment replaces its rollout in progress.
+func planRollout(ctx context.Context, w *write) (err error) {
+	changes := slices.DeleteFunc(slices.Clone(w.diff.Changes), func(c state.Change) bool { return !slices.Contains(intent.Kinds, c.Path.Kind()) })
+	if w.Strategy == nil || w.decision.Repeated || len(w.diff.Changes) == 0 {
 		return nil
 	}
-	marked := slices.Clone(w.command.Ops)
-	for i := range marked {
-		marked[i].Prune = marked[i].Method == intent.Delete
-	}
-	for _, o := range rules.Overlaps(w.state, marked) {
-		for _, i := range o.Repeated {
-			w.command.Ops[i].Prune = marked[i].Prune
-		}
-	}
-	return nil
-}
-
-// replaceRollouts handles a write that requests a rollout while other rollouts are changing the same objects or
-// services.
-//
-// A write that only reverts those rollouts' changes or revokes access takes effect immediately. Any other write
-// replaces those rollouts, just as updating a Deployment replaces its rollout in progress.
-func replaceRollouts(ctx context.Context, w *write) error {
-	if w.Strategy == nil || w.decision.Repeated {
-		return nil
-	}
-	inWaves, _, err := w.diffInWaves()
-	if err != nil {
-		return err
-	}
-	competing := w.competingRollouts(inWaves)
-	if len(competing) == 0 {
-		return nil
-	}
-	if w.onlyRevokes() {
-		w.Strategy = nil
-		w.warnings = append(w.warnings, "this change takes effect immediately, because it only reverts a change or revokes access; it does not wait for rollout "+competing[0].Path.Name())
+	if w.decision.IsRevocation {
+		w.warnings = append(w.warnings, "this change takes effect on all clusters at once, because it only revokes access")
 		return nil
 	}
 
-	if slices.ContainsFunc(w.diff.Changes, func(c state.Change) bool { return c.New == nil && isRevocation(w.diff, c.Old) }) {
-		w.warnings = append(w.warnings, "this change revokes access in waves, because it also contains other changes; to revoke access immediately, apply the revocation separately")
+	plan, inWaves := w.command.Rollout, w.diffInWaves()
+	projects := intent.ProjectsOf(state.ChangedPaths(inWaves.Changes))
+	for _, o := range rollout.FindOverlapping(w.state, inWaves.Units(), projects, w.decision.Next.ActiveRollouts()) {
+		plan.Continues = append(plan.Continues, o.Path)
 	}
-	for _, o := range competing {
-		if !w.supersede(o) {
-			return intent.Errorf(intent.Conflict, "rollout %s is changing the same objects or services; wait for it to finish, or abort it", o.Path.Name())
+	if len(plan.Continues) > 0 {
+		if w.decision, err = rules.Decide(w.state, w.command); err != nil {
+			return err
 		}
-	}
-	return applyRules(ctx, w)
-}
-
-// supersedeRepeatedRollouts handles a write that requests a rollout and repeats changes that active rollouts
-// are delivering. If the write depends on those changes, it replaces those rollouts, so that it can refer to
-// objects that so far exist only in them. The result reports whether any rollout is replaced.
-func (w *write) supersedeRepeatedRollouts() bool {
-	if w.Strategy == nil || len(w.command.Supersedes) > 0 {
-		return false
-	}
-	for _, o := range rules.Overlaps(w.state, w.command.Ops) {
-		if len(o.Repeated) > 0 && o.Rollout.RolloutSpec().Progress.Phase != waves.RollingBack {
-			w.supersede(o.Rollout)
-		}
-	}
-	for i := range slices.Backward(w.command.Supersedes) { // don't replace a rollout if the write is valid without replacing it
-		trial := w.command
-		trial.Supersedes = slices.Delete(slices.Clone(trial.Supersedes), i, i+1)
-		if _, err := rules.Decide(w.state, trial); err == nil {
-			w.command = trial
-		}
-	}
-	return len(w.command.Supersedes) > 0
-}
-
-// supersede makes the write replace rollout o. It returns false unless the write includes all of the rollout's
-// objects, so that a user can't discard a change by accident, or discard a change to an object that the user
-// may not write.
-func (w *write) supersede(o *intent.Object) bool {
-	own := intent.RolloutSpec{Ops: w.command.Ops}
-	if slices.ContainsFunc(o.RolloutSpec().Ops, func(op intent.Op) bool { return !own.Writes(op.Path) }) {
-		return false
-	}
-	w.command.Supersedes = append(w.command.Supersedes, o.Path)
-	return true
-}
-
-// competingRollouts returns the active rollouts whose objects the write overrides, or whose services it affects.
-func (w *write) competingRollouts(inWaves *diff.Diff) []*intent.Object {
-	projects := intent.ProjectsOf(intent.PathsOf(w.command.Ops))
-	competing := rollout.FindOverlapping(w.state, inWaves.Units(), projects, w.state.ActiveRollouts())
-	for _, o := range rules.Overlaps(w.state, w.command.Ops) {
-		if len(o.Overriding) > 0 && !slices.Contains(competing, o.Rollout) {
-			competing = append(competing, o.Rollout)
-		}
-	}
-	return slices.DeleteFunc(competing, func(o *intent.Object) bool { return slices.Contains(w.command.Supersedes, o.Path) })
-}
-
-// onlyRevokes reports whether every change that the write makes to a stored intent is a deletion that revokes
-// access.
-func (w *write) onlyRevokes() bool {
-	return !slices.ContainsFunc(w.command.Ops, func(op intent.Op) bool {
-		was, is := w.diff.Old.Stored(op.Path), w.diff.New.Stored(op.Path)
-		return was != is && (is != nil || !isRevocation(w.diff, was))
-	})
-}
-
-// isRevocation reports whether deleted is a client or an access point whose deletion allows no additional
-// calls.
-func isRevocation(d *diff.Diff, deleted *intent.Object) bool {
-	if deleted.Kind() != intent.KindClient && deleted.Kind() != intent.KindAccessPoint {
-		return false
-	}
-	if d.New.IsInherited(deleted.Path) || d.New.IsInherited(deleted.Path.Parent()) { // the group's client entry now applies, and may allow more calls
-		return false
-	}
-	if client := d.New.Get(deleted.Path.Parent()); client != nil && deleted.Kind() == intent.KindAccessPoint {
-		return deleted.AccessPointSpec().Action == intent.Allow && d.New.RestrictsClient(client)
-	}
-	was, is := d.Old.Get(deleted.Path.Service()), d.New.Get(deleted.Path.Service())
-	return is != nil && intent.RestrictsCallers(is) && d.Old.ListsAddresses(was) == d.New.ListsAddresses(is)
-}
-
-// planRollout turns the write into the start of a rollout, if the write requests a rollout and changes any
-// cluster's objects.
-func planRollout(ctx context.Context, w *write) error {
-	if w.Strategy == nil || w.decision.Repeated {
-		return nil
-	}
-	inWaves, immediate, err := w.diffInWaves()
-	if err != nil {
-		return err
-	}
-	if len(immediate) > 0 {
-		w.warnings = append(w.warnings, "the change to "+nameObjects(intent.PathsOf(immediate))+" cannot be delivered in waves, and takes effect immediately")
+		inWaves = w.diffInWaves()
 	}
 	steps, warnings, err := rollout.Plan(ctx, inWaves, w.Strategy)
 	if err != nil {
 		return err
 	}
+
+	immediate := slices.DeleteFunc(slices.Clone(changes), rules.CanHold)
+	if len(immediate) > 0 {
+		w.warnings = append(w.warnings, "the change to "+nameObjects(state.ChangedPaths(immediate))+" cannot be delivered in waves, and takes effect immediately")
+	}
 	if len(steps) == 0 {
-		if len(rules.Overlaps(w.state, w.command.Ops)) > 0 {
-			return nil
-		}
-		if slices.ContainsFunc(w.diff.Changes, isSuperseded) {
-			return intent.Errorf(intent.Conflict, "another rollout is changing the same objects; wait for it to finish, or abort it")
-		}
-		if inWaves == w.diff {
+		if len(immediate) == 0 && len(w.endedRollouts()) == 0 {
 			w.warnings = append(w.warnings, "no rollout is needed, because no cluster's objects change")
 		}
 		return nil
 	}
-
-	w.warnings = append(w.warnings, warnings...)
-	w.command.Rollout = &rules.RolloutPlan{Strategy: *w.Strategy, Steps: steps}
+	if rules.RevokesAccess(w.diff.Old, w.diff.New, changes) {
+		w.warnings = append(w.warnings, "this change revokes access in waves, because it also contains other changes; to remove a client from all clusters at once, run `meshwright delete client`")
+	}
+	w.warnings, plan.Steps = append(w.warnings, warnings...), steps
 	w.decision, err = rules.Decide(w.state, w.command)
 	return err
 }
 
-// diffInWaves returns the part of the write that a rollout can deliver, and the operations that must take
-// effect immediately instead.
-func (w *write) diffInWaves() (*diff.Diff, []intent.Op, error) {
-	immediate := w.command
-	immediate.Ops = rules.ImmediateOps(w.command.Ops, w.decision.Effects)
-	if len(immediate.Ops) == 0 {
-		return w.diff, nil, nil
+// diffInWaves compares the clusters that the write's rollout has not reached with the clusters that it has reached.
+func (w *write) diffInWaves() *diff.Diff {
+	paths := state.ChangedPaths(w.decision.Changes)
+	for _, c := range w.endedRollouts() {
+		paths = append(paths, c.Old.RolloutSpec().Hold.Paths()...)
 	}
-	first, err := rules.Decide(w.state, immediate)
-	if err != nil {
-		return nil, nil, err
+	unreached, reached := w.decision.Unreached, w.decision.Next
+	return diff.New(unreached, reached, slices.DeleteFunc(unreached.ChangesTo(reached, paths), func(c state.Change) bool { return !rules.CanHold(c) }))
+}
+
+// endedRollouts returns the changes with which the write ends rollouts.
+func (w *write) endedRollouts() []state.Change {
+	return slices.DeleteFunc(slices.Clone(w.decision.Changes), func(c state.Change) bool {
+		return c.Path.Kind() != intent.KindRollout || !state.IsActiveRollout(c.Old) || state.IsActiveRollout(c.New)
+	})
+}
+
+// checkHeldStates repeats the checks of grants and generated objects for the clusters that other rollouts hold,
+// because these clusters receive the write together with the held versions. For example, a held group may be in a
+// namespace that the project may not use.
+func checkHeldStates(ctx context.Context, w *write) error {
+	if w.command.Kind != rules.Transact || len(w.decision.Changes) == 0 {
+		return nil
+	}
+	next := w.decision.Next
+	nearby := w.state.RolloutsAt(state.ChangedPaths(w.decision.Changes)...)
+	var related []*intent.Object // selected first, because the checks add to the read set
+	for _, o := range w.state.ActiveRollouts() {
+		if state.IsActiveRollout(next.Untracked().Get(o.Path)) && (slices.Contains(nearby, o) || w.state.MayDependOn(o)) {
+			related = append(related, o)
+		}
 	}
 
-	rest := slices.DeleteFunc(state.ChangedPaths(w.diff.Changes), func(p intent.Path) bool { return w.state.Stored(p) != first.Next.Stored(p) })
-	return diff.New(first.Next, w.diff.New, first.Next.ChangesTo(w.diff.New, rest)), immediate.Ops, nil
+	for _, o := range related {
+		d := diff.New(w.state, next, w.decision.Changes).WithHold(o.Path)
+		changes := slices.DeleteFunc(slices.Clone(d.Changes), func(c state.Change) bool { return !rules.CanHold(c) })
+		if len(changes) == 0 || rules.IsRevocation(d.Old, d.New, changes) {
+			continue
+		}
+		err := w.checkHeldState(ctx, d, changes)
+		if _, isRejection := errors.AsType[*intent.Error](err); isRejection { // its message may name another project's objects
+			return rules.HeldConflict(w.command, o, "wait for the rollout to end, or abort it")
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *write) checkHeldState(ctx context.Context, d *diff.Diff, changes []state.Change) error {
+	if w.command.Confined {
+		var ops []intent.Op
+		for _, c := range changes {
+			ops = append(ops, intent.Op{Path: c.Path, Object: c.New})
+		}
+		if err := grant.CheckIntents(d.New, ops); err != nil {
+			return err
+		}
+		if err := grant.CheckObjects(ctx, d, ops); err != nil {
+			return err
+		}
+	}
+	return admission.Validate(ctx, d, nil)
+}
+
+// runningRollouts returns the names of the other active rollouts that are still delivering any of the write's objects.
+// A pipeline that applies the same documents again can then wait for them.
+func (w *write) runningRollouts() (names []string) {
+	paths := intent.PathsOf(w.command.Ops)
+	for _, o := range w.decision.Next.RolloutsAt(paths...) {
+		r := o.RolloutSpec()
+		if o.Path != w.decision.Rollout && r.Progress.Phase != waves.RollingBack && slices.ContainsFunc(paths, r.Hold.HasWithin) {
+			names = append(names, o.Path.Name())
+		}
+	}
+	return names
 }
 
 // nameObjects returns the name of the first object in paths, followed by the number of remaining objects.
@@ -200,51 +151,50 @@ func nameObjects(paths []intent.Path) string {
 	return name
 }
 
-// warnOfAmendedRollouts returns a warning for each way in which the write changes, replaces or cancels an
-// active rollout.
+// warnOfAmendedRollouts returns a warning for each rollout that the write takes over, or from which it releases objects.
 func warnOfAmendedRollouts(_ context.Context, w *write) (out []string, _ error) {
-	if w.command.Kind != rules.Transact {
+	if w.command.Kind != rules.Transact && w.command.Kind != rules.Quarantine {
 		return nil, nil
 	}
-	for _, p := range w.command.Supersedes {
-		out = append(out, "this change replaces rollout "+p.Name()+"; the clusters that received that rollout's change revert it until the new rollout reaches their wave")
-	}
-	overlaps := rules.Overlaps(w.state, w.command.Ops)
-	name := func(indexes []int) string {
-		var paths []intent.Path
-		for _, i := range indexes {
-			paths = append(paths, w.command.Ops[i].Path)
-		}
-		return nameObjects(paths)
-	}
-	for _, c := range w.diff.Changes {
-		if c.Path.Kind() != intent.KindRollout || slices.Contains(w.command.Supersedes, c.Path) {
+	for _, c := range w.decision.Changes {
+		if c.Path.Kind() != intent.KindRollout || !state.IsActiveRollout(c.Old) {
 			continue
 		}
-		if was, is := c.Old.RolloutSpec().Progress, c.New.RolloutSpec().Progress; was.Phase != waves.RollingBack && is.Phase == waves.RollingBack {
-			out = append(out, "rollout "+c.Path.Name()+" is being rolled back: "+is.Reason)
-		}
-		var o rules.Overlap
-		if i := slices.IndexFunc(overlaps, func(o rules.Overlap) bool { return o.Rollout.Path == c.Path }); i >= 0 {
-			o = overlaps[i]
-		}
-		outcome := "the rest of the rollout continues"
-		if isSuperseded(c) {
-			outcome = "the rollout is canceled, and its other changes are reverted on all clusters"
-		}
-		if len(o.Overriding) > 0 {
-			out = append(out, fmt.Sprintf("this change overrides %s in rollout %s, and takes effect on all clusters immediately; %s", name(o.Overriding), c.Path.Name(), outcome))
-		}
-		if len(o.Withdrawing) > 0 {
-			out = append(out, fmt.Sprintf("this change deletes %s, which rollout %s was still creating; the deletion takes effect on all clusters immediately; %s", name(o.Withdrawing), c.Path.Name(), outcome))
-		}
-		if len(o.Overriding)+len(o.Withdrawing) == 0 && isSuperseded(c) {
-			out = append(out, "this change conflicts with rollout "+c.Path.Name()+" and cancels it; the rollout's change is immediately reverted on all clusters")
+		name, was, is := c.Path.Name(), c.Old.RolloutSpec(), c.New.RolloutSpec()
+		released := slices.DeleteFunc(was.Hold.Paths(), func(p intent.Path) bool {
+			_, isHeld := is.Hold.Version(p)
+			return isHeld || w.caller.CanRead != nil && !w.caller.CanRead(p)
+		})
+		switch {
+		case is.ContinuedBy != "":
+			out = append(out, "this rollout continues rollout "+name+", and starts again at the first wave; clusters in later waves revert the earlier change until it reaches them")
+		case is.Progress.Phase == waves.RolledBack:
+			out = append(out, "this change completes the rollback of rollout "+name+" on all clusters at once")
+		case len(released) > 0:
+			outcome := "the rest of the rollout continues"
+			if is.Hold == nil {
+				outcome = "the rollout has nothing left to deliver"
+			}
+			out = append(out, fmt.Sprintf("rollout %s no longer holds back %s, so all clusters receive the stored version at once; %s", name, nameObjects(released), outcome))
 		}
 	}
 	return out, nil
 }
 
-func isSuperseded(c state.Change) bool {
-	return c.Path.Kind() == intent.KindRollout && c.New.RolloutSpec().Progress.Phase == waves.Superseded
+// warnOfHeldRevocations returns a warning if a revocation has no effect on some clusters, because a rollout has not yet
+// restricted the service to its clients there.
+func warnOfHeldRevocations(_ context.Context, w *write) (out []string, _ error) {
+	if !w.decision.IsRevocation {
+		return nil, nil
+	}
+	for _, op := range w.command.Ops {
+		service := cmp.Or(op.Path.Service(), op.Path)
+		for _, o := range w.decision.Next.RolloutsAt(service) {
+			held, _ := o.RolloutSpec().Hold.Version(service)
+			if held != nil && held.Kind() == intent.KindService && !intent.RestrictsCallers(held) && w.diff.Old.Stored(op.Path) != w.diff.New.Stored(op.Path) {
+				out = append(out, "anyone can still call "+document.Name(service)+" on the clusters for which rollout "+o.Path.Name()+" holds a version that does not enforce its clients")
+			}
+		}
+	}
+	return slices.Compact(out), nil
 }

@@ -130,7 +130,16 @@ func warnOfGrants(_ context.Context, w *write) ([]string, error) {
 			changes = append(changes, state.Change{Path: project.Path})
 		}
 	}
-	return grant.Warnings(w.diff.New, changes), nil
+	warnings := grant.Warnings(w.diff.New, changes)
+	if !slices.ContainsFunc(changes, func(c state.Change) bool { return c.Path.Kind() == intent.KindProject }) {
+		return warnings, nil
+	}
+	for _, warning := range grant.Warnings(w.diff.New.BeforeRollouts(), changes) {
+		if !slices.Contains(warnings, warning) {
+			warnings = append(warnings, warning+" (in a version that a rollout holds)")
+		}
+	}
+	return warnings, nil
 }
 
 // warnOfUnencryptedKeys returns a warning for each private key that the write stores without encryption.

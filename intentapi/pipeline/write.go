@@ -82,6 +82,7 @@ type Result struct {
 	Command  rules.Command // with the operations and the rollout plan that the stages have added
 	Diff     *diff.Diff    // the effect of the write once all clusters have received it
 	Losses   []string      // the losses that would require confirmation, for a dry run
+	Running  []string      // the other rollouts that are still delivering objects of the write
 	Warnings []string
 }
 
@@ -135,11 +136,10 @@ func applyRules(_ context.Context, w *write) (err error) {
 		// this write.
 		w.command.HealthProblems = health.NewEvaluator(w.Store.State(), time.Now(), nil).Problems
 	}
-	w.decision, err = rules.Decide(w.state, w.command)
-	if err != nil && w.supersedeRepeatedRollouts() {
-		w.decision, err = rules.Decide(w.state, w.command)
+	if w.Strategy != nil {
+		w.command.Rollout = &rules.RolloutPlan{Strategy: *w.Strategy} // planRollout adds the steps
 	}
-	if err != nil {
+	if w.decision, err = rules.Decide(w.state, w.command); err != nil {
 		return w.preferMissingGrant(err)
 	}
 	w.diff = diff.New(w.state, w.decision.Next, w.decision.Changes)
@@ -163,7 +163,7 @@ func (w *write) isValidated() bool {
 }
 
 func (w *write) result(applied state.Result) *Result {
-	r := &Result{Result: w.decision.Result, Command: w.command, Diff: w.diff, Losses: w.losses}
+	r := &Result{Result: w.decision.Result, Command: w.command, Diff: w.diff, Losses: w.losses, Running: w.runningRollouts()}
 	if !w.DryRun {
 		r.Result = w.decision.Committed(applied)
 	}

@@ -36,8 +36,7 @@ func TestListedAccess(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			rollout := transaction(c.ops...)
 			rollout.Rollout = &RolloutPlan{Steps: []waves.Step{{Clusters: []string{"acme/a"}}}}
-			started := mustApply(t, limited, rollout)
-			for how, st := range map[string]*state.State{"at once": mustApply(t, limited, transaction(c.ops...)), "in a rollout": started.WithRollout(started.ActiveRollouts()[0])} {
+			for how, st := range map[string]*state.State{"at once": mustApply(t, limited, transaction(c.ops...)), "in a rollout": mustApply(t, limited, rollout).ForCluster(lengthen("C/acme/a"))} {
 				if got := st.Get(client.Path).ClientSpec().Access; got != c.want || st.Get(remove.Path) != nil {
 					t.Errorf("%s, the client has the access %q, want %q; the access point is %v", how, got, c.want, st.Get(remove.Path))
 				}

@@ -38,10 +38,9 @@ type Command struct {
 	Tenant intent.Path // the project or cluster within which the ID is unique; empty for editors of all projects
 	Digest string      // identifies the request that the ID stands for; see [Command.WithDigest]
 
-	Ops        []intent.Op
-	Rollout    *RolloutPlan  // clusters receive the changes of Ops in waves
-	Supersedes []intent.Path // active rollouts that Ops replace
-	Lease      *intent.Lease // for a transaction, the lease that it is conditional on
+	Ops     []intent.Op
+	Rollout *RolloutPlan  // clusters receive the changes of Ops in waves
+	Lease   *intent.Lease // for a transaction, the lease that it is conditional on
 
 	// HealthProblems returns the hashes of a cluster's current problems, for a rollout that reaches the cluster. It may be nil.
 	HealthProblems func(cluster intent.Path) []uint32

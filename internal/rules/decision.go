@@ -1,13 +1,11 @@
 package rules
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -29,6 +27,13 @@ type Decision struct {
 	Result
 	Outcome *state.Outcome
 	Next    *state.State // contains the objects and addresses after the command
+
+	// IsRevocation is true if the command only removes or narrows clients and their rules, and allows nothing new.
+	// Such a command is never held, and starts no rollout.
+	IsRevocation bool
+	// Unreached is set for any other command with a [RolloutPlan]. It is the State that clusters keep until the
+	// rollout reaches them.
+	Unreached *state.State
 }
 
 // Decide evaluates a command. If the command is rejected, the error is an [intent.Error]. The result
@@ -53,9 +58,9 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 	case c.Kind == Acquire || c.Kind == Release:
 		err = tx.changeLease(c)
 	case IsRegistration(st, c):
-		err = tx.writeRegistration(c, &d.Result)
+		err = tx.writeRegistration(c, d)
 	default:
-		err = tx.changeObjects(c, &d.Result)
+		err = tx.changeObjects(c, d)
 	}
 	if err != nil {
 		return nil, err
@@ -63,7 +68,7 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 
 	tx.putReceipt(c, d.Result)
 	d.Changes, d.Next, d.Outcome = tx.Changes(), tx.Snapshot(), tx.Outcome()
-	d.Revision, d.Outcome.By = max(st.Revision(), d.Outcome.Revision), cmp.Or(tx.rolloutAuthor, c.By)
+	d.Revision, d.Outcome.By = max(st.Revision(), d.Outcome.Revision), c.By
 	return d, nil
 }
 
@@ -127,12 +132,12 @@ type txn struct {
 	revision intent.Revision
 	at       time.Time
 
-	rolloutAuthor  string                      // author of the rollout whose change the command stores
+	heldDeletions  []intent.Path               // deleted objects that were not stored, but only held
 	healthProblems func(intent.Path) []uint32  // Command.HealthProblems
 	knownMatchKeys map[*intent.Object][]string // cached per route, because each route is compared with all others
 
 	wantedVIPs    map[intent.Path]intent.VIP // addresses that new intents had in an export or a backup
-	reservedVIPs  map[string]intent.VIP      // addresses reserved by the rollout being applied
+	reservedVIPs  map[string]intent.VIP      // addresses of the hosts whose held versions are being put back
 	allocatedVIPs map[string]intent.VIP      // by host
 }
 
@@ -143,12 +148,11 @@ func begin(st *state.State, at time.Time) *txn {
 }
 
 // changeObjects applies a command that writes objects, and then updates the objects derived from them.
-func (tx *txn) changeObjects(c Command, r *Result) error {
-	var overlaps []Overlap
+func (tx *txn) changeObjects(c Command, d *Decision) error {
 	var err error
 	switch c.Kind {
 	case Transact:
-		overlaps, err = tx.applyTransaction(c, r)
+		err = tx.applyTransaction(c, d)
 	case ControlRollout:
 		err = tx.controlRollout(c)
 	case Quarantine:
@@ -162,38 +166,39 @@ func (tx *txn) changeObjects(c Command, r *Result) error {
 		return err
 	}
 
-	if err := tx.amendRollouts(c, overlaps); err != nil {
+	if c.Rollout != nil && !d.IsRevocation {
+		err = tx.startRollout(c, d)
+	} else if c.Kind != Restore {
+		err = tx.releaseFromHolds(c, c.Kind == Transact && !d.IsRevocation)
+	}
+	if err != nil {
 		return err
 	}
-	tx.retainRoutes(c)
+	tx.retainRoutes(c, d)
 	if c.Kind == Transact && c.Confined {
-		return tx.checkQuotas()
+		return tx.checkQuotas(d.IsRevocation)
 	}
 	return nil
 }
 
-// applyTransaction applies the operations of a command, or starts a rollout of them. It returns their
-// overlaps with the rollouts that stay active.
-func (tx *txn) applyTransaction(c Command, r *Result) ([]Overlap, error) {
+// applyTransaction stores the operations of a command.
+func (tx *txn) applyTransaction(c Command, d *Decision) error {
 	if err := tx.base.CheckLease(c.Lease); err != nil {
-		return nil, err
+		return err
 	}
-	overlaps := Overlaps(tx.base, c.Ops)
-	diverted := divertedOps(overlaps, c.Supersedes)
-	overlaps = slices.DeleteFunc(overlaps, func(o Overlap) bool { return slices.Contains(c.Supersedes, o.Rollout.Path) })
-	for _, p := range c.Supersedes {
-		event := waves.Event{Action: waves.Supersede, By: c.By, Reason: "replaced by a newer change"}
-		if err := tx.moveRollout(p, *tx.base.Get(p).RolloutSpec(), event); err != nil {
-			return nil, err
-		}
+	if err := tx.transact(c.Ops, &d.Result); err != nil {
+		return err
+	}
+	if c.Rollout != nil { // the running rollout continues to deliver these deletions in waves
+		tx.heldDeletions = slices.DeleteFunc(tx.heldDeletions, func(p intent.Path) bool { return clientOf(p) == "" })
 	}
 
-	if c.Rollout == nil {
-		return overlaps, tx.transact(c.Ops, diverted, r)
+	changes := tx.Changes()
+	onlyDeletesHeldClients := len(changes) == 0 && len(tx.heldDeletions) > 0
+	d.IsRevocation = (onlyDeletesHeldClients || IsRevocation(tx.base, tx.next, changes)) &&
+		!slices.ContainsFunc(tx.heldDeletions, func(p intent.Path) bool { return clientOf(p) == "" })
+	if d.IsRevocation {
+		return nil
 	}
-	if err := begin(tx.base, tx.at).transact(c.Ops, diverted, r); err != nil {
-		return nil, err
-	}
-	r.Rollout = intent.RolloutPath(tx.revision)
-	return overlaps, tx.startRollout(c, r.Effects, diverted)
+	return tx.checkNotAborted()
 }

@@ -50,7 +50,7 @@ func TestSerializability(t *testing.T) {
 				rt.Fatalf("decided at revision %d of %d (-latest +lagging):\n%s", seen.Revision(), latest.Revision(), diff)
 			}
 			if got != latest {
-				checkResolved(rt, got)
+				checkHolds(rt, got)
 				states = append(states, got)
 			}
 		}
@@ -89,7 +89,7 @@ func effectOf(t testingT, s *state.State, r Result, err error) []string {
 		if c.New != nil {
 			switch spec := c.New.Spec.(type) {
 			case *intent.RolloutSpec:
-				content = []any{spec.Ops, spec.Progress, spec.ReservedVIPs}
+				content = []any{spec.Changes, spec.Progress.Phase, spec.Progress.Steps, spec.Hold.Paths(), spec.Aborted}
 			case *intent.DrainingRouteSpec:
 				content = spec
 			}

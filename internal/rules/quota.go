@@ -21,7 +21,14 @@ const (
 
 // checkQuotas rejects a tenant's transaction that grows a project beyond its quota. If an admin has already
 // taken a project over its quota, tenants may keep its usage unchanged or reduce it.
-func (tx *txn) checkQuotas() error {
+//
+// A revocation can need more space, as when it adds a DENY rule. So that a full project can still revoke access,
+// revocations may use up to twice the quota.
+func (tx *txn) checkQuotas(isRevocation bool) error {
+	factor := 1
+	if isRevocation {
+		factor = 2
+	}
 	growth := state.UsageGrowth(tx.Changes())
 	size := int(state.VIPRangeSize(tx.next.Settings()))
 	for _, project := range slices.Sorted(maps.Keys(growth)) {
@@ -39,7 +46,7 @@ func (tx *txn) checkQuotas() error {
 			{"intents with a virtual address", "addresses", used.Addresses, more.Addresses, cmp.Or(quota.Addresses, size/projectsPerRange, 1)},
 			{"jwt entries with a jwksUri", "keySets", used.KeySets, more.KeySets, cmp.Or(quota.KeySets, defaultKeySets)},
 		} {
-			if m.more > 0 && m.used+m.more > m.limit {
+			if m.more > 0 && m.used+m.more > factor*m.limit {
 				return intent.Errorf(intent.Invalid, "project %s would have %d %s, which exceeds its quota.%s of %d: delete some intents, or ask an admin for a larger quota",
 					project.Name(), m.used+m.more, m.noun, m.field, m.limit)
 			}
@@ -53,7 +60,7 @@ func (tx *txn) checkQuotas() error {
 }
 
 const (
-	defaultRolloutQuota = 4   // active tenant rollouts per project
+	defaultRolloutQuota = 32  // active tenant rollouts per project
 	maxEndedOfTenants   = 20  // ended rollouts kept per project, and for all installers combined
 	maxEndedOfOthers    = 100 // ended rollouts kept for all authors who may edit all projects, combined
 )
@@ -73,8 +80,14 @@ func (tx *txn) makeRoomForRollout(r *intent.RolloutSpec) error {
 				return intent.Errorf(intent.Invalid, "project %s has reached its quota.rollouts of %d active rollouts: wait for a rollout to end, abort one, or ask an admin to raise the quota", share.Name(), quota)
 			}
 		}
-		for _, o := range ended[:max(0, len(ended)-kept)] {
-			tx.Delete(o.Path)
+
+		// The two kinds are counted separately, so that other changes don't lift the block on an aborted change.
+		isBlocking := func(o *intent.Object) bool { return o.RolloutSpec().Aborted != nil }
+		newer := map[bool]int{}
+		for _, o := range slices.Backward(ended) {
+			if newer[isBlocking(o)]++; newer[isBlocking(o)] > kept {
+				tx.Delete(o.Path)
+			}
 		}
 	}
 	return nil

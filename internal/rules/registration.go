@@ -32,7 +32,7 @@ func IsRegistration(s *state.State, c Command) bool {
 // writeRegistration applies a cluster record that an installer has sent through any API endpoint. It writes the
 // fields that the installer may change. Other fields are ignored and listed in the cluster's status, which does
 // not create a revision.
-func (tx *txn) writeRegistration(c Command, r *Result) error {
+func (tx *txn) writeRegistration(c Command, d *Decision) error {
 	op := c.Ops[0]
 	if err := checkRegistration(tx.base, c); err != nil {
 		return withOp(err, 0, op.Path)
@@ -40,7 +40,7 @@ func (tx *txn) writeRegistration(c Command, r *Result) error {
 	var ignored map[string]string
 	op.Object, ignored = splitRegistration(tx.base, c)
 	c.Ops = []intent.Op{op}
-	if err := tx.changeObjects(c, r); err != nil {
+	if err := tx.changeObjects(c, d); err != nil {
 		return err
 	}
 	changes := tx.Changes()
@@ -81,8 +81,8 @@ func checkRegistration(s *state.State, c Command) error {
 }
 
 // splitRegistration returns the cluster record that results from a registration, and the ignored fields. While
-// a rollout is changing the record, all fields are ignored, because a write would remove the record from the
-// rollout.
+// a rollout is changing the record, all fields are ignored, because a write would release the record to all
+// clusters.
 func splitRegistration(s *state.State, c Command) (*intent.Object, map[string]string) {
 	cluster, claimed := c.Ops[0].Path, c.Ops[0].Object
 	old := s.RecordOrDefault(cluster)

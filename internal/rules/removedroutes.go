@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -17,62 +16,42 @@ const (
 	maxRetainedClusters     = 1000 // per list in a draining route
 )
 
-// retainRoutes creates draining routes for the routes that the command removes.
-func (tx *txn) retainRoutes(c Command) {
+// retainRoutes creates draining routes for the routes that the command removes. The draining routes are stored for
+// all clusters, and have no effect where a rollout still holds the routes.
+func (tx *txn) retainRoutes(c Command, d *Decision) {
 	if !tx.next.HasAcknowledgments("") {
 		return
 	}
-	var all []*intent.DrainingRouteSpec
 	changes := tx.Changes()
-	if c.Kind != ControlRollout { // a successful rollout already created its draining routes when it started
+	var all []*intent.DrainingRouteSpec
+	switch {
+	case d.Rollout != "":
+		paths := append(state.ChangedPaths(changes), tx.next.Get(d.Rollout).RolloutSpec().Paths()...)
+		all = findRemovedRoutes(d.Unreached, tx.next, d.Unreached.ChangesTo(tx.next, paths))
+		for _, r := range all {
+			r.Rollout = d.Rollout
+		}
+		// A continued rollout's change leaves its clusters until the new rollout reaches them.
+		all = append(all, findRemovedRoutes(tx.base, d.Unreached, tx.base.ChangesTo(d.Unreached, paths))...)
+	case c.Kind == ControlRollout:
+		all = findRemovedRoutes(tx.base, tx.next, changes)
+		progress := tx.base.Get(c.Control.Rollout).RolloutSpec().Progress
+		for _, r := range all {
+			r.Rollout = c.Control.Rollout
+			r.Servers = slices.DeleteFunc(r.Servers, func(cluster intent.Path) bool { // these clusters never ran the app
+				return !progress.HasReached(cluster.ClusterName()) && !slices.Contains(tx.next.ClustersOfApp(r.Pods.Group, r.Pods.App), cluster)
+			})
+		}
+	default:
 		all = findRemovedRoutes(tx.base, tx.next, changes)
 	}
-	for _, change := range changes {
-		if change.Path.Kind() == intent.KindRollout {
-			all = append(all, tx.routesRemovedByRollout(change)...)
-		}
-	}
+
 	for _, r := range all {
 		earlier := slices.Collect(tx.next.Lookup(state.ByRetainedPods, r.Pods.Key()))
 		if p := intent.DrainingRoutePath(tx.revision, r); len(earlier) < maxDrainingRoutesOfPods {
 			tx.put(intent.PutOp(p, r), tx.next.Get(p))
 		}
 	}
-}
-
-// routesRemovedByRollout returns the draining routes for a rollout that is starting, or whose change is being
-// partly or fully withdrawn from its clusters. The draining routes are stored for all clusters, and have no
-// effect where the routes still exist.
-func (tx *txn) routesRemovedByRollout(c state.Change) (out []*intent.DrainingRouteSpec) {
-	var was, is intent.RolloutSpec
-	if c.Old != nil {
-		was = *c.Old.RolloutSpec()
-	}
-	if c.New != nil {
-		is = *c.New.RolloutSpec()
-	}
-	switch phase := is.Progress.Phase; {
-	case !state.IsActiveRollout(c.Old):
-		if !state.IsActiveRollout(c.New) {
-			return nil
-		}
-		stored := tx.Snapshot()
-		staged := stored.WithRollout(c.New)
-		out = findRemovedRoutes(stored, staged, stored.ChangesTo(staged, stored.RolloutPathsApart(staged)))
-	case phase == waves.Succeeded || was.Progress.Phase == waves.RollingBack:
-	case phase == waves.RollingBack || !reflect.DeepEqual(was.Ops, is.Ops):
-		staged := tx.base.WithRollout(c.Old)
-		out = findRemovedRoutes(staged, tx.next, staged.ChangesTo(tx.next, slices.Concat(staged.RolloutPathsApart(tx.base), state.ChangedPaths(tx.Changes()))))
-		for _, r := range out { // the other clusters never ran the app
-			r.Servers = slices.DeleteFunc(r.Servers, func(cluster intent.Path) bool {
-				return !was.Progress.HasReached(cluster.ClusterName()) && !slices.Contains(tx.base.ClustersOfApp(r.Pods.Group, r.Pods.App), cluster)
-			})
-		}
-	}
-	for _, r := range out {
-		r.Rollout = c.Path
-	}
-	return out
 }
 
 // findRemovedRoutes returns a draining route for each set of pods that loses routes between old and next, if a

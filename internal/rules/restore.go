@@ -12,7 +12,8 @@ import (
 // restore replaces the stored objects with those in a backup, without validating them again.
 //
 // Restoring a backup from this store's own history is an ordinary write, which never widens access to the hub, and
-// keeps the clusters that were registered after the backup.
+// keeps the clusters that were registered after the backup. It ends all rollouts, and omits the changes that were
+// still being rolled out at the time of the backup, because they may have been aborted since.
 // Restoring any other backup starts a new timeline, and also restores role bindings, projects, rollouts and
 // addresses. In both cases, quarantines and credential revocations remain in effect.
 func (tx *txn) restore(c Command) error {
@@ -21,7 +22,10 @@ func (tx *txn) restore(c Command) error {
 		return err
 	}
 	r := restorer{txn: tx, backup: backup, isInPlace: tx.base.Continues(backup)}
-	if !r.isInPlace {
+	if r.isInPlace {
+		backup = backup.BeforeRollouts()
+		r.backup = backup
+	} else {
 		tx.Fork(backup)
 		tx.revision = tx.next.Revision()
 		tx.SetRetiredCAs(mergeRetired(tx.base.RetiredCAs(), backup.RetiredCAs()))
@@ -49,10 +53,9 @@ func (tx *txn) restore(c Command) error {
 
 	if !r.isInPlace {
 		r.adoptVIPs()
-		r.pauseRollouts()
-		return nil
+		return r.pauseRollouts()
 	}
-	if err := r.endNewerRollouts(c); err != nil {
+	if err := r.endRollouts(c); err != nil {
 		return err
 	}
 	if err := r.checkNewerClusters(); err != nil {
@@ -239,12 +242,18 @@ func (r restorer) adoptVIPs() {
 
 // pauseRollouts pauses the rollouts that the restore brings back. Someone may have aborted them since the
 // backup, and the clusters' earlier acknowledgments are no longer valid.
-func (r restorer) pauseRollouts() {
+func (r restorer) pauseRollouts() error {
 	for _, o := range r.next.ActiveRollouts() {
-		if o == r.base.Get(o.Path) {
+		// The store's quarantines and trust domains take precedence over the held versions too.
+		spec := *o.RolloutSpec()
+		hold, err := newHold(r.Snapshot(), versionsOf(spec.Hold), spec.Hold.VIPs)
+		if err != nil {
+			return err
+		}
+		if o == r.base.Get(o.Path) && isSameEncoded(hold.Versions, spec.Hold.Versions) {
 			continue
 		}
-		spec := *o.RolloutSpec()
+		spec.Hold = hold
 		pause := waves.Event{Action: waves.Pause, Revision: uint64(r.revision), At: r.at, Reason: "it was restored from a backup"}
 		spec.Progress, _ = spec.Progress.After(pause, &spec.Strategy) // a rollout that is paused or rolling back keeps its phase
 		spec.Progress.Steps = slices.Clone(spec.Progress.Steps)
@@ -253,14 +262,12 @@ func (r restorer) pauseRollouts() {
 		}
 		r.putRollout(o.Path, spec)
 	}
+	return nil
 }
 
-// endNewerRollouts supersedes the rollouts that started after the backup.
-func (r restorer) endNewerRollouts(c Command) error {
+// endRollouts supersedes all active rollouts.
+func (r restorer) endRollouts(c Command) error {
 	for _, o := range r.base.ActiveRollouts() {
-		if r.backup.Get(o.Path) != nil {
-			continue
-		}
 		event := waves.Event{Action: waves.Supersede, By: c.By, Reason: "an earlier backup was restored"}
 		if err := r.moveRollout(o.Path, *o.RolloutSpec(), event); err != nil {
 			return err

@@ -1,14 +1,11 @@
 package rules
 
 import (
-	"bytes"
 	"cmp"
-	"errors"
-	"fmt"
 	"maps"
 	"slices"
-	"sort"
-	"time"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -20,7 +17,14 @@ import (
 // RolloutPlan turns a transaction into a rollout.
 type RolloutPlan struct {
 	Strategy waves.Strategy
-	Steps    []waves.Step
+
+	// Steps is empty if the change affects no cluster. The transaction then starts no rollout, and the rollouts that it
+	// continues simply end. A caller that has not planned the steps yet can plan them from [Decision.Unreached].
+	Steps []waves.Step
+
+	// Continues lists active rollouts whose changes become part of the new rollout. The new rollout also continues
+	// each rollout whose held versions the transaction changes or conflicts with.
+	Continues []intent.Path
 }
 
 // RolloutControl is an action on a rollout.
@@ -31,170 +35,188 @@ type RolloutControl struct {
 	IfMatch []string // as in an Op
 }
 
-// resolveRollout validates a rollout's operations against st, and returns the rollout with their resolved
-// effect and the addresses reserved for their hosts. The resulting objects have the same metadata on every
-// call.
-func resolveRollout(st *state.State, p intent.Path, r intent.RolloutSpec) (intent.RolloutSpec, error) {
-	tx := begin(st, st.Time())
-	tx.revision, tx.at, tx.reservedVIPs = intent.RolloutStart(p), time.Time{}, r.ReservedVIPs
-	if err := tx.transact(r.Ops, nil, &Result{}); err != nil {
-		return r, err
-	}
-	r.Resolved, r.ReservedVIPs = &intent.ResolvedChange{}, tx.allocatedVIPs
-	for _, c := range tx.Changes() {
-		op := intent.Op{Method: intent.Put, Path: c.Path, Object: c.New}
-		if c.New == nil {
-			op.Method = intent.Delete
-		}
-		r.Resolved.Ops = append(r.Resolved.Ops, op)
-	}
-	r.Resolved.Keys = tx.Outcome().Writes
-	return r, checkRolloutSize(&r)
-}
+// These limits ensure that a rollout, including its later events, fits into one block of a snapshot or backup.
+const (
+	maxRolloutObjects = 2000
+	maxRolloutBytes   = 3 << 20
+)
 
-// maxRolloutBytes ensures that a rollout, including its later events, fits into one block of a snapshot or
-// backup.
-const maxRolloutBytes = 3 << 20
-
-func checkRolloutSize(r *intent.RolloutSpec) error {
-	encoded, err := intent.CBOREncoding.Marshal(r)
-	if len(encoded) > maxRolloutBytes {
-		return intent.Errorf(intent.Invalid, "the rollout changes %d objects and exceeds %d MiB: split the change into several rollouts", len(r.Resolved.Ops), maxRolloutBytes>>20)
-	}
-	return err
-}
-
-// checkSameEffect checks that a resolved rollout has the same effect on st, which includes the changes of other
-// rollouts.
-func checkSameEffect(st *state.State, p intent.Path, r intent.RolloutSpec) error {
-	other, err := resolveRollout(st, p, r)
-	if err == nil && !isSameEncoded(other.Resolved.Ops, r.Resolved.Ops) {
-		err = errors.New("its effect depends on another rollout")
-	}
-	return err
-}
-
-// isSameEncoded reports whether a and b have the same stored encoding, in which an empty list equals nil.
-func isSameEncoded(a, b any) bool {
-	first, err1 := intent.CBOREncoding.Marshal(a)
-	second, err2 := intent.CBOREncoding.Marshal(b)
-	return err1 == nil && err2 == nil && bytes.Equal(first, second)
-}
-
-// ImmediateOps returns the operations that take effect immediately even though their transaction starts a
-// rollout, such as registering a cluster. effects holds the effect that each operation would have without a
-// rollout.
-func ImmediateOps(ops []intent.Op, effects []intent.Effect) (out []intent.Op) {
-	for i, op := range ops {
-		if effects[i] != intent.Unchanged && !canRollOut(op.Path, effects[i]) {
-			out = append(out, op)
-		}
-	}
-	return out
-}
-
-// maxRolloutOps limits the size of a rollout, which is written to the log again at each step.
-const maxRolloutOps = 2000
-
-// startRollout stores the operations of a transaction as a rollout, except for the [ImmediateOps].
-func (tx *txn) startRollout(c Command, effects []intent.Effect, diverted map[int]intent.Effect) error {
-	if err := tx.transact(ImmediateOps(c.Ops, effects), nil, &Result{}); err != nil {
-		return err
-	}
-	st, p := tx.Snapshot(), intent.RolloutPath(tx.revision)
-
-	r := intent.RolloutSpec{Strategy: c.Rollout.Strategy, Progress: waves.Progress{Steps: c.Rollout.Steps}}
-	for i, op := range c.Ops {
-		if diverted[i] != "" || effects[i] == intent.Unchanged || !canRollOut(op.Path, effects[i]) {
-			continue
-		}
-		kept := *cmp.Or(op.State, &intent.ObjectState{})
-		if kept.CreatedAt.IsZero() { // generated objects contain the creation time, so it must be stable
-			kept.CreatedAt = tx.at
-		}
-		op.IfMatch, op.IfNoneMatch, op.Prune, op.State = nil, false, false, &kept
-		r.Ops = append(r.Ops, op)
-	}
-	for _, limited := range limitedBy(st, r.Ops) {
-		if slices.Contains(intent.PathsOf(c.Ops), limited) {
-			r.Ops = append(r.Ops, intent.Op{Method: intent.Put, Path: limited, Object: st.Get(limited)})
-		}
-	}
-	if len(r.Ops) == 0 || len(r.Progress.Steps) == 0 {
-		return intent.Errorf(intent.Conflict, "there is nothing to roll out")
-	}
-	if len(r.Ops) > maxRolloutOps {
-		return intent.Errorf(intent.Conflict, "a rollout can change at most %d objects, and this write changes %d: change fewer objects at a time, or apply them without a rollout", maxRolloutOps, len(r.Ops))
-	}
-	r.Projects = intent.ProjectsOf(intent.PathsOf(r.Ops))
-	r.KnownFailures = reportedFailures(st, r.Progress.Steps)
-	setAuthor(&r, c)
-
-	if err := tx.makeRoomForRollout(&r); err != nil {
-		return err
-	}
-	r, err := resolveRollout(st, p, r)
+// startRollout holds the versions that the transaction has replaced. If a continued rollout holds an older version
+// of an object, the new rollout holds that version instead.
+func (tx *txn) startRollout(c Command, d *Decision) error {
+	changes := tx.Changes()
+	continued, err := tx.continuedRollouts(c, changes)
 	if err != nil {
 		return err
 	}
-	if err := checkIndependent(st, p, &r); err != nil {
+
+	r := intent.RolloutSpec{Strategy: c.Rollout.Strategy, Progress: waves.Progress{Steps: c.Rollout.Steps}, By: c.By, Confined: c.Confined}
+	r.KnownFailures = reportedFailures(tx.base, r.Progress.Steps)
+	held, vips := versions{}, tx.previousVIPs()
+	for _, change := range changes {
+		held[change.Path] = change.Old
+	}
+	for _, o := range slices.Backward(continued) {
+		old := o.RolloutSpec()
+		if old.Progress.Phase != waves.RollingBack { // after an abort, the oldest versions are the stored versions
+			maps.Copy(held, versionsOf(old.Hold))
+			maps.Copy(vips, old.Hold.VIPs)
+		}
+		inheritKnownProblems(&r, old)
+	}
+	if r.Hold, err = newHold(tx.Snapshot(), held, vips); err != nil {
 		return err
 	}
-	return tx.moveRollout(p, r, waves.Event{Action: waves.Start, By: c.By})
-}
 
-// canRollOut reports whether the effect e on the object at p can be limited to a subset of clusters.
-func canRollOut(p intent.Path, e intent.Effect) bool {
-	return p.Group() != "" || p.Kind() == intent.KindCluster && e == intent.Replaced
-}
-
-// checkIndependent rejects a new rollout that overlaps or conflicts with an active rollout.
-func checkIndependent(s *state.State, p intent.Path, r *intent.RolloutSpec) error {
-	refuse := func(o *intent.Object) error {
-		if r.Confined && !slices.ContainsFunc(o.RolloutSpec().Projects, r.HasProject) {
-			return errTaken()
-		}
-		return intent.Errorf(intent.Conflict, "rollout %s changes the same objects or claims the same names: wait for it to end, or abort it", o.Path.Name())
+	end := waves.Event{Action: waves.Supersede, By: c.By, Reason: "a later write has replaced its changes"}
+	if len(r.Hold.Versions) > 0 && len(r.Progress.Steps) > 0 {
+		d.Rollout = intent.RolloutPath(tx.revision)
+		end.Reason = "rollout " + d.Rollout.Name() + " continues its changes"
 	}
-	for _, o := range s.RolloutsAt(intent.PathsOf(r.Ops)...) {
-		other := o.RolloutSpec()
-		if slices.ContainsFunc(r.Ops, func(op intent.Op) bool { return other.Writes(op.Path) }) ||
-			slices.ContainsFunc(other.Ops, func(op intent.Op) bool { return r.Writes(op.Path) }) {
-			return refuse(o)
+	for _, o := range continued {
+		old := *o.RolloutSpec()
+		if old.Progress.Phase != waves.RollingBack {
+			old.ContinuedBy = d.Rollout
+		}
+		if err := tx.moveRollout(o.Path, old, end); err != nil {
+			return err
 		}
 	}
-	active := s.ActiveRollouts()
-	states := make([]*state.State, len(active)) // states[i] includes the changes of active[:i+1]
-	for i, o := range active {
-		s = s.WithRollout(o)
-		states[i] = s
+	if d.Unreached, err = tx.checkUnreached(r.Hold, changes); err != nil || d.Rollout == "" {
+		return err
 	}
-	isRefused := func(i int) bool {
-		return checkSameEffect(states[i], p, *r) != nil // the error is discarded because it could name objects in another project
+
+	for _, p := range r.Hold.Paths() {
+		change := intent.RolloutChange{Method: intent.Put, Path: p}
+		if tx.next.Stored(p) == nil {
+			change.Method = intent.Delete
+		}
+		r.Changes = append(r.Changes, change)
 	}
-	if len(active) == 0 || !isRefused(len(active)-1) {
-		return nil
+	r.Projects = intent.ProjectsOf(r.Paths())
+	if err := cmp.Or(checkRolloutSize(&r, tx.next), tx.makeRoomForRollout(&r)); err != nil {
+		return err
 	}
-	return refuse(active[sort.Search(len(active)-1, isRefused)])
+	return tx.moveRollout(d.Rollout, r, waves.Event{Action: waves.Start, By: c.By})
 }
 
-// errTaken returns the error for a tenant's write that conflicts with someone else's rollout. It reveals
-// nothing about that rollout.
-func errTaken() error {
-	return intent.Errorf(intent.Conflict, "this write uses a name that is already taken, or removes an object that is in use: choose another name, try again later, or ask an admin")
+// continuedRollouts returns the active rollouts that the command's rollout takes over, oldest first.
+func (tx *txn) continuedRollouts(c Command, changes []state.Change) (out []*intent.Object, _ error) {
+	if len(changes)+len(tx.heldDeletions) == 0 {
+		return nil, nil
+	}
+	affected := tx.affectedRollouts(c, changes)
+	for _, o := range tx.base.ActiveRollouts() {
+		isContinued := slices.Contains(c.Rollout.Continues, o.Path)
+		if !isContinued && slices.Contains(affected, o) {
+			old := o.RolloutSpec().Hold
+			hold, err := tx.holdAfter(o, changes, true)
+			isContinued = err != nil || !isSameEncoded(hold.Versions, old.Versions) || slices.ContainsFunc(changes, func(c state.Change) bool {
+				_, isHeld := old.Version(c.Path)
+				return isHeld
+			})
+			if !isContinued && !maps.Equal(hold.VIPs, old.VIPs) {
+				r := *o.RolloutSpec()
+				r.Hold = hold
+				tx.putRollout(o.Path, r)
+			}
+		}
+		if !isContinued {
+			continue
+		}
+		// An abort of the new rollout would write all of these objects.
+		if !mayWriteAll(tx.base, c, o.RolloutSpec()) {
+			return nil, HeldConflict(c, o, "that rollout also changes objects that you may not write, so wait for it to end")
+		}
+		out = append(out, o)
+	}
+	return out, nil
+}
+
+// mayWriteAll reports whether the author of c may write all objects that a rollout changes.
+func mayWriteAll(st *state.State, c Command, r *intent.RolloutSpec) bool {
+	return !slices.ContainsFunc(r.Projects, func(project intent.Path) bool {
+		required := intent.RequireRole([]intent.Role{intent.Editor, intent.Admin}, project)
+		if project == "" { // the rollout changes cluster records
+			required.Roles = []intent.Role{intent.Admin}
+		}
+		return c.Authorization != nil && !st.HasRole(c.By, c.Authorization.Groups, required)
+	})
+}
+
+// checkUnreached returns the State of the clusters that a new rollout has not reached. It validates the changes that
+// can't be held, because these clusters receive them together with the held versions.
+func (tx *txn) checkUnreached(hold *intent.Hold, changes []state.Change) (*state.State, error) {
+	trial := begin(tx.Snapshot(), tx.at)
+	if err := trial.putVersions(versionsOf(hold), hold.VIPs); err != nil {
+		return nil, err
+	}
+	for _, c := range changes {
+		if CanHold(c) {
+			continue
+		}
+		if err := trial.validateChange(c, affectedObjects{}, affectedObjects{}); err != nil {
+			return nil, intent.Errorf(intent.Conflict, "the change to %s takes effect at once, but depends on changes that are delivered in waves: apply it after the rollout has ended", document.Mention(c.Path))
+		}
+	}
+	return trial.Snapshot(), nil
+}
+
+// inheritKnownProblems keeps a continued rollout's record of what was already failing on the clusters that it has
+// reached. Otherwise the new rollout would ignore the problems that the older change has caused there.
+func inheritKnownProblems(r, old *intent.RolloutSpec) {
+	exposed := slices.Clone(old.Exposed)
+	for _, step := range old.Progress.Steps {
+		if step.StartRevision > 0 {
+			exposed = append(exposed, step.Clusters...)
+		}
+	}
+	for _, name := range exposed {
+		delete(r.KnownFailures, name)
+		if failures, ok := old.KnownFailures[name]; ok {
+			r.KnownFailures[name] = failures
+		}
+	}
+	r.Exposed = slices.Compact(slices.Sorted(slices.Values(append(exposed, r.Exposed...))))
+	addKnownProblems(r, old.KnownProblems)
+}
+
+func addKnownProblems(r *intent.RolloutSpec, hashes []uint32) {
+	known := slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.KnownProblems, hashes))))
+	r.KnownProblems = known[:min(len(known), intent.MaxKnownProblems)]
+}
+
+// checkRolloutSize rejects a rollout that is too large with either its held versions or, as after an abort, the
+// versions in stored.
+func checkRolloutSize(r *intent.RolloutSpec, stored *state.State) error {
+	if len(r.Hold.Versions) > maxRolloutObjects {
+		return intent.Errorf(intent.Conflict, "a rollout can change at most %d objects, and this one would change %d: change fewer objects at a time, or apply them without a rollout", maxRolloutObjects, len(r.Hold.Versions))
+	}
+	aborted := *r
+	aborted.Hold = &intent.Hold{Keys: r.Hold.Keys}
+	for _, p := range r.Hold.Paths() {
+		aborted.Hold.Versions = append(aborted.Hold.Versions, intent.HeldVersion{Path: p, Object: stored.Stored(p)})
+	}
+	for _, version := range []*intent.RolloutSpec{r, &aborted} {
+		encoded, err := intent.CBOREncoding.Marshal(version)
+		if err != nil {
+			return err
+		}
+		if len(encoded) > maxRolloutBytes {
+			return intent.Errorf(intent.Invalid, "the rollout changes %d objects and exceeds %d MiB: split the change into several rollouts", len(r.Hold.Versions), maxRolloutBytes>>20)
+		}
+	}
+	return nil
 }
 
 // reportedFailures returns the objects that the installers and agents of the steps' clusters report as failed.
 func reportedFailures(s *state.State, steps []waves.Step) map[string]intent.Failures {
-	var out map[string]intent.Failures
+	out := map[string]intent.Failures{}
 	for _, step := range steps {
 		for _, name := range step.Clusters {
 			cluster := intent.ParseClusterName(name)
 			installer, agent := s.InstallerStatus(cluster), s.AgentStatus(cluster).Report
 			if failures := slices.Concat(installer.Failures, agent.Failures()); len(failures) > 0 {
-				if out == nil {
-					out = map[string]intent.Failures{}
-				}
 				out[name] = intent.Failures{Count: installer.Failed + agent.UnusedCount(), Objects: failures}
 			}
 		}
@@ -212,30 +234,78 @@ func (tx *txn) controlRollout(c Command) error {
 	if err := checkConditions(intent.Op{IfMatch: control.IfMatch}, o); err != nil {
 		return err
 	}
-	r := o.RolloutSpec()
-	if err := tx.moveRollout(o.Path, *r, waves.Event{Action: control.Action, By: c.By, Reason: control.Reason}); err != nil {
+	if err := tx.moveRollout(o.Path, *o.RolloutSpec(), waves.Event{Action: control.Action, By: c.By, Reason: control.Reason}); err != nil {
 		return err
 	}
-	if tx.next.Get(o.Path).RolloutSpec().Progress.Phase == waves.Succeeded {
-		return tx.completeRollout(r)
+
+	r := *tx.next.Get(o.Path).RolloutSpec()
+	switch control.Action {
+	case waves.Abort, waves.Cancel:
+		if err := tx.revertChange(&r, control.Action == waves.Abort); err != nil {
+			return err
+		}
+	case waves.Forget:
+		r.Aborted = nil
+	default:
+		return nil
 	}
+	tx.putRollout(o.Path, r)
 	return nil
 }
 
-// completeRollout stores the resolved change of a rollout, as a write of the rollout's author. The clusters
-// already have the change, so it is not validated again.
-func (tx *txn) completeRollout(r *intent.RolloutSpec) error {
-	tx.rolloutAuthor, tx.reservedVIPs = r.By, r.ReservedVIPs
-	for _, op := range r.Resolved.Ops {
-		if op.Object == nil {
-			tx.Delete(op.Path)
-		} else {
-			tx.Put(op.Object)
+// revertChange stores a rollout's held versions again, and holds the reverted versions for the clusters that have
+// received them. It validates nothing, so that an abort can't fail.
+func (tx *txn) revertChange(r *intent.RolloutSpec, blocksRepetition bool) (err error) {
+	previous, reverted, digests := versionsOf(r.Hold), versions{}, map[intent.Path]uint64{}
+	for p, o := range previous {
+		stored := tx.base.Stored(p)
+		reverted[p], digests[p] = stored, contentDigest(stored)
+		if o != nil && stored != nil {
+			restored := *o
+			restored.Metadata.Generation = stored.Metadata.Generation + 1
+			previous[p] = &restored
 		}
 	}
-	tx.recordFormerDomains() // their expiry is measured from now
-	_, err := tx.allocateVIPs()
+	if err := tx.putVersions(previous, r.Hold.VIPs); err != nil {
+		return err
+	}
+	if blocksRepetition {
+		r.Aborted = digests
+	}
+	r.Hold, err = newHold(tx.Snapshot(), reverted, tx.previousVIPs())
 	return err
+}
+
+// contentDigest returns a hash of the parts of an object that affect clusters, or 0 if o is nil.
+func contentDigest(o *intent.Object) uint64 {
+	if o == nil {
+		return 0
+	}
+	content := []any{o.Spec}
+	if o.Kind() == intent.KindCluster {
+		labels := o.Metadata.Labels
+		for _, key := range slices.Sorted(maps.Keys(labels)) {
+			content = append(content, key, labels[key])
+		}
+	}
+	encoded, _ := intent.CBOREncoding.Marshal(content) // an object that can't be encoded can't be committed either
+	return xxhash.Sum64(encoded)
+}
+
+// checkNotAborted rejects a transaction that completes a repetition of an aborted change. A pipeline applies all of
+// its documents for each commit, so the next commit would otherwise deliver the change again.
+func (tx *txn) checkNotAborted() error {
+	for _, o := range tx.base.AbortedAt(state.ChangedPaths(tx.Changes())...) {
+		aborted := o.RolloutSpec().Aborted
+		paths := slices.Sorted(maps.Keys(aborted))
+		isIn := func(st *state.State) bool {
+			return !slices.ContainsFunc(paths, func(p intent.Path) bool { return contentDigest(st.Stored(p)) != aborted[p] })
+		}
+		if isIn(tx.next) && !isIn(tx.base) {
+			return intent.Errorf(intent.Conflict, "this write repeats the change that rollout %s has rolled back: revert or correct the change, or allow it with `meshwright rollout forget %[1]s`", o.Path.Name())
+		}
+	}
+	return nil
 }
 
 // moveRollout applies the event e to a rollout and stores the result.
@@ -247,108 +317,24 @@ func (tx *txn) moveRollout(p intent.Path, r intent.RolloutSpec, e waves.Event) e
 		return intent.Errorf(intent.Conflict, "this action is not allowed for rollout %s: %s", p.Name(), err)
 	}
 	if r.Progress.Reached > reached && tx.healthProblems != nil {
-		known := slices.Clone(r.KnownProblems)
+		var found []uint32
 		for _, name := range r.Progress.CurrentStep().Clusters {
-			known = append(known, tx.healthProblems(intent.ParseClusterName(name))...)
+			if _, isExposed := slices.BinarySearch(r.Exposed, name); !isExposed {
+				found = append(found, tx.healthProblems(intent.ParseClusterName(name))...)
+			}
 		}
-		slices.Sort(known)
-		r.KnownProblems = known[:min(len(known), intent.MaxKnownProblems)]
+		addKnownProblems(&r, found)
 	}
 	if r.Progress.Phase.IsFinal() {
-		r.Ops, r.ReservedVIPs, r.KnownFailures = slices.Clone(r.Ops), nil, nil
-		r.Groups, r.Required, r.Resolved, r.KnownProblems = nil, nil, nil, nil
-		for i := range r.Ops {
-			r.Ops[i].Object, r.Ops[i].State = nil, nil
-		}
+		r.Hold, r.KnownFailures, r.KnownProblems, r.Exposed = nil, nil, nil, nil
 	}
 	tx.putRollout(p, r)
 	return nil
 }
 
 func (tx *txn) putRollout(p intent.Path, r intent.RolloutSpec) {
+	if len(r.KnownFailures) == 0 {
+		r.KnownFailures = nil // as after decoding
+	}
 	tx.put(intent.PutOp(p, &r), tx.next.Get(p))
-}
-
-// carryRollouts re-resolves the active rollouts that the command may affect. The command takes precedence,
-// because it may be fixing an outage, so a rollout that is no longer valid is superseded.
-func (tx *txn) carryRollouts(c Command) error {
-	changed := slices.DeleteFunc(state.ChangedPaths(tx.Changes()), func(p intent.Path) bool { return p.Kind() == intent.KindRollout })
-	if len(changed) == 0 {
-		return nil
-	}
-	for _, o := range tx.affectedRollouts(c, changed) {
-		if err := tx.carryRollout(c, o, changed); err != nil {
-			if err := tx.supersede(o.Path, *o.RolloutSpec(), c, err); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// affectedRollouts returns the active rollouts whose resolved change may depend on the changed objects.
-func (tx *txn) affectedRollouts(c Command, changed []intent.Path) []*intent.Object {
-	// The access restrictions that a rollout writes depend on other objects in its group, whose own validation
-	// reads nothing from the rollout.
-	nearby := tx.next.RolloutsAt(changed...)
-	if c.Kind == Quarantine && !c.Quarantine.IsRelease {
-		return nearby // reading other rollouts would let them delay the quarantine
-	}
-	// Validating a cluster does not read the intents that may conflict on it, so the read set is not
-	// sufficient.
-	writesCluster := slices.ContainsFunc(changed, func(p intent.Path) bool { return p.Kind() == intent.KindCluster })
-	return slices.DeleteFunc(tx.next.ActiveRollouts(), func(o *intent.Object) bool {
-		return !writesCluster && !slices.Contains(nearby, o) && !tx.next.MayDependOn(o)
-	})
-}
-
-// carryRollout updates a rollout's resolved change. It returns an error that explains why if the command
-// conflicts with the rollout.
-func (tx *txn) carryRollout(c Command, o *intent.Object, changed []intent.Path) error {
-	old := o.RolloutSpec()
-	isNew := tx.base.Get(o.Path) == nil
-	if i := slices.IndexFunc(changed, old.Writes); i >= 0 && c.Kind == Transact && !isNew { // as a side effect of an operation
-		return fmt.Errorf("both change %s", document.Mention(changed[i]))
-	}
-	st := tx.Snapshot()
-	r, err := resolveRollout(st, o.Path, *old)
-	if err != nil {
-		return err
-	}
-
-	together := st
-	for _, other := range st.ActiveRollouts() {
-		if other.Path == o.Path {
-			break
-		}
-		together = together.WithRollout(other)
-	}
-	if together != st {
-		if err := checkSameEffect(together, o.Path, r); err != nil {
-			return err
-		}
-	}
-	if !isSameEncoded(r.Resolved, old.Resolved) || !maps.Equal(r.ReservedVIPs, old.ReservedVIPs) {
-		tx.putRollout(o.Path, r)
-	}
-	return nil
-}
-
-// supersede ends a rollout that conflicts with the command. If the command is a tenant's write and the rollout
-// also changes other projects or clusters, it rejects the write instead.
-func (tx *txn) supersede(p intent.Path, r intent.RolloutSpec, c Command, contradiction error) error {
-	if c.Kind == Transact && c.Confined {
-		isWritten := map[intent.Path]bool{}
-		for _, op := range c.Ops {
-			isWritten[cmp.Or(op.Path.Project(), op.Path)] = true
-		}
-		if slices.ContainsFunc(r.Ops, func(op intent.Op) bool { return !isWritten[cmp.Or(op.Path.Project(), op.Path)] }) {
-			return errTaken()
-		}
-	}
-	if _, isInvalid := errors.AsType[*intent.Error](contradiction); isInvalid && r.Confined { // the error may name objects in another project
-		contradiction = errors.New("the rollout's change is no longer valid; use a dry run to see why")
-	}
-	reason := "a later write conflicts with the rollout: " + document.DescribeError(contradiction)
-	return tx.moveRollout(p, r, waves.Event{Action: waves.Supersede, By: c.By, Reason: reason})
 }

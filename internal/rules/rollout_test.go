@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"fmt"
-	"maps"
 	"testing"
 	"time"
 
@@ -43,71 +41,144 @@ func randomRolloutCommand(t *rapid.T, s *state.State) write {
 	return c
 }
 
-// TestRolloutDependsOnSelectedClusters checks a dependency that is read only through the selection cache, and
-// not directly from the State's B-trees.
-func TestRolloutDependsOnSelectedClusters(t *testing.T) {
-	group := func(name, env string) []intent.Op {
-		placement := intent.Placement{App: "x", Selector: &intent.Selector{MatchLabels: map[string]string{env: "yes"}}}
-		return []intent.Op{
-			putOp(lengthen("G/"+name), &intent.GroupSpec{Namespace: "x", Placements: []intent.Placement{placement}}, nil),
-			putOp(lengthen("G/"+name+"/T/t/I/x"), &intent.ServiceSpec{App: "x", AppLabel: "app=x", ServiceName: "x", GlobalName: name + ".example", Port: 80, Protocol: "HTTP"}, nil),
-		}
-	}
-	s := mustApply(t, seededState(t), transaction(group("web", "first")...))
-	start := transaction(group("app", "second")...)
-	start.Rollout = &RolloutPlan{Steps: []waves.Step{{Wave: 1, Clusters: []string{"acme/a"}}}}
-
-	both, quarantine := map[string]string{"first": "yes", "second": "yes"}, QuarantineChange{Cluster: lengthen("C/acme/b")}
-	released := mustApply(t, s, transaction(putOp(quarantine.Cluster, &intent.ClusterSpec{}, both)))
-	released = mustApply(t, mustApply(t, released, Command{Kind: Quarantine, At: time.Unix(1, 0), Quarantine: &quarantine}), start)
-	quarantine.IsRelease = true
-	if released = mustApply(t, released, Command{Kind: Quarantine, Quarantine: &quarantine}); len(released.ActiveRollouts()) > 0 {
-		t.Error("the rollout is still active after the release of a cluster with both labels")
-	}
-
-	s = mustApply(t, s, start)
-	rollout := intent.RolloutPath(s.Revision())
-	for i, want := range []waves.Phase{waves.Progressing, waves.Superseded} { // only a cluster with both labels has the service twice
-		labels := map[string]string{"first": "yes", "second": []string{"no", "yes"}[i]}
-		s = mustApply(t, s, transaction(putOp(intent.ClusterPath("acme", fmt.Sprint("new-", i)), &intent.ClusterSpec{}, labels)))
-		if got := s.Get(rollout).RolloutSpec().Progress.Phase; got != want {
-			t.Errorf("after a cluster with the labels %v the rollout is %s, want %s", labels, got, want)
-		}
-	}
-}
-
-// checkResolved checks that each active rollout stores the change that its operations would produce against s.
-func checkResolved(t testingT, s *state.State) {
+// checkHolds checks each combination of held versions that a cluster can receive: each object has its parent, each
+// host has its own addresses, and no cluster record undoes a quarantine.
+func checkHolds(t testingT, s *state.State) {
 	t.Helper()
+	states := []*state.State{s.BeforeRollouts(), s.ForCluster(lengthen("C/acme/a")), s.ForCluster(lengthen("C/acme/b"))}
 	for _, o := range s.ActiveRollouts() {
-		stored := o.RolloutSpec()
-		fresh, err := resolveRollout(s, o.Path, *stored)
-		if err != nil {
-			t.Fatalf("%s is active but invalid: %v", o.Path, err)
-		}
-		if !isSameEncoded(fresh.Resolved, stored.Resolved) || !maps.Equal(fresh.ReservedVIPs, stored.ReservedVIPs) {
-			t.Fatalf("%s reserves %v, want %v; its change (-fresh +stored):\n%s", o.Path, stored.ReservedVIPs, fresh.ReservedVIPs, cmp.Diff(fresh.Resolved, stored.Resolved))
+		states = append(states, s.WithHold(o))
+	}
+	for _, held := range states {
+		hosts := map[intent.VIP]string{}
+		for _, kind := range intent.Kinds {
+			for o := range held.ListStored(kind, "") {
+				if parent := o.Path.Parent(); parent != "" && held.Get(parent) == nil {
+					t.Fatalf("%s is held without its parent", o.Path)
+				}
+				if kind == intent.KindCluster && o.IsShutOut() != s.IsShutOut(o.Path) {
+					t.Fatalf("the held version of %s has another quarantine", o.Path)
+				}
+				if host := held.HostWithVIP(o); host != "" {
+					vip := held.VIP(host)
+					if other, isTaken := hosts[vip]; !vip.V4.IsValid() || isTaken && other != host {
+						t.Fatalf("the held host %s has the addresses %v, like %q", host, vip, other)
+					}
+					hosts[vip] = host
+				}
+			}
 		}
 	}
 }
 
-// TestRolloutKeepsClientLimited rolls out the deletion of a client's last ALLOW access point. During the
-// rollout, the client's own access restriction is removed, so the rollout must write the restriction itself.
-func TestRolloutKeepsClientLimited(t *testing.T) {
-	p := lengthen("G/web/T/t/I/x/K/c")
-	client := func(access string) intent.Op { return putOp(p, &intent.ClientSpec{App: "c", Access: access}, nil) }
-	allow := putOp(p+"/access-points/read", &intent.AccessPointSpec{Action: intent.Allow}, nil)
-	plan := &RolloutPlan{Steps: []waves.Step{{Wave: 1, Clusters: []string{"acme/a"}}}}
-	started := mustApply(t, seededState(t), transaction(serviceOp("x"), client(intent.AccessListed), allow))
-	started = mustApply(t, started, Command{Kind: Transact, Ops: []intent.Op{deleteOp(allow.Path)}, Rollout: plan})
+var twoWaves = &RolloutPlan{Steps: []waves.Step{{Wave: 1, Clusters: []string{"acme/a"}}, {Wave: 2, Clusters: []string{"acme/b"}}}}
 
-	for name, plan := range map[string]*RolloutPlan{"a plain write": nil, "another rollout": plan} {
-		s := mustApply(t, started, Command{Kind: Transact, Ops: []intent.Op{client("")}, Rollout: plan})
-		for active := s.ActiveRollouts(); len(active) > 0; active = s.ActiveRollouts() {
-			s = mustApply(t, s, Command{Kind: ControlRollout, Control: &RolloutControl{Rollout: active[len(active)-1].Path, Action: waves.Promote}})
+func inWaves(ops ...intent.Op) Command { return Command{Kind: Transact, Ops: ops, Rollout: twoWaves} }
+
+func act(s *state.State, action waves.Action) Command {
+	all := s.Rollouts()
+	return Command{Kind: ControlRollout, Control: &RolloutControl{Rollout: all[len(all)-1].Path, Action: action}}
+}
+
+// TestRevocationKeepsHeldServiceLimited revokes the only client with CIDRs that the held State has.
+func TestRevocationKeepsHeldServiceLimited(t *testing.T) {
+	service := serviceOp("x")
+	spec := *service.Object.ServiceSpec()
+	spec.ExternalSupport, spec.ExternalName, spec.External = true, "x.example.com", &intent.External{}
+	service.Object.Spec = &spec
+	client := func(name, cidr string) intent.Op {
+		return putOp(service.Path+"/clients/"+intent.Path(name), &intent.ClientSpec{App: name, CIDRs: []string{cidr}}, nil)
+	}
+	s := mustApply(t, seededState(t), transaction(service, client("old", "10.1.0.0/16")))
+	s = mustApply(t, s, inWaves(client("new", "10.2.0.0/16")))
+	s = mustApply(t, s, transaction(deleteOp(client("old", "").Path)))
+
+	for name, st := range map[string]*state.State{"the held State": s.BeforeRollouts(), "the State after an abort": mustApply(t, s, act(s, waves.Abort))} {
+		if !st.ListsAddresses(st.Get(service.Path)) || len(st.ClientsWithCIDRs(service.Path)) > 0 {
+			t.Errorf("in %s, the service is %+v, with the clients %v", name, st.Get(service.Path).Spec, st.ClientsWithCIDRs(service.Path))
 		}
-		if !s.RestrictsClient(s.Get(p)) || s.Get(allow.Path) != nil {
-			t.Errorf("after %s, the client is %+v with the access point %v", name, s.Get(p).Spec, s.Get(allow.Path))
+	}
+}
+
+// TestContinuedRolloutKeepsKnownProblems checks that a problem that the first change has caused is not taken for an old
+// problem by the rollout that continues it.
+func TestContinuedRolloutKeepsKnownProblems(t *testing.T) {
+	withProblems := func(c Command, hashes ...uint32) Command {
+		c.HealthProblems = func(intent.Path) []uint32 { return hashes }
+		return c
+	}
+	service := serviceOp("x")
+	s := mustApply(t, seededState(t), withProblems(inWaves(service), 1))
+	s = mustApply(t, s, withProblems(inWaves(putOp(service.Path+"/clients/c", &intent.ClientSpec{App: "c"}, nil)), 1, 2))
+	s = mustApply(t, s, withProblems(act(s, waves.Promote), 3))
+	if diff := cmp.Diff([]uint32{1, 3}, s.ActiveRollouts()[0].RolloutSpec().KnownProblems); diff != "" {
+		t.Errorf("the known problems (-want +got):\n%s", diff)
+	}
+}
+
+func TestCanceledChangeMayBeRepeated(t *testing.T) {
+	started := mustApply(t, seededState(t), inWaves(serviceOp("x")))
+	for action, isRejected := range map[waves.Action]bool{waves.Abort: true, waves.Cancel: false} {
+		if _, err := Decide(mustApply(t, started, act(started, action)), inWaves(serviceOp("x"))); (err != nil) != isRejected {
+			t.Errorf("after %s, the same write returns %v", action, err)
+		}
+	}
+}
+
+// TestRestoreOmitsUnfinishedChange restores a backup that was taken during a rollout, which was aborted later.
+func TestRestoreOmitsUnfinishedChange(t *testing.T) {
+	backup := mustApply(t, seededState(t), inWaves(serviceOp("x")))
+	s := mustApply(t, backup, act(backup, waves.Abort))
+	s = mustApply(t, s, restoreOf(t, backup))
+	if o := s.Get(serviceOp("x").Path); o != nil || len(s.ActiveRollouts()) > 0 {
+		t.Errorf("the restore stores %v, and keeps the rollouts %v", o, s.ActiveRollouts())
+	}
+}
+
+func TestIsRevocation(t *testing.T) {
+	service, group := serviceOp("x"), lengthen("G/web")
+	client := func(name string, spec intent.ClientSpec) intent.Op {
+		spec.App = name
+		return putOp(service.Path+"/clients/"+intent.Path(name), &spec, nil)
+	}
+	rule := func(name string, action intent.Action, method string, paths ...string) intent.Op {
+		return putOp(service.Path+"/clients/c/access-points/"+intent.Path(name), &intent.AccessPointSpec{Action: action, Access: []string{method}, URL: paths}, nil)
+	}
+	groupWide := func(allow ...string) intent.Op {
+		spec := *seededState(t).Get(group).GroupSpec()
+		spec.Clients = []intent.GroupClient{{Name: "c", Allow: allow}}
+		return putOp(group, &spec, nil)
+	}
+	remove := func(op intent.Op) intent.Op { return intent.Op{Method: intent.Delete, Path: op.Path, Cascade: true} }
+	c, read, deny := client("c", intent.ClientSpec{}), rule("read", intent.Allow, "GET", "/a/*", "/b"), rule("deny", intent.Deny, "*", "/admin")
+	type ops = []intent.Op
+	for name, test := range map[string]struct {
+		before, write ops
+		want          bool
+	}{
+		"a deleted client":                   {ops{c}, ops{remove(c)}, true},
+		"the last rule":                      {ops{c, read}, ops{remove(read)}, true},
+		"the first rule":                     {ops{c}, ops{read}, true},
+		"a narrower path":                    {ops{c, read}, ops{rule("read", intent.Allow, "GET", "/a/1")}, true},
+		"a DENY rule":                        {ops{c, read}, ops{deny}, true},
+		"fewer namespaces":                   {ops{client("c", intent.ClientSpec{Namespaces: []string{"a", "b"}})}, ops{client("c", intent.ClientSpec{Namespaces: []string{"a"}})}, true},
+		"a narrower group-wide client":       {ops{groupWide()}, ops{groupWide("GET /b")}, true},
+		"a client over a narrower group":     {ops{groupWide("GET /b"), c, read}, ops{remove(c)}, true},
+		"a client over a wider group":        {ops{groupWide(), c, read}, ops{remove(c)}, false},
+		"a wider group-wide client":          {ops{groupWide("GET /b")}, ops{groupWide()}, false},
+		"the last rule, without a limit":     {ops{c, read}, ops{c, remove(read)}, false},
+		"another method":                     {ops{c, read}, ops{rule("read", intent.Allow, "*", "/b")}, false},
+		"a deleted DENY rule":                {ops{c, deny}, ops{remove(deny)}, false},
+		"a DENY rule that others depend on":  {ops{c, deny, client("d", intent.ClientSpec{})}, ops{remove(c)}, false},
+		"another service account":            {ops{client("c", intent.ClientSpec{ServiceAccount: "a"})}, ops{client("c", intent.ClientSpec{ServiceAccount: "b"})}, false},
+		"a renamed client":                   {ops{c}, ops{remove(c), client("d", intent.ClientSpec{})}, false},
+		"a deleted service with its clients": {ops{c}, ops{remove(service)}, false},
+		"no change":                          {ops{c}, ops{c}, false},
+	} {
+		s := mustApply(t, seededState(t), transaction(append(ops{service}, test.before...)...))
+		d, err := Decide(s, inWaves(test.write...))
+		if err != nil || d.IsRevocation != test.want || test.want && d.Rollout != "" {
+			t.Errorf("%s: the error is %v, and the decision %+v; want a revocation: %t", name, err, d, test.want)
 		}
 	}
 }

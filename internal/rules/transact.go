@@ -13,11 +13,10 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// transact applies the operations in order, then validates their combined result. diverted is the result of
-// [divertedOps].
-func (tx *txn) transact(ops []intent.Op, diverted map[int]intent.Effect, r *Result) error {
+// transact applies the operations in order, then validates their combined result.
+func (tx *txn) transact(ops []intent.Op, r *Result) error {
 	for i, op := range ops {
-		o, effect, err := tx.applyOrDivert(op, diverted[i])
+		o, effect, err := tx.applyOp(op)
 		if err != nil {
 			return withOp(err, i, op.Path)
 		}
@@ -37,16 +36,6 @@ func withOp(err error, i int, p intent.Path) error {
 	return err
 }
 
-// applyOrDivert is like applyOp, but does not apply an operation that affects only a rollout. In both cases,
-// preconditions are evaluated against the stored object.
-func (tx *txn) applyOrDivert(op intent.Op, diverted intent.Effect) (*intent.Object, intent.Effect, error) {
-	old := tx.next.Stored(op.Path)
-	if diverted == "" || old != nil && op.Method == intent.Create {
-		return tx.applyOp(op)
-	}
-	return old, diverted, cmp.Or(checkShape(op), checkConditions(op, old))
-}
-
 // applyOp applies one operation and returns the resulting object.
 func (tx *txn) applyOp(op intent.Op) (*intent.Object, intent.Effect, error) {
 	if err := checkShape(op); err != nil {
@@ -58,6 +47,10 @@ func (tx *txn) applyOp(op intent.Op) (*intent.Object, intent.Effect, error) {
 	}
 	if err := tx.checkQuarantineHolds(op, old); err != nil {
 		return nil, "", err
+	}
+	if op.Method == intent.Delete && old == nil && tx.base.IsOnlyHeld(op.Path) {
+		tx.heldDeletions = append(tx.heldDeletions, op.Path)
+		return nil, intent.Deleted, nil
 	}
 	if op.Method == intent.Delete {
 		return nil, intent.Deleted, tx.delete(op, old)
@@ -140,11 +133,6 @@ func checkConditions(op intent.Op, old *intent.Object) error {
 func (tx *txn) checkParent(p intent.Path) error {
 	if tx.next.IsInherited(p.Parent()) {
 		return inheritedError(p.Parent())
-	}
-	if parent := p.Parent(); parent != "" && tx.next.Get(parent) == nil {
-		if o := rolloutThatCreates(tx.base, parent); o != nil {
-			return intent.Errorf(intent.Conflict, "its parent, %s, exists only in rollout %s: wait for the rollout to end, or abort it", document.Mention(parent), o.Path.Name())
-		}
 	}
 	if group := p.Parent().Group(); group != "" && tx.next.Get(group) == nil {
 		return intent.Errorf(intent.NotFound, "%s not found: create it first", document.Mention(group))

@@ -163,15 +163,16 @@ func TestRestoreKeepsExclusions(t *testing.T) {
 		"former 1.example stolen=false until 2031", "former 2.example stolen=false until 2031")
 }
 
-func TestFormerDomainOfRollout(t *testing.T) {
+// TestTrustDomainIsNeverHeld checks that a former trust domain is not in use on any cluster once it starts to expire.
+func TestTrustDomainIsNeverHeld(t *testing.T) {
 	f := newDomainFleet(t)
 	f.put("", "a/shop", intent.ClusterSpec{TrustDomain: "old.example", MeshCA: intent.CAFromHub})
 	f.run("", rules.Command{
 		Kind: rules.Transact, Ops: []intent.Op{fleettest.PutOp(t, intent.ClusterPath("a", "shop"), &intent.ClusterSpec{TrustDomain: "new.example"})},
 		Rollout: &rules.RolloutPlan{Steps: []waves.Step{{Wave: 1, Clusters: []string{"a/shop"}}}},
 	})
-	for len(f.state.ActiveRollouts()) > 0 {
-		f.run("", rules.Command{Kind: rules.ControlRollout, Control: &rules.RolloutControl{Rollout: f.state.ActiveRollouts()[0].Path, Action: waves.Promote}})
+	if active := f.state.ActiveRollouts(); len(active) > 0 {
+		t.Errorf("a rollout holds %v", active[0].RolloutSpec().Hold.Paths())
 	}
 	f.expect("a/shop new.example hub", "former old.example stolen=false until 2031")
 }

@@ -60,6 +60,17 @@ func hostWithVIP(st *state.State, p intent.Path) string {
 	return ""
 }
 
+// previousVIPs returns the addresses that the hosts of the changed objects had before the transaction.
+func (tx *txn) previousVIPs() map[string]intent.VIP {
+	vips := map[string]intent.VIP{}
+	for _, p := range tx.pathsWithHosts() {
+		if host := hostWithVIP(tx.base, p); host != "" {
+			vips[host] = tx.base.VIP(host)
+		}
+	}
+	return vips
+}
+
 // shareVIPs marks the addresses of a new external service's host as allocated, even if another external service
 // already uses them. A rollout then reserves the addresses, and keeps them if the other external service, which
 // may be in another project, is deleted.
@@ -121,7 +132,7 @@ func (tx *txn) reservedVIP(host string) (vip intent.VIP, isReserved bool) {
 		return vip, true
 	}
 	for _, o := range tx.base.ActiveRollouts() {
-		if vip, isReserved = o.RolloutSpec().ReservedVIPs[host]; isReserved {
+		if vip, isReserved = o.RolloutSpec().Hold.VIPs[host]; isReserved {
 			break
 		}
 	}

@@ -140,21 +140,14 @@ func (s *State) historyOf(includes func(intent.Path) bool) iter.Seq2[*HistoryEnt
 	}
 }
 
-// LastDeletion returns the entry that deleted the intent or project at p, or nil if the history has none. An
-// intent that existed only in a rollout counts as deleted when that rollout ended. No object may currently
-// exist at p.
+// LastDeletion returns the entry that deleted the intent or project at p, or nil if the history has none.
+// No object may currently exist at p.
 func (s *State) LastDeletion(p intent.Path) *HistoryEntry {
 	isIntent := func(other intent.Path) bool {
 		return other == p || other.Kind() == intent.KindGroup && other.IsWithin(p)
 	}
 	for e := range s.History() {
 		if e.Effect == intent.Deleted && isIntent(e.Path) {
-			return e
-		}
-		if e.Before == nil {
-			continue
-		}
-		if r, ok := e.Before.Spec.(*intent.RolloutSpec); ok && slices.ContainsFunc(r.Ops, func(op intent.Op) bool { return op.Object != nil && isIntent(op.Path) }) {
 			return e
 		}
 	}

@@ -65,6 +65,7 @@ const (
 	ByKeySet          Index = "keyset"        // jwksUri → service
 	ByActiveRollout   Index = "rollout"       // "" → rollout that has not ended
 	ByRolloutGroup    Index = "rolloutgroup"  // group or cluster → active rollout that writes there
+	ByAbortedGroup    Index = "abortedgroup"  // group or cluster → rollout whose aborted change is there
 	ByRolloutShare    Index = "rolloutshare"  // see RolloutShares → rollout
 
 	ByRetainedPods   Index = "retainedpods"   // see [intent.AppPods.Key] → draining route

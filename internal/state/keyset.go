@@ -25,7 +25,7 @@ func (s *State) ServicesWithKeySet(uri string) iter.Seq[intent.Path] { return s.
 func (s *State) KeySetURIs() []string {
 	states := []*State{s}
 	for _, rollout := range s.ActiveRollouts() {
-		states = append(states, s.WithRollout(rollout))
+		states = append(states, s.WithHold(rollout))
 	}
 	var uris []string
 	for _, st := range states {
@@ -56,7 +56,7 @@ func (s *State) nextKeySetURI(after string) (uri string) {
 func (s *State) ProjectOfKeySet(uri string) (project intent.Path) {
 	services := slices.Collect(s.ServicesWithKeySet(uri))
 	for _, rollout := range s.ActiveRollouts() {
-		services = slices.AppendSeq(services, s.WithRollout(rollout).ServicesWithKeySet(uri))
+		services = slices.AppendSeq(services, s.WithHold(rollout).ServicesWithKeySet(uri))
 	}
 	for _, p := range services {
 		if project != "" && p.Project() != project || s.Project(p) == nil {

@@ -134,9 +134,9 @@ func (s *State) Apply(o *Outcome, appendedAt time.Time) (*State, Result, error) 
 func (tx *Txn) apply(o *Outcome) ([]Change, error) {
 	for _, stored := range o.Objects {
 		stamped := tx.stamp(stored.Body, o)
-		lacksChange := stored.Path.Kind() == intent.KindRollout && IsActiveRollout(stamped) && stamped.RolloutSpec().Resolved == nil
-		if stored.Path.Kind() == "" || lacksChange {
-			return nil, fmt.Errorf("the log entry contains an object at %q that has an unknown kind, or is an active rollout without its list of changes", stored.Path)
+		lacksHold := stored.Path.Kind() == intent.KindRollout && IsActiveRollout(stamped) && stamped.RolloutSpec().Hold == nil
+		if stored.Path.Kind() == "" || lacksHold {
+			return nil, fmt.Errorf("the log entry contains an object at %q that has an unknown kind, or is an active rollout without its held versions", stored.Path)
 		}
 		tx.replace(stored.Path, stamped)
 	}
@@ -196,9 +196,9 @@ func (tx *Txn) stamp(decided *intent.Object, o *Outcome) *intent.Object {
 	if spec, ok := decided.Spec.(*intent.RolloutSpec); ok {
 		r := *spec
 		r.Progress = r.Progress.Committed(uint64(o.Revision), uint64(tx.next.revision), tx.next.at)
-		if IsActiveRollout(decided) && r.Resolved == nil && old != nil { // see withoutKnownChange
+		if IsActiveRollout(decided) && r.Hold == nil && old != nil { // see withoutKnownHold
 			known := old.RolloutSpec()
-			r.Ops, r.Resolved = known.Ops, known.Resolved
+			r.Changes, r.Hold = known.Changes, known.Hold
 		}
 		stamped.Spec = &r
 	}

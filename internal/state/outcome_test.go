@@ -48,14 +48,14 @@ func examples() map[string]*Outcome {
 	put.Precondition, put.By, put.TraceParent = Precondition{1, Keys{5, 6}}, "ann", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
 	put.VIPs = []StoredVIP{{"a.example", New().VIPAt(1)}, {Host: "b.example"}}
 	put.Receipt = &Receipt{ID: "key", Tenant: a, Digest: "0f1e", Effects: "c", Rollout: rollout}
-	ops := []intent.Op{{Method: intent.Put, Path: a, Object: put.Objects[0].Body}}
 	acknowledged := intent.Acknowledgment{Version: "9b74", Revision: 7, At: epoch}
 	return map[string]*Outcome{
 		"put":    put,
 		"delete": {Writes: Keys{1}, Objects: []StoredObject{{Path: a}}, ResetClusters: []intent.Path{a}, Tombstones: []Tombstone{{a, epoch, ClusterIdentity{"a.example", intent.CAFromHub, "retired"}}}},
 		"rollout": {Writes: Keys{1}, Objects: []StoredObject{{rollout, &intent.Object{Path: rollout, Spec: &intent.RolloutSpec{
-			Ops: ops, Resolved: &intent.ResolvedChange{Ops: ops, Keys: put.Writes},
-			Strategy: waves.Strategy{Waves: []waves.Wave{{Percent: 10}}, Soak: "1m", Absent: waves.Absence{Policy: waves.Skip}, Metric: &waves.Metric{Query: "up", Min: new(0.0)}},
+			Changes: []intent.RolloutChange{{Method: intent.Put, Path: a}}, Aborted: map[intent.Path]uint64{a: 1},
+			Hold:     &intent.Hold{Versions: []intent.HeldVersion{{Path: a, Object: put.Objects[0].Body}}, Keys: put.Writes},
+			Strategy: waves.Strategy{Waves: []waves.Wave{{Percent: 10}}, Soak: "1m", AbsentAfter: "2m", Metric: &waves.Metric{Query: "up", Min: new(0.0)}},
 			Progress: waves.Progress{Steps: []waves.Step{{Wave: 1, Clusters: []string{"acme/a"}, Required: map[waves.Phase][]string{waves.Progressing: {"acme/a"}}}}},
 		}}}}},
 		"status": {Registration: &intent.RegistrationStatus{Cluster: a}, Statuses: []intent.ClusterStatus{{

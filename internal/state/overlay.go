@@ -9,74 +9,77 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// ForCluster returns the State from which a cluster's objects are generated: s plus the changes of the rollouts
-// that have reached the cluster. Clusters reached by the same rollouts share the same State.
+// ForCluster returns the State from which a cluster's objects are generated: s with the versions that rollouts
+// hold for the cluster. Clusters that are held by the same rollouts share the same State.
 func (s *State) ForCluster(cluster intent.Path) *State {
 	if s.overlays != nil {
 		return s
 	}
 	out := s
 	for _, o := range s.ActiveRollouts() {
-		if o.RolloutSpec().Progress.HasReached(cluster.ClusterName()) {
-			out = out.WithRollout(o)
+		if o.RolloutSpec().Progress.Holds(cluster.ClusterName()) {
+			out = out.WithHold(o)
 		}
 	}
 	return out
 }
 
-// WithRollout returns a read-only copy of s, at the same revision, with the resolved change of the active
-// rollout o applied.
-func (s *State) WithRollout(o *intent.Object) *State {
+// BeforeRollouts returns the State for a cluster that no rollout has reached. It is intended for effects that apply to
+// the whole fleet at once, such as DNS records, and must therefore wait until a rollout has succeeded.
+func (s *State) BeforeRollouts() *State { return s.ForCluster("") }
+
+// WithHold returns a read-only copy of s, at the same revision, with the versions that the active rollout o holds.
+func (s *State) WithHold(o *intent.Object) *State {
 	s.staged.mu.Lock()
 	defer s.staged.mu.Unlock()
 	r, known := o.RolloutSpec(), s.staged.byRollout[o.Path]
-	isReusable := known.state != nil && known.state.overlays[o.Path] == r.Resolved
+	isReusable := known.state != nil && known.state.overlays[o.Path] == r.Hold
 	if isReusable && len(known.missed) == 0 {
 		return known.state
 	}
 
 	out := s.withoutCaches()
 	var tx *Txn
-	if isReusable && !known.missesWriteTo(r.Resolved) {
+	if isReusable && !known.missesWriteTo(r.Hold) {
 		tx, out.staged = known.catchUp(s, r), known.state.staged.after(known.missed...)
 	} else {
 		tx = begin(s.Untracked(), s.at)
-		for _, op := range r.Resolved.Ops {
-			tx.replace(op.Path, op.Object)
+		for _, v := range r.Hold.Versions {
+			tx.replace(v.Path, v.Object)
 		}
-		for host, vip := range r.ReservedVIPs {
+		for host, vip := range r.Hold.VIPs {
 			tx.SetVIP(host, vip)
 		}
 	}
 	out.objects, out.index, out.vips, out.selections = tx.next.objects, tx.next.index, tx.next.vips, tx.next.selections
-	out.overlays = map[intent.Path]*intent.ResolvedChange{o.Path: r.Resolved}
+	out.overlays = map[intent.Path]*intent.Hold{o.Path: r.Hold}
 	maps.Copy(out.overlays, s.overlays)
 
 	s.staged.put(o.Path, stagedState{state: out})
 	return out
 }
 
-// RolloutPathsApart returns the paths of the objects that may differ between two States because they contain
-// different changes from [State.WithRollout].
-func (s *State) RolloutPathsApart(other *State) (paths []intent.Path) {
+// HeldPathsApart returns the paths of the objects that may differ between two States because they contain
+// different holds from [State.WithHold].
+func (s *State) HeldPathsApart(other *State) (paths []intent.Path) {
 	for _, pair := range [][2]*State{{s, other}, {other, s}} {
-		for rollout, change := range pair[0].overlays {
-			if pair[1].overlays[rollout] != change {
-				paths = append(paths, intent.PathsOf(change.Ops)...)
+		for rollout, hold := range pair[0].overlays {
+			if pair[1].overlays[rollout] != hold {
+				paths = append(paths, hold.Paths()...)
 			}
 		}
 	}
 	return paths
 }
 
-// stagedStates caches the results of [State.WithRollout]. Each State inherits the cache from its predecessor,
+// stagedStates caches the results of [State.WithHold]. Each State inherits the cache from its predecessor,
 // so that the cost of a write doesn't depend on the size of unrelated rollouts.
 type stagedStates struct {
 	mu        sync.Mutex // guards byRollout
 	byRollout map[intent.Path]stagedState
 }
 
-// A stagedState is a cached result of [State.WithRollout], and the outcomes that have been applied since it was
+// A stagedState is a cached result of [State.WithHold], and the outcomes that have been applied since it was
 // computed.
 type stagedState struct {
 	state  *State
@@ -108,10 +111,10 @@ func (c *stagedStates) after(outcomes ...*Outcome) *stagedStates {
 	return next
 }
 
-// missesWriteTo reports whether a missed outcome changed one of the rollout's objects, the settings or the
+// missesWriteTo reports whether a missed outcome changed one of the held objects, the settings or the
 // timeline.
-func (st stagedState) missesWriteTo(change *intent.ResolvedChange) bool {
-	isInRollout := func(o StoredObject) bool { return Keys{hashKey(objectSpace, o.Path)}.intersects(change.Keys) }
+func (st stagedState) missesWriteTo(hold *intent.Hold) bool {
+	isInRollout := func(o StoredObject) bool { return Keys{hashKey(objectSpace, o.Path)}.intersects(hold.Keys) }
 	return slices.ContainsFunc(st.missed, func(o *Outcome) bool {
 		return o.Settings != nil || o.Fork != nil || slices.ContainsFunc(o.Objects, isInRollout)
 	})
@@ -125,7 +128,7 @@ func (st stagedState) catchUp(current *State, r *intent.RolloutSpec) *Txn {
 			tx.replace(o.Path, current.Stored(o.Path))
 		}
 		for _, v := range outcome.VIPs {
-			tx.SetVIP(v.Host, cmp.Or(r.ReservedVIPs[v.Host], current.VIP(v.Host)))
+			tx.SetVIP(v.Host, cmp.Or(r.Hold.VIPs[v.Host], current.VIP(v.Host)))
 		}
 	}
 	return tx

@@ -162,10 +162,10 @@ func (s *State) Untracked() *State {
 	return &out
 }
 
-// MayDependOn reports whether the queries made so far might have returned different results with an active
-// rollout's change applied. It is always true for a State without a read set.
+// MayDependOn reports whether the queries made so far might have returned different results with the
+// versions that an active rollout holds. It is always true for a State without a read set.
 func (s *State) MayDependOn(rollout *intent.Object) bool {
-	keys := rollout.RolloutSpec().Resolved.Keys
+	keys := rollout.RolloutSpec().Hold.Keys
 	if s.reads == nil || s.reads.contains(wildcardKey) {
 		return true
 	}

@@ -32,16 +32,44 @@ func (s *State) rolloutsBy(index Index, value string) []*intent.Object {
 func (s *State) ActiveRollouts() []*intent.Object { return s.rolloutsBy(ByActiveRollout, "") }
 
 // RolloutsAt returns the active rollouts that write to the same group or cluster as any of paths, oldest first.
-func (s *State) RolloutsAt(paths ...intent.Path) (out []*intent.Object) {
+func (s *State) RolloutsAt(paths ...intent.Path) []*intent.Object {
+	return s.rolloutsByGroup(ByRolloutGroup, paths)
+}
+
+// AbortedAt is like [State.RolloutsAt], but returns the rollouts whose aborted change must not be written again.
+func (s *State) AbortedAt(paths ...intent.Path) []*intent.Object {
+	return s.rolloutsByGroup(ByAbortedGroup, paths)
+}
+
+func (s *State) rolloutsByGroup(index Index, paths []intent.Path) (out []*intent.Object) {
+	isSeen := map[string]bool{}
 	for _, p := range paths {
-		for _, o := range s.rolloutsBy(ByRolloutGroup, string(cmp.Or(p.Group(), p))) {
-			if !slices.Contains(out, o) {
-				out = append(out, o)
-			}
+		if key := rolloutKey(p); !isSeen[key] {
+			isSeen[key], out = true, append(out, s.rolloutsBy(index, key)...)
 		}
 	}
 	slices.SortFunc(out, compareRollouts)
-	return out
+	return slices.Compact(out)
+}
+
+func rolloutKey(p intent.Path) string { return string(cmp.Or(p.Group(), p)) }
+
+// RolloutsHolding returns the active rollouts that hold a version of the object at p, or of an object below it. p
+// may be a project.
+func (s *State) RolloutsHolding(p intent.Path) []*intent.Object {
+	candidates := s.RolloutsAt(p)
+	if p.Group() == "" {
+		candidates = slices.DeleteFunc(s.ActiveRollouts(), func(o *intent.Object) bool { return !o.RolloutSpec().HasProject(p.Project()) })
+	}
+	return slices.DeleteFunc(candidates, func(o *intent.Object) bool { return !o.RolloutSpec().Hold.HasWithin(p) })
+}
+
+// IsOnlyHeld reports whether the object at p is not stored, but is still in effect on the clusters that a rollout holds.
+func (s *State) IsOnlyHeld(p intent.Path) bool {
+	return s.Stored(p) == nil && slices.ContainsFunc(s.RolloutsAt(p), func(o *intent.Object) bool {
+		held, _ := o.RolloutSpec().Hold.Version(p)
+		return held != nil
+	})
 }
 
 // compareRollouts orders rollouts by their numeric names.
@@ -52,16 +80,19 @@ func compareRollouts(a, b *intent.Object) int {
 func addRolloutKeys(r *intent.RolloutSpec, add func(Index, string)) {
 	if !r.Progress.Phase.IsFinal() {
 		add(ByActiveRollout, "")
-		for _, op := range r.Ops {
-			add(ByRolloutGroup, string(cmp.Or(op.Path.Group(), op.Path)))
+		for _, p := range append(r.Paths(), r.Hold.Paths()...) {
+			add(ByRolloutGroup, rolloutKey(p))
 		}
+		for _, vip := range r.Hold.VIPs {
+			add(ByVIP, vip.V4.String())
+			add(ByVIP, vip.V6.String())
+		}
+	}
+	for p := range r.Aborted {
+		add(ByAbortedGroup, rolloutKey(p))
 	}
 	for _, share := range RolloutShares(r) {
 		add(ByRolloutShare, string(share))
-	}
-	for _, vip := range r.ReservedVIPs {
-		add(ByVIP, vip.V4.String())
-		add(ByVIP, vip.V6.String())
 	}
 }
 

@@ -46,8 +46,8 @@ type State struct {
 
 	history history // the newest changes
 
-	staged   *stagedStates                          // the cache of [State.WithRollout]
-	overlays map[intent.Path]*intent.ResolvedChange // by rollout; nil unless the State is from [State.WithRollout]
+	staged   *stagedStates                // the cache of [State.WithHold]
+	overlays map[intent.Path]*intent.Hold // by rollout; nil unless the State is from [State.WithHold]
 
 	recent recentWrites
 	chunks []Chunk // chunks of incomplete outcomes

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/waves"
 )
 
 // A Txn collects the changes of one write, and maintains a State that contains them. It validates nothing, and
@@ -49,7 +48,7 @@ func NormalizeTime(at time.Time) time.Time {
 }
 
 // View returns a State that changes with each write of the Txn. It must not be used for [State.Conflicts] or
-// [State.WithRollout], whose results are cached: use [Txn.Snapshot].
+// [State.WithHold], whose results are cached: use [Txn.Snapshot].
 func (tx *Txn) View() *State { return tx.next }
 
 // Snapshot returns an immutable State with the changes so far. Its history doesn't contain them.
@@ -111,7 +110,7 @@ func (tx *Txn) Changes() []Change { return changesAt(tx.base, tx.next, tx.change
 func (tx *Txn) Outcome() *Outcome {
 	o, changes := tx.outcome, tx.Changes()
 	for _, c := range changes {
-		o.Objects = append(o.Objects, StoredObject{c.Path, withoutKnownChange(c)})
+		o.Objects = append(o.Objects, StoredObject{c.Path, withoutKnownHold(c)})
 		track(tx.writes, objectSpace, c.Path)
 		if invalidatesLists(c) {
 			for key := range listKeys(c.Path.Kind(), string(c.Path)) {
@@ -135,31 +134,28 @@ func (tx *Txn) Outcome() *Outcome {
 // invalidatesLists reports whether a change invalidates the decisions that have listed objects of its kind.
 // docs/design/write-path.md explains the exceptions.
 func invalidatesLists(c Change) bool {
-	switch {
-	case c.Path.Kind() == intent.KindCluster:
+	if c.Path.Kind() == intent.KindCluster {
 		return c.Old != nil
-	case keepsResolvedChange(c):
-		return c.New.RolloutSpec().Progress.Phase == waves.RollingBack
 	}
-	return true
+	return !keepsHold(c)
 }
 
-// keepsResolvedChange reports whether a change only updates the progress of an active rollout.
-func keepsResolvedChange(c Change) bool {
+// keepsHold reports whether a change only updates the progress of an active rollout.
+func keepsHold(c Change) bool {
 	if c.Path.Kind() != intent.KindRollout || !IsActiveRollout(c.Old) || c.New == nil {
 		return false
 	}
-	return c.Old.RolloutSpec().Resolved == c.New.RolloutSpec().Resolved
+	return c.Old.RolloutSpec().Hold == c.New.RolloutSpec().Hold
 }
 
-// withoutKnownChange returns the change's new object as it is written to the log. It omits a rollout's
-// unchanged operations, because each step would otherwise repeat all objects that the rollout delivers.
-func withoutKnownChange(c Change) *intent.Object {
-	if !keepsResolvedChange(c) {
+// withoutKnownHold returns the change's new object as it is written to the log. It omits a rollout's
+// unchanged hold, because each step would otherwise repeat all objects that the rollout holds.
+func withoutKnownHold(c Change) *intent.Object {
+	if !keepsHold(c) {
 		return c.New
 	}
 	o, r := *c.New, *c.New.RolloutSpec()
-	r.Ops, r.Resolved = nil, nil
+	r.Changes, r.Hold = nil, nil
 	o.Spec = &r
 	return &o
 }

@@ -2,8 +2,8 @@ package state
 
 import "github.com/meshwright/meshwright/api/intent"
 
-// Usage is the amount of the store's resources that a project's intents use, including the intents in its
-// active rollouts. It is derived from the objects.
+// Usage is the amount of the store's resources that a project's intents use, including the versions that
+// rollouts hold. It is derived from the objects.
 type Usage struct{ Intents, Bytes, Addresses, KeySets int }
 
 // Usage returns the usage of a project.
@@ -27,8 +27,8 @@ func visitUsage(p intent.Path, o *intent.Object, visit func(project intent.Path,
 	u := Usage{Intents: 1}
 	switch spec := o.Spec.(type) {
 	case *intent.RolloutSpec:
-		for _, op := range spec.Ops {
-			visitUsage(op.Path, op.Object, visit)
+		for held := range spec.Hold.Objects {
+			visitUsage(held.Path, held, visit)
 		}
 	case *intent.ServiceSpec:
 		u.Addresses = 1

@@ -82,7 +82,7 @@ func vipKeys(v intent.VIP, host string) []string {
 func (s *State) TakenVIPs() int {
 	n := 2 + open(s.vips).Len()
 	for _, o := range s.ActiveRollouts() {
-		n += len(o.RolloutSpec().ReservedVIPs)
+		n += len(o.RolloutSpec().Hold.VIPs)
 	}
 	return n
 }

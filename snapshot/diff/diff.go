@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -44,10 +45,14 @@ func New(old, next *state.State, changes []state.Change) *Diff {
 	})}
 }
 
-// OfRollout returns a Diff that compares st without and with the change staged by an active rollout.
+// OfRollout returns a Diff that compares st without and with an active rollout's change, even if the rollout is
+// rolling that change back.
 func OfRollout(st *state.State, rollout *intent.Object) *Diff {
-	staged := st.WithRollout(rollout)
-	return New(st, staged, st.ChangesTo(staged, st.RolloutPathsApart(staged)))
+	r, without, with := rollout.RolloutSpec(), st.WithHold(rollout), st
+	if r.Progress.Phase == waves.RollingBack {
+		without, with = with, without
+	}
+	return New(without, with, without.ChangesTo(with, r.Hold.Paths()))
 }
 
 // Units returns the units whose objects may differ, in path order. The caller may modify the list.

@@ -39,9 +39,9 @@ func (d *Diff) Stages() []*Diff {
 	if len(steps) == 0 {
 		return []*Diff{d}
 	}
-	unreached := *d
-	unreached.stages = &stages{old: d.Old, next: d.New}
-	out := []*Diff{&unreached}
+	unreached := d.BeforeRollouts()
+	unreached.stages, unreached.classes = &stages{old: d.Old, next: d.New}, d.classes
+	out := []*Diff{unreached}
 	for _, name := range representatives(steps) {
 		cluster := intent.ParseClusterName(name)
 		if !slices.ContainsFunc(out, func(stage *Diff) bool { return stage.Includes(cluster) }) {
@@ -107,16 +107,36 @@ func splitSorted(a, b []string) (onlyA, both, onlyB []string) {
 	return append(onlyA, a...), both, append(onlyB, b...)
 }
 
-// ForCluster returns the Diff between the two States as cluster sees them; see [state.State.ForCluster]. A
-// rollout that has reached the cluster in both States causes no difference, unless a write has amended the
-// rollout.
+// ForCluster returns the Diff between the two States as cluster sees them; see [state.State.ForCluster]. A rollout
+// that holds the cluster in both States causes no difference, unless a write has released some of its objects.
 func (d *Diff) ForCluster(cluster intent.Path) *Diff {
-	was, is := d.Old.ForCluster(cluster), d.New.ForCluster(cluster)
-	staged := was.ChangesTo(is, was.RolloutPathsApart(is))
-	for i, c := range staged {
-		if c.Path.Kind() == intent.KindGroup {
-			staged[i].Old = nil // its hosts' addresses may differ even if the spec is unchanged
+	return d.between(d.Old.ForCluster(cluster), d.New.ForCluster(cluster))
+}
+
+// BeforeRollouts returns the Diff between the two States for a cluster that no rollout has reached.
+func (d *Diff) BeforeRollouts() *Diff { return d.ForCluster("") }
+
+// WithHold returns the Diff between the two States with the versions that a rollout holds. The rollout must be active
+// in both States.
+func (d *Diff) WithHold(rollout intent.Path) *Diff {
+	return d.between(d.Old.WithHold(d.Old.Untracked().Get(rollout)), d.New.WithHold(d.New.Untracked().Get(rollout)))
+}
+
+// between returns the Diff between was and is, which are d's States with some held versions.
+func (d *Diff) between(was, is *state.State) *Diff {
+	paths := was.HeldPathsApart(is)
+	unheld := slices.DeleteFunc(slices.Clone(d.Changes), func(c state.Change) bool {
+		isHeld := was.Stored(c.Path) != d.Old.Stored(c.Path) || is.Stored(c.Path) != d.New.Stored(c.Path)
+		if isHeld {
+			paths = append(paths, c.Path)
+		}
+		return isHeld
+	})
+	held := was.ChangesTo(is, paths)
+	for i, c := range held {
+		if c.Path.Kind() == intent.KindGroup && c.New != nil {
+			held[i].Old = nil // its hosts' addresses may differ even if the spec is unchanged
 		}
 	}
-	return New(was, is, append(staged, d.Changes...))
+	return New(was, is, append(held, unheld...))
 }

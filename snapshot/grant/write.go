@@ -182,19 +182,3 @@ func (p *project) checkUnit(d *diff.Diff, unit *intent.Object) (faults []string)
 	}
 	return faults
 }
-
-// GrantingProjects returns the distinct projects whose grants determine whether a tenant may write the objects
-// in ops.
-func GrantingProjects(ops []intent.Op) (out []intent.Path) {
-	for _, op := range ops {
-		if op.Object == nil || op.Path.Project() == "" {
-			continue
-		}
-		out = append(out, op.Path.Project())
-		if client, ok := op.Object.Spec.(*intent.ClientSpec); ok && client.Group != nil {
-			out = append(out, client.Group.Path().Project())
-		}
-	}
-	slices.Sort(out)
-	return slices.Compact(out)
-}

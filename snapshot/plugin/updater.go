@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
 // Store is the replicated store.
@@ -143,7 +144,8 @@ func (u *Updater) concernedClusters(old, st *state.State) []intent.Path {
 	changes := slices.DeleteFunc(affected.ChangesOf(transactions), func(c state.Change) bool {
 		return c.Path.Kind() == intent.KindGenerator || c.Path.Kind() == intent.KindGeneratorResult
 	})
-	return affected.Clusters(old, st, changes)
+	d := diff.New(old, st, changes).BeforeRollouts()
+	return affected.Clusters(d.Old, d.New, d.Changes)
 }
 
 func allClusters(st *state.State) []intent.Path {

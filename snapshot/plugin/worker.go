@@ -110,7 +110,7 @@ func (w *worker) stop() {
 // update requests the cluster's objects from the generator and stores the result, unless the last response is
 // still valid. It returns the delay until the next update, or 0 if the cluster no longer exists.
 func (w *worker) update(ctx context.Context, cluster intent.Path) (again time.Duration) {
-	st := w.config.Store.State()
+	st := w.config.Store.State().BeforeRollouts() // an abort could not revert the generator's objects in order
 	if st.Get(cluster) == nil || st.Get(w.path) == nil || ctx.Err() != nil {
 		w.forget(cluster)
 		return 0

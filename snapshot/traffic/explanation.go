@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -52,17 +51,6 @@ func Allows(st *state.State, q Question) bool {
 	in.latest = st
 	s, err := in.newSubject(&q)
 	return err == nil && in.try(s, st).result.Verdict == response.VerdictAllowed
-}
-
-// withRollouts returns st as it will be once its running rollouts have succeeded.
-func withRollouts(st *state.State) *state.State {
-	out := st
-	for _, o := range st.ActiveRollouts() {
-		if o.RolloutSpec().Progress.Phase != waves.RollingBack {
-			out = out.WithRollout(o)
-		}
-	}
-	return out
 }
 
 // explain evaluates a call twice: against the configuration that each cluster has acknowledged, and against the

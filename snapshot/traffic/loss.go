@@ -44,7 +44,7 @@ func (r LossReport) Lines() []string {
 //
 // Pods are assumed to keep running wherever policies have selected them, unless their service is retired. A
 // loss is omitted if its cluster, or every intent that it concerns, is at or below a path in consented.
-// Clusters that a rollout has reached, or will reach, are also evaluated with the rollout's change applied. The
+// Clusters for which a rollout holds other versions are also evaluated with those versions. The
 // sentences name only the intents and clusters that canSee allows; a nil canSee allows all.
 //
 // Losses fails only if ctx is done.
@@ -62,8 +62,9 @@ func Losses(ctx context.Context, d *diff.Diff, consented []intent.Path, canSee f
 	}
 	found.add(ctx, d, func(intent.Path) bool { return true })
 	for _, o := range old.ActiveRollouts() {
-		if old.MayDependOn(o) || !slices.Contains(next.ActiveRollouts(), o) {
-			found.addRollout(ctx, old, next, changes, o)
+		// The losses of a rollout's own change were confirmed when it started, so ending it causes no further loss.
+		if now := next.Untracked().Get(o.Path); state.IsActiveRollout(now) && (now != o || old.MayDependOn(o)) {
+			found.add(ctx, d.WithHold(o.Path), func(cluster intent.Path) bool { return o.RolloutSpec().Progress.Holds(cluster.ClusterName()) })
 		}
 	}
 	if err := ctx.Err(); err != nil {
@@ -137,20 +138,6 @@ func (l *losses) record(found loss, subjects, origins, clusters []intent.Path) {
 
 func (l *losses) withoutConsented(paths []intent.Path) []intent.Path {
 	return slices.DeleteFunc(slices.Clone(paths), func(p intent.Path) bool { return slices.ContainsFunc(l.consented, p.IsWithin) })
-}
-
-// addRollout adds the losses that occur only in combination with the change in rollout o.
-func (l *losses) addRollout(ctx context.Context, old, next *state.State, changes []state.Change, o *intent.Object) {
-	was := o.RolloutSpec()
-	counts := func(cluster intent.Path) bool { return was.Progress.HasReached(cluster.ClusterName()) }
-	if now := next.Get(o.Path); slices.Contains(next.ActiveRollouts(), now) {
-		if next = next.WithRollout(now); len(now.RolloutSpec().Ops) == len(was.Ops) {
-			counts = func(intent.Path) bool { return true }
-		}
-	}
-	old = old.WithRollout(o)
-	paths := append(old.RolloutPathsApart(next), state.ChangedPaths(changes)...)
-	l.add(ctx, diff.New(old, next, old.ChangesTo(next, paths)), counts)
 }
 
 // add adds the losses that d causes on the clusters for which counts returns true.

@@ -85,7 +85,7 @@ type serviceKey struct {
 
 func newCallQuery(in QueryContext) *callQuery {
 	return &callQuery{
-		QueryContext: in, latest: withRollouts(in.State), confirmations: map[intent.Path]Confirmation{}, states: map[intent.Revision]*state.State{in.State.Revision(): in.State},
+		QueryContext: in, latest: in.State, confirmations: map[intent.Path]Confirmation{}, states: map[intent.Revision]*state.State{in.State.Revision(): in.State},
 		evidence: map[intent.Path]response.ClusterEvidence{}, graphBuilders: map[*state.State]*graphBuilder{}, services: map[serviceKey]*serviceCalls{},
 		factKeys: map[intent.Path]string{},
 	}

@@ -24,7 +24,7 @@ func (in *callQuery) suggest(ctx context.Context, e *response.Explanation, inten
 	if next == nil {
 		return nil
 	}
-	after := (&trace{callQuery: in, subject: intended.subject, assumed: withRollouts(next), skipsFacts: true}).run().result
+	after := (&trace{callQuery: in, subject: intended.subject, assumed: next, skipsFacts: true}).run().result
 	noun := document.NounOf(objects[0].Kind()).Singular
 	if objects[0].Kind() == intent.KindAccessPoint {
 		noun = document.RuleNoun
@@ -70,9 +70,6 @@ func inAuthorsForm(st *state.State, objects []*intent.Object) []*intent.Object {
 	if client == nil || client.ClientSpec().Access != intent.AccessListed {
 		return objects
 	}
-	if isChangedByRollout(st, client.Path) { // Applying the stored rules again would undo the rollout's change.
-		return objects
-	}
 
 	merged, isAdded := []*intent.Object{client}, false
 	for rule := range st.List(intent.KindAccessPoint, client.Path) {
@@ -97,21 +94,8 @@ func inAuthorsForm(st *state.State, objects []*intent.Object) []*intent.Object {
 	return merged
 }
 
-// isChangedByRollout reports whether an active rollout writes the object at p, one of its ancestors, or one of its
-// descendants.
-func isChangedByRollout(st *state.State, p intent.Path) bool {
-	for _, rollout := range st.ActiveRollouts() {
-		for _, op := range rollout.RolloutSpec().Ops {
-			if op.Path.IsWithin(p) || p.IsWithin(op.Path) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// createInCopy returns a copy of the current State with objects added. It returns nil if objects is empty, if
-// the store would reject them, or if they would interfere with a rollout.
+// createInCopy returns a copy of the current State with objects added. It returns nil if objects is empty, or if
+// the store would reject them.
 func (in *callQuery) createInCopy(objects []*intent.Object) (*state.State, []state.Change) {
 	var ops []intent.Op
 	for _, o := range objects {
@@ -121,7 +105,7 @@ func (in *callQuery) createInCopy(objects []*intent.Object) (*state.State, []sta
 		}
 		ops = append(ops, intent.Op{Method: intent.Create, Path: o.Path, Object: o})
 	}
-	if len(ops) == 0 || len(rules.Overlaps(in.State, ops)) > 0 {
+	if len(ops) == 0 {
 		return nil, nil
 	}
 	// Check a tenant's grants first. Otherwise, the store's rejection of an external service would reveal that

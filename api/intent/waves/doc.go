@@ -8,9 +8,9 @@
 //	      resume │ ▼ pause     │
 //	           Paused ◀────────┘
 //
-//	abort, in any of these three ─▶ RollingBack, last step first ─▶ RolledBack
-//	a conflicting write, in any of these four ─▶ Superseded
+//	abort or cancel, in any of these three ─▶ RollingBack, last step first ─▶ RolledBack
+//	a write that takes over the change, in any of these three ─▶ Superseded
 //
-// Package intent applies the change, and package rollout plans the steps and decides when to
-// take the next one.
+// Package rules stores the change and the versions that are held, and package rollout plans the steps and
+// decides when to take the next one.
 package waves

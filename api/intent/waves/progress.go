@@ -16,9 +16,9 @@ const (
 	Soaking     Phase = "Soaking"     // a wave has acknowledged the change and is being monitored
 	Paused      Phase = "Paused"      // waiting for someone to resume or abort the rollout
 	RollingBack Phase = "RollingBack" // waiting for the current step's clusters to acknowledge the rollback
-	Succeeded   Phase = "Succeeded"   // the change is stored like any other write
+	Succeeded   Phase = "Succeeded"   // all clusters receive the change
 	RolledBack  Phase = "RolledBack"  // the change was withdrawn from all clusters
-	Superseded  Phase = "Superseded"  // the change was withdrawn because a later write conflicted with it
+	Superseded  Phase = "Superseded"  // later writes have taken over all of the change
 )
 
 // IsFinal reports whether the rollout has ended.
@@ -70,8 +70,10 @@ const (
 	Pause     Action = "pause"
 	Resume    Action = "resume"
 	Abort     Action = "abort"
+	Cancel    Action = "cancel" // like Abort, but the change is not at fault, so it may be written again
+	Forget    Action = "forget" // allows an aborted change to be written again
 	Supersede Action = "supersede"
-	Amend     Action = "amend" // a write removed objects from the rollout; any soak restarts
+	Amend     Action = "amend" // a write has released objects from the rollout; any soak restarts
 )
 
 // Event is an action that was taken.
@@ -92,6 +94,8 @@ var legalPhases = map[Action][]Phase{
 	Pause:     {Progressing, Soaking},
 	Resume:    {Paused},
 	Abort:     {Progressing, Soaking, Paused},
+	Cancel:    {Progressing, Soaking, Paused},
+	Forget:    {RollingBack, RolledBack},
 	Supersede: {Progressing, Soaking, Paused, RollingBack},
 	Amend:     {Progressing, Soaking, Paused, RollingBack},
 }
@@ -113,16 +117,25 @@ func (p Progress) After(e Event, s *Strategy) (Progress, error) {
 		p.Phase, p.Reason = Paused, e.Reason
 	case Resume: // the wave was not monitored while paused, so it must acknowledge and soak again
 		p.Phase, p.Reason = Progressing, ""
-	case Abort:
+	case Abort, Cancel:
 		p.rollBackStep(e.Revision)
 		p.Reason = cmp.Or(e.Reason, cmp.Or(e.By, "a user")+" aborted it")
 	case Supersede:
-		for p.Reached > 0 {
-			p.rollBackStep(e.Revision)
-		}
-		p.Phase, p.Reason = Superseded, e.Reason
+		p.supersede(e)
 	}
 	return p, nil
+}
+
+// supersede ends a rollout early. A rollback is then complete, and keeps its reason.
+func (p *Progress) supersede(e Event) {
+	if p.Phase != RollingBack {
+		p.Phase, p.Reason = Superseded, e.Reason
+		return
+	}
+	for p.Reached > 0 {
+		p.rollBackStep(e.Revision)
+	}
+	p.Phase = RolledBack
 }
 
 // Committed returns a copy of p in which the provisional revision is replaced with the commit's revision.
@@ -187,4 +200,10 @@ func (p *Progress) IsAtEndOfWave() bool {
 // HasReached reports whether cluster is in a step that currently receives the change.
 func (p *Progress) HasReached(cluster string) bool {
 	return slices.ContainsFunc(p.Steps[:p.Reached], func(s Step) bool { return s.Has(cluster) })
+}
+
+// Holds reports whether cluster receives an active rollout's held versions instead of the stored versions. A cluster
+// that is in no step, such as a new cluster, does not have the change at any time before the rollout has succeeded.
+func (p *Progress) Holds(cluster string) bool {
+	return p.HasReached(cluster) == (p.Phase == RollingBack)
 }

@@ -15,7 +15,7 @@ type Strategy struct {
 	Soak        string  `json:"soak,omitempty"`        // how long a wave is monitored after it acknowledges the change
 	Timeout     string  `json:"timeout,omitempty"`     // how long a connected cluster may take to acknowledge; default 10m
 	MaxFailures int     `json:"maxFailures,omitempty"` // number of clusters that may fail without triggering a rollback
-	Absent      Absence `json:"absent"`
+	AbsentAfter string  `json:"absentAfter,omitempty"` // how long a wave waits for a disconnected cluster; default 2m
 	Metric      *Metric `json:"metric,omitempty"`
 }
 
@@ -25,24 +25,6 @@ type Wave struct {
 	MatchLabels map[string]string `json:"matchLabels,omitempty"`
 	Percent     int               `json:"percent,omitempty"` // cumulative percentage of affected clusters that have the change after this wave
 }
-
-// Absence specifies how a wave treats clusters that are not connected.
-type Absence struct {
-	Policy  AbsencePolicy `json:"policy,omitempty"`  // default Wait
-	WaitFor int           `json:"waitFor,omitempty"` // with Wait: how many of a wave's clusters must acknowledge; default all
-	After   string        `json:"after,omitempty"`   // how long a cluster may take to reconnect before it is absent; default 2m
-}
-
-// AbsencePolicy specifies how long a wave waits for an absent cluster. Under every policy, the cluster receives
-// its wave's configuration when it reconnects.
-type AbsencePolicy string
-
-// Valid values of [AbsencePolicy].
-const (
-	Wait AbsencePolicy = "wait" // wait indefinitely
-	Skip AbsencePolicy = "skip" // do not wait
-	Late AbsencePolicy = "late" // wait until the timeout, then count the cluster as failed, like a late connected cluster
-)
 
 // Metric is a Prometheus query whose values must stay in a range while a wave soaks.
 type Metric struct {
@@ -55,7 +37,7 @@ type Metric struct {
 func (s *Strategy) Normalize() {
 	s.Timeout = cmp.Or(s.Timeout, "10m")
 	// A stock istiod takes up to 100 seconds to reconnect.
-	s.Absent.Policy, s.Absent.After = cmp.Or(s.Absent.Policy, Wait), cmp.Or(s.Absent.After, "2m")
+	s.AbsentAfter = cmp.Or(s.AbsentAfter, "2m")
 }
 
 // Validate adds the violations in s to v. Call [Strategy.Normalize] first.
@@ -74,7 +56,7 @@ func (s *Strategy) Validate(v *field.Violations) {
 	if s.MaxFailures < 0 {
 		v.In("maxFailures").Add("must not be negative")
 	}
-	s.Absent.validate(v.In("absent"))
+	v.In("absentAfter").Check(field.CheckDuration(s.AbsentAfter))
 	if s.Metric != nil {
 		s.Metric.validate(v.In("metric"))
 	}
@@ -90,14 +72,6 @@ func (w *Wave) validate(v *field.Violations, percentBefore int) {
 		v.Add("must select its clusters either by percent, or by clusters and matchLabels")
 	case !isByName && (w.Percent <= percentBefore || w.Percent > 100):
 		v.In("percent").Add("must be more than %d and at most 100: the percentage includes earlier waves", percentBefore)
-	}
-}
-
-func (a *Absence) validate(v *field.Violations) {
-	v.In("policy").OneOf(string(a.Policy), string(Wait), string(Skip), string(Late))
-	v.In("after").Check(field.CheckDuration(a.After))
-	if a.WaitFor < 0 || a.WaitFor > 0 && a.Policy != Wait {
-		v.In("waitFor").Add("must be a positive number, and requires the policy %s", Wait)
 	}
 }
 

@@ -41,7 +41,7 @@ func PrintResult(cmd *cobra.Command, f Format, result client.WriteResult) error 
 		return PrintPreview(cmd.OutOrStdout(), cmd.ErrOrStderr(), f, result.Preview)
 	}
 	changes := []Change{}
-	if result.Rollout != "" && !slices.Contains(result.Running, result.Rollout) {
+	if result.Rollout != "" {
 		changes = append(changes, Change{intent.Path("/v2/rollouts/" + result.Rollout), "started"})
 	}
 	for _, r := range result.Results {

@@ -35,9 +35,10 @@ apply set that no document describes are deleted in the same transaction. An obj
 written without the label. To prevent accidental deletions, --prune fails if documents might be missed: in a
 subdirectory without -R, in a file with an unsupported extension, or because a file is empty.
 
-Documents that a rollout is already delivering are left to that rollout, so you can apply the same files again while
-it runs. A pipeline can therefore use --set, --prune and --rollout for every commit. If a commit affects the services
-of an active rollout, a revert or a revocation takes effect immediately, and any other change replaces the rollout.
+With --rollout, the documents are stored at once, and clusters receive the change in waves. Applying the same files
+again changes nothing, so a pipeline can use --set, --prune and --rollout for every commit. A commit that only revokes
+access takes effect on all clusters at once. A commit that affects the services of an active rollout continues that
+rollout from the first wave.
 
 Files for EMCO's emcoctl (version: emco/v2) can be applied unchanged. Use --values to fill in their {{ .Name }}
 placeholders. Documents that Meshwright does not support are listed and skipped, or rejected with --strict.`

@@ -20,8 +20,7 @@ objects, specify --cascade. The command fails if an object does not exist, unles
 A deleted intent remains in effect on a cluster until the cluster receives the deletion. To list those clusters, run
 ` + "`meshwright status KIND NAME`" + `. To wait for them, run ` + "`meshwright wait --for=deleted KIND NAME`" + `.
 
-You can also delete an object that so far exists only in a rollout. It is removed immediately from the clusters that
-have received it.
+You can also delete an object that a rollout is already deleting in waves. It is then removed from all clusters at once.
 
 ` + cli.NamesHelp
 

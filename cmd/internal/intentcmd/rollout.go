@@ -26,10 +26,10 @@ To start a rollout, pass --rollout FILE to ` + "`apply`, `delete` or `rollback`"
     - matchLabels: {ring: canary}
     - percent: 25          # the remaining clusters form the last wave
   soak: 10m
-  absent: {policy: skip}
 
-The objects are stored once the last wave has acknowledged them. If a cluster rejects them or stays Degraded, the
-change is rolled back on all clusters.`
+The change is stored at once, but each cluster keeps the previous version until its wave. Waves skip offline
+clusters, unless other clusters depend on them. If a cluster rejects the change or stays Degraded, the rollout is
+aborted: the previous version is stored again, and a write that repeats the change is rejected.`
 
 func newRollout(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
@@ -40,7 +40,8 @@ func newRollout(conn *cli.Connection) *cobra.Command {
 		newRolloutAction(conn, waves.Pause, "Pause a rollout at its current step"),
 		newRolloutAction(conn, waves.Resume, "Resume a paused rollout"),
 		newRolloutAction(conn, waves.Promote, "Skip a rollout's current wait and its checks"),
-		newRolloutAction(conn, waves.Abort, "Abort a rollout and revert its change on all clusters"))
+		newRolloutAction(conn, waves.Abort, "Abort a rollout and revert its change on all clusters"),
+		newRolloutAction(conn, waves.Forget, "Allow the change of an aborted rollout to be applied again"))
 	return cmd
 }
 
@@ -84,7 +85,7 @@ func newRolloutStatus(conn *cli.Connection) *cobra.Command {
 			return err
 		}),
 	}
-	cmd.Flags().BoolVar(&wait, "wait", false, "Wait until the rollout finishes, and fail unless it succeeded.")
+	cmd.Flags().BoolVar(&wait, "wait", false, "Wait until the rollout finishes, and fail unless it succeeded. If a newer rollout continues it, wait for that rollout.")
 	cli.AddOutputFlag(cmd, &format, "The output format.")
 	return conn.AddTo(cli.AllowKind(cmd, intent.KindRollout))
 }
@@ -94,6 +95,11 @@ func newRolloutStatus(conn *cli.Connection) *cobra.Command {
 func followRollout(cmd *cobra.Command, c *client.Client, name string, wait bool) (response.Rollout, error) {
 	for last := ""; ; {
 		r, err := c.Rollout(cmd.Context(), name)
+		if wait && r.ContinuedBy != "" {
+			fmt.Fprintln(cmd.ErrOrStderr(), rolloutHeadline(&r))
+			name = r.ContinuedBy
+			continue
+		}
 		isFatal := err != nil && (last == "" || cli.ExitCode(err) != cli.ExitUnreachable)
 		if !wait || r.Phase.IsFinal() || isFatal {
 			return r, err
@@ -143,7 +149,12 @@ func rolloutVerb(m intent.Method) string {
 func writeRollout(w io.Writer, r *response.Rollout) {
 	fmt.Fprintln(w, rolloutHeadline(r))
 	for _, c := range r.Changes {
-		fmt.Fprintf(w, "  %s %s\n", rolloutVerb(c.Method), document.Name(c.Path))
+		if !c.IsReleased {
+			fmt.Fprintf(w, "  %s %s\n", rolloutVerb(c.Method), document.Name(c.Path))
+		}
+	}
+	if r.BlocksRepetition {
+		fmt.Fprintf(w, "A write that repeats this change is rejected. To allow it, run: meshwright rollout forget %s\n", r.Name)
 	}
 	fmt.Fprintln(w)
 	cli.WriteRow(w, "WAVE", "STEP", "CLUSTER", "CONFIGURATION", "SYNC", "HEALTH", "EVIDENCE", "MESSAGE")

@@ -95,9 +95,9 @@ func (w *world) edit(title string, change func(*intents)) bool {
 		return false
 	}
 	if h.hasGroup && h.rollout.name == "" && w.random.IntN(4) == 0 {
-		soak, policy := 1+w.random.IntN(15), []string{"wait", "skip", "late"}[w.random.IntN(3)]
+		soak := 1 + w.random.IntN(15)
 		for _, first := range w.random.Perm(len(w.clusters)) {
-			strategy := fmt.Sprintf(`{"waves":[{"clusters":["edge/%s"]}],"soak":"%ds","timeout":"2m","absent":{"policy":%q,"after":"20s"}}`, clusterNames[first], soak, policy)
+			strategy := fmt.Sprintf(`{"waves":[{"clusters":["edge/%s"]}],"soak":"%ds","timeout":"2m","absentAfter":"20s"}`, clusterNames[first], soak)
 			if w.submit(title, next, strategy) {
 				return true
 			}

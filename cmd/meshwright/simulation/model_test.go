@@ -244,9 +244,9 @@ func (s *store) apply(w write) {
 }
 
 // revert records that a backup from the store's own history was restored into the running store. Such a restore is
-// an ordinary write, except that it also ends a rollout that started after the backup was taken.
+// an ordinary write, except that it also ends the active rollout, and omits the write of the backup's rollout.
 func (s *store) revert(backup *store) {
-	if s.rollout.name != backup.rollout.name {
+	if s.rollout.name != "" {
 		s.advance() // the rollout's write is reverted on the clusters
 		s.rollout = rollout{}
 	}

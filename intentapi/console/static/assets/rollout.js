@@ -14,10 +14,10 @@ const phases = {
   RollingBack: { look: ['Rejected', 'clock', 'Rolling back'], actions: ['promote'] },
   Succeeded: { look: ['InSync', 'check', 'Succeeded'], actions: [] },
   RolledBack: { look: ['Rejected', 'cross', 'Rolled back'], actions: [] },
-  Superseded: { look: ['Rejected', 'cross', 'Superseded'], actions: [] },
+  Superseded: { look: ['Disconnected', 'away', 'Superseded'], actions: [] },
 };
 const buttons = { pause: 'Pause', resume: 'Resume', promote: 'Skip this wait', abort: 'Abort and roll back' };
-const verbs = { start: 'started', pause: 'paused', resume: 'resumed', promote: 'promoted', abort: 'aborted', supersede: 'superseded', amend: 'amended' };
+const verbs = { start: 'started', pause: 'paused', resume: 'resumed', promote: 'promoted', abort: 'aborted', cancel: 'canceled', forget: 'allowed the change of', supersede: 'superseded', amend: 'amended' };
 
 const badge = ([color, sign, text]) => h(`span.badge.${color}`, icon(sign), text);
 const maxListed = 24; // clusters per step, worst first
@@ -87,7 +87,7 @@ export async function render({ main, rest, signal }) {
     update(actions, possible, () => possible.map((action) => h(action === 'abort' ? 'button.quiet.danger' : 'button', { type: 'button', onclick: () => act(action) }, buttons[action])));
     update(steps, [r.steps, r.clusters], () => stepList(r));
     update(events, r.events, () => r.events.toReversed().map(({ at, by, action, reason, revision }) => h('li', ago(at), h('div', reason ?? `${authored(by, verbs[action])} the rollout`, h('small', `revision ${revision}`)))));
-    update(change, r.changes, () => r.changes.map(({ method, path: changed, object }) => h('li', h('p', method === 'DELETE' ? 'Deletes the ' : 'Writes the ', intentLink(changed)), object && h('pre', { tabindex: 0 }, toYAML(object.spec)))));
+    update(change, r.changes, () => r.changes.filter((c) => !c.released).map(({ method, path: changed, object }) => h('li', h('p', method === 'DELETE' ? 'Deletes the ' : 'Writes the ', intentLink(changed)), object && h('pre', { tabindex: 0 }, toYAML(object.spec)))));
     return possible.length > 0;
   };
   const follow = async () => {

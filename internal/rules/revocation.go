@@ -1,0 +1,194 @@
+package rules
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// IsRevocation reports whether the changes from old to next only remove or narrow declared clients and their rules,
+// and allow nothing new. The comparison is conservative: if it can't prove that a change allows nothing new, the change
+// is not a revocation.
+func IsRevocation(old, next *state.State, changes []state.Change) bool {
+	hasRevoked, isChecked := false, map[intent.Path]bool{}
+	for _, c := range changes {
+		if client := clientOf(c.Path); isChecked[client] || CanHold(c) && !changesContent(c) {
+			continue
+		} else if client != "" {
+			isChecked[client] = true
+		}
+		if !isRevoking(old, next, c) {
+			return false
+		}
+		hasRevoked = true
+	}
+	return hasRevoked
+}
+
+// RevokesAccess reports whether any of the changes from old to next removes or narrows a client.
+func RevokesAccess(old, next *state.State, changes []state.Change) bool {
+	return slices.ContainsFunc(changes, func(c state.Change) bool {
+		client := clientOf(c.Path)
+		return client != "" && isRevoking(old, next, c) && !isNarrower(next, client, old, client)
+	})
+}
+
+// isRevoking is like [IsRevocation] for one change.
+func isRevoking(old, next *state.State, c state.Change) bool {
+	if client := clientOf(c.Path); client != "" {
+		was, is := old.Get(client.Service()), next.Get(client.Service())
+		if was == nil || is == nil || !intent.RestrictsCallers(is) {
+			return false
+		}
+		return isNarrower(old, client, next, client) && (next.ListsAddresses(is) || !old.ListsAddresses(was) || !is.ServiceSpec().ExternalSupport)
+	}
+	if c.Old == nil || c.New == nil {
+		return false
+	}
+
+	switch is := c.New.Spec.(type) {
+	case *intent.GroupSpec:
+		rest := *is
+		rest.Clients = c.Old.GroupSpec().Clients
+		return isSameEncoded(&rest, c.Old.Spec) && !slices.ContainsFunc(is.Clients, func(client intent.GroupClient) bool {
+			return !isNarrowerGroupClient(groupClient(c.Old, client.Name), &client)
+		})
+	case *intent.ServiceSpec: // it only keeps the restriction that its last client with CIDRs implied
+		limited, external := *c.Old.ServiceSpec(), intent.External{}
+		if limited.External != nil {
+			external = *limited.External
+		}
+		external.ClientsOnly, limited.External = true, &external
+		return old.ListsAddresses(c.Old) && isSameEncoded(&limited, is)
+	}
+	return false
+}
+
+// clientOf returns the client that is at p or that contains the rule at p, or "" for any other kind.
+func clientOf(p intent.Path) intent.Path {
+	switch p.Kind() {
+	case intent.KindClient:
+		return p
+	case intent.KindAccessPoint:
+		return p.Parent()
+	}
+	return ""
+}
+
+// isNarrower reports whether replacing the client at was in old with the client at is in next allows no additional
+// call. Either client may be inherited from its group, or may not exist.
+func isNarrower(old *state.State, was intent.Path, next *state.State, is intent.Path) bool {
+	if before := old.Get(was); before != nil && next.Get(is) == nil && len(rulesOf(old, was, intent.Deny)) > 0 {
+		// Its DENY rules also restrict the other clients that may have the same identity.
+		for other := range next.List(intent.KindClient, is.Service()) {
+			if mayShareIdentity(old.ClientAccounts(before), next.ClientAccounts(other)) {
+				return false
+			}
+		}
+	}
+	return allowsNoMore(old, was, next, is)
+}
+
+// allowsNoMore is like [isNarrower], but ignores the service's other clients.
+func allowsNoMore(old *state.State, was intent.Path, next *state.State, is intent.Path) bool {
+	before, after := old.Get(was), next.Get(is)
+	if after == nil || next.RestrictsClient(after) && !next.HasAllowAccessPoint(is) && len(after.ClientSpec().CIDRs) == 0 {
+		return true
+	}
+	if before == nil {
+		return false
+	}
+
+	denied := rulesOf(old, was, intent.Deny)
+	if !isSameOrFewerCallers(before.ClientSpec(), after.ClientSpec(), len(denied) == 0) || !covers(rulesOf(next, is, intent.Deny), denied) {
+		return false
+	}
+	return !old.RestrictsClient(before) || next.RestrictsClient(after) && covers(rulesOf(old, was, intent.Allow), rulesOf(next, is, intent.Allow))
+}
+
+func mayShareIdentity(a, b []state.AppAccount) bool {
+	return len(a) == 0 || len(b) == 0 || a[0].Name == b[0].Name
+}
+
+// isSameOrFewerCallers reports whether two clients identify the same callers. If allowsFewer is true, is may omit some
+// of was's namespaces and CIDRs, but not all of them, because an empty list has another meaning.
+func isSameOrFewerCallers(was, is *intent.ClientSpec, allowsFewer bool) bool {
+	rest := *is
+	rest.Access = was.Access
+	if allowsFewer && len(is.Namespaces) > 0 && isSubset(is.Namespaces, was.Namespaces) {
+		rest.Namespaces = was.Namespaces
+	}
+	if allowsFewer && len(is.CIDRs) > 0 && isSubset(is.CIDRs, was.CIDRs) {
+		rest.CIDRs = was.CIDRs
+	}
+	return isSameEncoded(&rest, was)
+}
+
+func isSubset(some, all []string) bool {
+	return !slices.ContainsFunc(some, func(s string) bool { return !slices.Contains(all, s) })
+}
+
+func rulesOf(st *state.State, client intent.Path, action intent.Action) (out []*intent.AccessPointSpec) {
+	for o := range st.List(intent.KindAccessPoint, client) {
+		if rule := o.AccessPointSpec(); rule.Action == action {
+			out = append(out, rule)
+		}
+	}
+	return out
+}
+
+// covers reports whether each call that matches one of the inner rules also matches one of the outer rules.
+func covers(outer, inner []*intent.AccessPointSpec) bool {
+	for _, rule := range inner {
+		if slices.Contains(outer, rule) {
+			continue
+		}
+		candidates := slices.DeleteFunc(slices.Clone(outer), func(o *intent.AccessPointSpec) bool {
+			hasNoConditions := len(o.Ports)+len(o.Users)+len(o.When) == 0
+			return !hasNoConditions && !isSameEncoded([]any{o.Ports, o.Users, o.When}, []any{rule.Ports, rule.Users, rule.When})
+		})
+		for _, method := range rule.Access {
+			var patterns []string
+			for _, o := range candidates {
+				if slices.Contains(o.Access, method) || slices.Contains(o.Access, "*") {
+					patterns = append(patterns, o.URL...)
+				}
+			}
+			if slices.ContainsFunc(rule.URL, func(path string) bool { return !coversPath(patterns, path) }) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// coversPath reports whether one of the patterns matches every path that the pattern inner matches.
+func coversPath(patterns []string, inner string) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		prefix, isPrefix := strings.CutSuffix(pattern, "*")
+		return pattern == inner || isPrefix && strings.HasPrefix(inner, prefix)
+	})
+}
+
+// groupClient returns the group-wide client with the given name, or nil.
+func groupClient(group *intent.Object, name string) *intent.GroupClient {
+	clients := group.GroupSpec().Clients
+	if i := slices.IndexFunc(clients, func(c intent.GroupClient) bool { return c.Name == name }); i >= 0 {
+		return &clients[i]
+	}
+	return nil
+}
+
+// isNarrowerGroupClient reports whether is allows no call that was doesn't allow. was may be nil.
+func isNarrowerGroupClient(was, is *intent.GroupClient) bool {
+	toRules := func(calls []string) (out []*intent.AccessPointSpec) {
+		for _, call := range calls {
+			method, path, _ := strings.Cut(call, " ")
+			out = append(out, &intent.AccessPointSpec{Access: []string{method}, URL: []string{path}})
+		}
+		return out
+	}
+	return was != nil && (len(was.Allow) == 0 || len(is.Allow) > 0 && covers(toRules(was.Allow), toRules(is.Allow)))
+}
