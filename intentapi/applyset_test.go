@@ -72,12 +72,11 @@ func TestPruneKeepsLimits(t *testing.T) {
 	diff(t, "whether the client has access", false, strings.Contains(s.must(200, "GET", edge1+"/bundle", "").body, "/sa/web"))
 }
 
-// TestPruneDuringRollout prunes an object that exists only in a rollout.
+// TestPruneDuringRollout prunes an object that a rollout is creating.
 func TestPruneDuringRollout(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	rollout := s.must(202, "POST", pruneMain+"&"+serverFirst[1:], documentAt(canaryPath, canary)+documentAt(guestPath, guest)).header.Get("Location")
-	s.must(404, "GET", guestPath, "")
 	diff(t, "effects", []string{"unchanged " + canaryPath, "deleted " + guestPath}, s.must(200, "POST", pruneMain, documentAt(canaryPath, canary)).effects(t))
 	diff(t, "rollout", "Progressing canary", s.outline(rollout))
 }

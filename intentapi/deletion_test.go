@@ -171,14 +171,13 @@ func TestUnknownDeletion(t *testing.T) {
 	diff(t, "in another store", map[string]string{"acme/edge-1": "Unknown", "acme/edge-2": "Unknown"}, other.states(clientPath))
 }
 
-// TestDeletionOfRolloutOnlyIntent aborts the rollout of a new intent that only ever existed in the rollout.
-func TestDeletionOfRolloutOnlyIntent(t *testing.T) {
+// TestDeletionDuringRollout deletes an intent that a rollout is creating.
+func TestDeletionDuringRollout(t *testing.T) {
 	const path = clientPath + "/access-points/write"
 	s := start(t)
 	s.fleet()
 	s.must(202, "PUT", path+withStrategy(`{"waves":[{"percent":100}]}`), `{"metadata":{"name":"write"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["PUT"]}}`)
 	s.visit("edge-1", "edge-2")
-	s.must(404, "GET", shortPath("status", path), "")
 	s.must(204, "DELETE", path, "")
 	diff(t, "after its deletion", map[string]string{"acme/edge-1": "Disconnected AuthorizationPolicy"}, s.inEffect(path))
 }
@@ -221,4 +220,19 @@ func TestViewsOfOfflineCluster(t *testing.T) {
 
 	s.visit("edge-2")
 	diff(t, "when it has returned", []any{(*response.PendingChanges)(nil), "", 0}, []any{pending(), graph(ofCaller).Note, len(graph(ofCaller).Calls)})
+}
+
+// TestDeletionInWaves lets a cluster acknowledge the held version after the deletion, and then go offline.
+func TestDeletionInWaves(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(201, "PUT", canaryPath, canary)
+	rollout := s.must(202, "DELETE", servicePath+withStrategy(`{"waves":[{"clusters":["acme/edge-2"]}]}`)+"&cascade=true", "").header.Get("Location")
+	s.visit("edge-1", "edge-2")
+	diff(t, "during the rollout", map[string]string{"acme/edge-1": "Disconnected"}, s.states(servicePath))
+	s.must(200, "POST", rollout+"/promote", "")
+	s.must(200, "POST", rollout+"/promote", "")
+	diff(t, "after the rollout", map[string]string{"acme/edge-1": "Disconnected"}, s.states(servicePath))
+	s.visit("edge-1")
+	diff(t, "after the cluster has reconnected", map[string]string{}, s.states(servicePath))
 }

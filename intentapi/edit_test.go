@@ -65,14 +65,14 @@ func TestPutDocument(t *testing.T) {
 	}
 }
 
-// TestEditDuringRollout checks that editing a document does not remove its other entries from their rollout.
+// TestEditDuringRollout checks that editing a document does not release its other entries from their rollout.
 func TestEditDuringRollout(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	rollout := s.pausedRollout(putOp(accessPath, widerRead), putOp(guestPath, guest))
-	s.must(200, "PUT", basketURL, strings.Replace(basketDocument(webEntry), `"project"`, `"description":"put","project"`, 1))
+	s.must(200, "PUT", basketURL, s.must(200, "GET", basketURL, "").body)
 	s.must(200, "PATCH", basketURL, `{"metadata":{"description":"patched"}}`, mergePatchHeader)
-	diff(t, "after edits of the service", "Paused read guest", s.outline(rollout))
+	diff(t, "after edits of the service", "Paused guest read", s.outline(rollout))
 	s.must(200, "PATCH", shortPath("documents", accessPath), storedRead, mergePatchHeader)
 	diff(t, "after a patch that reverts an entry", "Paused guest", s.outline(rollout))
 	s.must(200, "PATCH", basketURL, `{"metadata":{"labels":{"meshwright.io/set":"shop"}}}`, mergePatchHeader)

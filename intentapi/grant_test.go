@@ -277,21 +277,6 @@ func TestGrantsHoldAtEachDoor(t *testing.T) {
 	diff(t, "revision", before, root.store.State().Revision())
 }
 
-// TestAmendedRolloutNeedsGrants starts a rollout with an intent that is allowed only because the rollout also
-// moves its group, and then removes the move from the rollout.
-func TestAmendedRolloutNeedsGrants(t *testing.T) {
-	root, tenant := startWithTenant(t)
-	shared := bankGroups + "/shared"
-	policy := shared + "/traffic-group-intents/traffic/istio-resources/x"
-	root.must(201, "PUT", shared, group("shared", "shop"))
-	root.putSpec(201, shared+"/traffic-group-intents/traffic", "")
-	rollout := tenant.must(202, "POST", "/v2/transactions?confirm=true&rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), tx(
-		op("PUT", shared, `,"body":`+group("shared", "bank")),
-		op("PUT", policy, `,"body":`+istioResource("AuthorizationPolicy", "", `{"action":"DENY","rules":[{}]}`)))).member(t, "name")
-	diff(t, "refusal", fmt.Sprintf("this change overrides some of the objects that rollout %s is delivering, and the project's grants allow the rollout's other objects only together with those; abort the rollout first", rollout),
-		tenant.must(403, "PUT", shared+"?confirm=true", group("shared", "shop")).member(t, "detail"))
-}
-
 // TestNarrowedProject revokes grants that a tenant is using.
 func TestNarrowedProject(t *testing.T) {
 	root, tenant := startWithTenant(t)

@@ -31,14 +31,16 @@ func (s *server) pausedRollout(ops ...string) string {
 	return rollout
 }
 
-// outline returns the phase of a rollout, and the names of its objects.
+// outline returns the phase of a rollout, and the names of the objects that it has not released.
 func (s *server) outline(rollout string) string {
 	s.t.Helper()
 	var r response.Rollout
 	parseInto(s.t, s.must(200, "GET", rollout, "").body, &r)
 	words := []string{string(r.Phase)}
 	for _, c := range r.Changes {
-		words = append(words, c.Path.Name())
+		if !c.IsReleased {
+			words = append(words, c.Path.Name())
+		}
 	}
 	return strings.Join(words, " ")
 }
@@ -309,7 +311,7 @@ func TestHeldClusterRecord(t *testing.T) {
 	r.expect(addresses, "203.0.113.1", "203.0.113.1")
 
 	rollout = move("203.0.113.3")
-	r.must(200, "POST", "/v2/cluster-providers/edge/clusters/dc-1/quarantine", "")
+	r.must(200, "PUT", "/v2/cluster-providers/edge/clusters/dc-1/quarantine", "")
 	r.expect(addresses, "", "")
 	r.must(409, "POST", rollout+"/abort", "") // the rollout holds nothing that could undo the quarantine
 }

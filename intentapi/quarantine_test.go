@@ -162,7 +162,9 @@ func TestQuarantineListsKeys(t *testing.T) {
 	}
 	replaced, left := write(200, "?confirm=true"), write(200, "?confirm=true")
 	staged := write(202, serverFirst)
-	s.must(200, "PUT", servicePath, s.must(200, "GET", servicePath, "").body) // ends the rollout
+	rollout := "/v2/rollouts/" + s.currentRevision()
+	s.must(200, "POST", rollout+"/abort", "")
+	s.must(200, "POST", rollout+"/promote", "")
 	s.must(200, "PUT", groupPath+"?confirm=true", placeBasket("edge-2"))
 	stillUsed := left
 	stillUsed.UsedBy = []intent.Path{servicePath}

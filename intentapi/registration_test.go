@@ -252,7 +252,7 @@ func TestRegistrationsCantFloodTheStore(t *testing.T) {
 func TestRegistrationLeavesRolloutAlone(t *testing.T) {
 	c := startRegistrations(t)
 	rollout := c.root.must(202, "PUT", edge1+withStrategy(`{"waves":[{"clusters":["acme/edge-2"]}]}`), `{"metadata":{"name":"edge-1"},`+c.registration(withAddresses(`"192.0.2.7"`))[1:]).header.Get("Location")
-	diff(t, "ignored", []string{"istio.revision"}, c.send(`"istio":{"revision":"canary"}`))
+	diff(t, "ignored", []string{"gateways", "istio.revision"}, c.send(`"istio":{"revision":"canary"}`))
 	diff(t, "phase", "Progressing", c.root.must(200, "GET", rollout, "").member(t, "phase"))
 }
 

@@ -100,7 +100,7 @@ func TestRolloutOutlivesGrants(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, bank := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
 	bank.must(200, "POST", "/v2/transactions", tx(putService("bank", "api", `,"globalName":"api.bank.example"`)...))
-	rollout := bank.rollOut(putService("bank", "api", "")...)
+	rollout := bank.rollOut(op("DELETE", groupOf("bank", "api"), `,"cascade":true`))
 
 	service := objectName(groupOf("bank", "api") + "/traffic-group-intents/t/inbound-intents/in")
 	diff(t, "the warnings", []any{"project bank: " + service + " exceeds the grants, but remains in effect until it is changed or deleted: /spec/globalName " +

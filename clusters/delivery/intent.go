@@ -195,7 +195,7 @@ func (q *query) delivery(b batch, cluster intent.Path, past past) response.Inten
 	if b.evidence != nil {
 		q.addFormerObjects(&d, b, cluster, past)
 	}
-	if b.heldBy != "" && !isWorse(d.Sync.State, response.StatePending) {
+	if b.heldBy != "" && isWorse(response.StatePending, d.Sync.State) {
 		d.Sync = response.Condition{State: response.StatePending, Message: "rollout " + b.heldBy.Name() + " has not reached the cluster"}
 		if b.evidence != nil && !b.isOnline() {
 			d.Sync.State = response.StateDisconnected

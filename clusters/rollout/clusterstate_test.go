@@ -13,7 +13,7 @@ import (
 func TestSilentClusters(t *testing.T) {
 	store := fleettest.Fleet(t, 2)
 	rollout := start(t, store, firstWave("c0"), split(t, "v1"))
-	if d := Decide(store.State(), specOf(store.State(), rollout), nil, fleettest.Epoch); d.Action != waves.Abort {
+	if d := Decide(store.State(), specOf(store.State(), rollout), nil, fleettest.Epoch); d.Action != waves.Cancel {
 		t.Errorf("without its first wave: %v", d)
 	}
 	var w watch

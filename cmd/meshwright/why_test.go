@@ -293,10 +293,8 @@ Service catalog: {port: 8080, jwt: [{issuer: staff, jwks: '{"keys":[{"kty":"EC",
 	s.callers("catalog")
 }
 
-// TestWhySuggestions checks that a suggested document has the form in which the client was written, and that
-// applying it leaves the client's other rules in effect.
-// TestSuggestionKeepsOtherWriters checks that a suggested document stays in its client's apply set, and does not repeat
-// rules that a rollout is changing.
+// TestSuggestionKeepsOtherWriters checks that a suggested document stays in its client's apply set, and does not undo
+// a running rollout.
 func TestSuggestionKeepsOtherWriters(t *testing.T) {
 	t.Parallel()
 	env := cli.NewEnvironment([]string{"MESHWRIGHT_SERVER=http://" + mustStart(t).RESTAddr()})
@@ -316,12 +314,14 @@ func TestSuggestionKeepsOtherWriters(t *testing.T) {
 	}
 
 	strategy := testfile.Write(t, filepath.Join(t.TempDir(), "waves.yaml"), "waves: [{clusters: [shop-1]}]")
-	mustRun(t, strings.Replace(fleet, "GET /items, ", "", 1), env, "apply", "--set", "shop", "--rollout", strategy, "-f", "-")
-	if got := suggest("GET"); !strings.Contains(got, "url: [/orders]") || strings.Contains(got, "/items") {
-		t.Errorf("want a document with only the new call, got:\n%s", got)
+	mustRun(t, strings.Replace(fleet, "GET /items, ", "GET /stock, ", 1), env, "apply", "--set", "shop", "--rollout", strategy, "-f", "-")
+	if got := suggest("GET"); !strings.Contains(got, "allow: [GET /stock, GET /items/*, GET /orders]") {
+		t.Errorf("want a document with the rollout's change and the new call, got:\n%s", got)
 	}
 }
 
+// TestWhySuggestions checks that a suggested document has the form in which the client was written, and that
+// applying it leaves the client's other rules in effect.
 func TestWhySuggestions(t *testing.T) {
 	s := newWhySession(t)
 	s.confirm()

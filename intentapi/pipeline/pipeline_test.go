@@ -108,13 +108,13 @@ func TestWriteDuringRollout(t *testing.T) {
 		"a revert":        {func(h hub) []intent.Op { return []intent.Op{h.allow("GET")} }, "Superseded ap"},
 		"a correction":    {func(h hub) []intent.Op { return []intent.Op{h.allow("POST")} }, "Superseded Progressing ap"},
 		"a revocation":    {func(h hub) []intent.Op { return []intent.Op{h.allow("PUT"), fleettest.RemoveOp(second.Path)} }, "Progressing d"},
-		"another service": {func(h hub) []intent.Op { return append(fleettest.ServiceOps(t, 0, 1), h.allow("PUT")) }, "Progressing Progressing"},
+		"another service": {func(h hub) []intent.Op { return append(fleettest.ServiceOps(t, 0, 1), h.allow("PUT")) }, "Progressing Progressing in1 c ap"},
 		"a deletion that allows more": {func(hub) []intent.Op {
 			return []intent.Op{fleettest.PutOp(t, service+"/clients/c", fleettest.ClientSpec()), fleettest.RemoveOp(service + "/clients/c/access-points/ap")}
 		}, "Superseded Progressing ap"},
 		"a new cluster": {func(h hub) []intent.Op {
 			return append(fleettest.ServiceOps(t, 0, 1), h.allow("PUT"), fleettest.PutOp(t, fleettest.ClusterPath(7), fleettest.ClusterSpec(7)))
-		}, "Progressing Progressing c7"},
+		}, "Progressing Progressing in1 c ap c7"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHub(t)

@@ -87,7 +87,7 @@ func TestStaleCopyWarningByWrite(t *testing.T) {
 	}{
 		"a deleted client":             {client, confirmed, staleCopyWarning("c0")},
 		"a dry run":                    {client, Options{DryRun: true}, staleCopyWarning("c0")},
-		"a rollout":                    {client, Options{Consent: confirmed.Consent, Strategy: inWaves.Strategy}, staleCopyWarning("c0")},
+		"a rollout":                    {fleettest.RemoveOp(external), Options{Consent: confirmed.Consent, Strategy: inWaves.Strategy}, staleCopyWarning("c0")},
 		"a deleted external service":   {fleettest.RemoveOp(external), confirmed, staleCopyWarning("c0")},
 		"a new rule":                   {fleettest.PutOp(t, rule+"2", fleettest.AccessPointSpec("PUT")), confirmed, nil},
 		"an update, which xDS shadows": {fleettest.PutOp(t, rule, fleettest.AccessPointSpec("PUT")), confirmed, nil},

@@ -121,7 +121,7 @@ func (w *write) newCommand(operations Operations) error {
 		c.Authorization = w.caller.Authorization(required...)
 	}
 	c.Confined = !w.caller.HasRole(w.state, intent.EditAllProjects)
-	if !w.DryRun {
+	if c.IsDryRun = w.DryRun; !w.DryRun {
 		c.ID, c.Digest = w.IdempotencyKey, w.Digest
 	}
 	c.Ops = slices.Clone(c.Ops) // the stages modify them

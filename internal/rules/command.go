@@ -28,6 +28,7 @@ type Command struct {
 
 	By       string // the author; empty if the hub does not authenticate callers
 	Confined bool   // the author may write only to certain projects
+	IsDryRun bool   // the command will not be committed, so a viewer counts as a writer
 
 	// Authorization lists the roles that the author needs. It is nil if the command requires no role binding,
 	// as for the hub's own commands and for admins named in the node's configuration.

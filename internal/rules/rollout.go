@@ -3,6 +3,7 @@ package rules
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/cespare/xxhash/v2"
@@ -138,7 +139,10 @@ func mayWriteAll(st *state.State, c Command, r *intent.RolloutSpec) bool {
 	return !slices.ContainsFunc(r.Projects, func(project intent.Path) bool {
 		required := intent.RequireRole([]intent.Role{intent.Editor, intent.Admin}, project)
 		if project == "" { // the rollout changes cluster records
-			required.Roles = []intent.Role{intent.Admin}
+			required = intent.RoleRequirement{Roles: []intent.Role{intent.Admin}, Project: intent.AllProjects}
+		}
+		if c.IsDryRun {
+			required.Roles = append(required.Roles, intent.Viewer)
 		}
 		return c.Authorization != nil && !st.HasRole(c.By, c.Authorization.Groups, required)
 	})
@@ -189,12 +193,10 @@ func addKnownProblems(r *intent.RolloutSpec, hashes []uint32) {
 // checkRolloutSize rejects a rollout that is too large with either its held versions or, as after an abort, the
 // versions in stored.
 func checkRolloutSize(r *intent.RolloutSpec, stored *state.State) error {
-	if len(r.Hold.Versions) > maxRolloutObjects {
-		return intent.Errorf(intent.Conflict, "a rollout can change at most %d objects, and this one would change %d: change fewer objects at a time, or apply them without a rollout", maxRolloutObjects, len(r.Hold.Versions))
-	}
 	aborted := *r
-	aborted.Hold = &intent.Hold{Keys: r.Hold.Keys}
+	aborted.Hold, aborted.Aborted = &intent.Hold{Keys: r.Hold.Keys}, map[intent.Path]uint64{}
 	for _, p := range r.Hold.Paths() {
+		aborted.Aborted[p] = math.MaxUint64
 		aborted.Hold.Versions = append(aborted.Hold.Versions, intent.HeldVersion{Path: p, Object: stored.Stored(p)})
 	}
 	for _, version := range []*intent.RolloutSpec{r, &aborted} {
@@ -205,6 +207,9 @@ func checkRolloutSize(r *intent.RolloutSpec, stored *state.State) error {
 		if len(encoded) > maxRolloutBytes {
 			return intent.Errorf(intent.Invalid, "the rollout changes %d objects and exceeds %d MiB: split the change into several rollouts", len(r.Hold.Versions), maxRolloutBytes>>20)
 		}
+	}
+	if len(r.Hold.Versions) > maxRolloutObjects {
+		return intent.Errorf(intent.Conflict, "a rollout can change at most %d objects, and this write changes %d: change fewer objects at a time, or apply them without a rollout", maxRolloutObjects, len(r.Hold.Versions))
 	}
 	return nil
 }

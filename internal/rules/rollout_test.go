@@ -139,7 +139,9 @@ func TestIsRevocation(t *testing.T) {
 	service, group := serviceOp("x"), lengthen("G/web")
 	client := func(name string, spec intent.ClientSpec) intent.Op {
 		spec.App = name
-		return putOp(service.Path+"/clients/"+intent.Path(name), &spec, nil)
+		op := putOp(service.Path+"/clients/"+intent.Path(name), &spec, nil)
+		op.Object.Normalize()
+		return op
 	}
 	rule := func(name string, action intent.Action, method string, paths ...string) intent.Op {
 		return putOp(service.Path+"/clients/c/access-points/"+intent.Path(name), &intent.AccessPointSpec{Action: action, Access: []string{method}, URL: paths}, nil)

@@ -19,7 +19,7 @@ func TestTransitionsIgnoreFleet(t *testing.T) {
 			step.Clusters = append(step.Clusters, fleettest.ShopPath(i).ClusterName())
 		}
 		slices.Sort(step.Clusters)
-		ops := []intent.Op{fleettest.RemoveOp(fleettest.ChainService("local-0") + "/clients/local-1")}
+		ops := []intent.Op{fleettest.RemoveOp(fleettest.ChainService("local-0"))}
 		if err := store.Run(rules.Command{Kind: rules.Transact, Ops: ops, Rollout: &rules.RolloutPlan{Steps: []waves.Step{step}}}); err != nil {
 			t.Fatal(err)
 		}
@@ -27,7 +27,7 @@ func TestTransitionsIgnoreFleet(t *testing.T) {
 		store.MustApply(t, chain.ShopOp(t, shops))
 		return testing.AllocsPerRun(5, func() {
 			if all := New(old, store.State(), nil).Stages(); len(all) != 2 || !all[0].Includes(fleettest.ShopPath(shops)) || !all[1].Includes(fleettest.ShopPath(3)) {
-				t.Fatal("the new shop should make the default transition, and the others that of the rollout")
+				t.Fatal("the new shop should make the transition of the held clusters, and the others that of the stored State")
 			}
 		})
 	}

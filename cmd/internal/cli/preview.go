@@ -47,7 +47,7 @@ var intentsAnnotation = regexp.MustCompile(`meshwright\.io/intents: .*`)
 // PrintRunning prints the running rollouts that already contain part of the previewed change.
 func PrintRunning(stderr io.Writer, p *response.Preview) {
 	for _, name := range p.Running {
-		fmt.Fprintf(stderr, "rollout %s is already delivering part of this change and will continue\n", name)
+		fmt.Fprintf(stderr, "rollout %s is still delivering some of these documents\n", name)
 	}
 }
 

@@ -150,6 +150,26 @@ func TestGenerator(t *testing.T) {
 	istiod.waitFor("own", "own")
 }
 
+// TestGeneratorWaitsForRollout checks that a generator learns of a change only when its rollout has succeeded.
+func TestGeneratorWaitsForRollout(t *testing.T) {
+	n, _ := startWithEntry(t, testConfig(t), "own")
+	intents := make(chan int, 100)
+	g := startGenerator(t, 0, func(ctx context.Context, q question) (*generatorpb.GenerateResponse, error) {
+		intents <- len(q.Intents)
+		return entries()(ctx, q)
+	})
+	mustCall(t, n, 202, "DELETE", tgURL+`/istio-resources/own?rollout={"waves":[{"percent":100}],"soak":"1h"}`, "")
+	rollout := string(n.store.State().ActiveRollouts()[0].Path)
+	g.register(t, n, generatorURL, 1, "")
+	during := <-intents
+
+	waitForStatus(t, n, rollout, `"phase":"Soaking"`)
+	mustCall(t, n, 200, "POST", rollout+"/promote", "")
+	if after := <-intents; during != 2 || after >= during {
+		t.Errorf("the generator receives %d intents during the rollout, and %d afterwards", during, after)
+	}
+}
+
 func TestGeneratorGetsNoPrivateKey(t *testing.T) {
 	n, pair := start(t, testConfig(t)), fleettest.KeyPair()
 	putCluster(t, n)

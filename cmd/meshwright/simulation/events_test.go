@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -106,6 +107,9 @@ func (w *world) edit(title string, change func(*intents)) bool {
 	return w.submit(title, next, "")
 }
 
+// forgetAdvice matches the rejection of a write that repeats an aborted change.
+var forgetAdvice = regexp.MustCompile(`meshwright rollout forget (\d+)`)
+
 // submit sends the write that changes the hub's intents to next, and confirms it if the hub requires
 // confirmation. It returns false if the hub finds no safe order for the rollout strategy.
 func (w *world) submit(title string, next intents, strategy string) bool {
@@ -116,6 +120,10 @@ func (w *world) submit(title string, next intents, strategy string) bool {
 		title += " in waves " + strategy
 	}
 	a := h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))
+	for forget := forgetAdvice.FindSubmatch(a.body); forget != nil; forget = forgetAdvice.FindSubmatch(a.body) {
+		h.send("POST", "/v2/rollouts/"+string(forget[1])+"/forget", nil).require()
+		a = h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))
+	}
 	var rejection problem.Problem
 	if a.status == http.StatusConflict && json.Unmarshal(a.body, &rejection) == nil && rejection.Type == problem.UnconfirmedType {
 		w.count("outcome: the guard asks for a confirmation")
