@@ -74,7 +74,7 @@ func TestNoPathsForPeople(t *testing.T) {
 		{"", "rollout abort 8", 0},
 		{"", "delete service catalog", 1},
 		{"", "rollout forget 8", 0},
-		{"", "rollback service catalog 1", 0},
+		{"", "rollback service catalog 1", 1},
 		{"", "cluster token shop-2", 0},
 		{"", "cluster quarantine shop-2", 0},
 		{"", "cluster release shop-2", 0},

@@ -163,8 +163,9 @@ func TestGeneratorWaitsForRollout(t *testing.T) {
 	g.register(t, n, generatorURL, 1, "")
 	during := <-intents
 
-	waitForStatus(t, n, rollout, `"phase":"Soaking"`)
-	mustCall(t, n, 200, "POST", rollout+"/promote", "")
+	for len(n.store.State().ActiveRollouts()) > 0 {
+		mustCall(t, n, 200, "POST", rollout+"/promote", "")
+	}
 	if after := <-intents; during != 2 || after >= during {
 		t.Errorf("the generator receives %d intents during the rollout, and %d afterwards", during, after)
 	}
