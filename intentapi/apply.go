@@ -127,7 +127,7 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 		var ops []intent.Op
 		sources = nil
 		for _, e := range slices.Backward(entries) {
-			if !ignoreAbsent || st.Stored(e.Path) != nil || st.IsOnlyHeld(e.Path) {
+			if !ignoreAbsent || st.Stored(e.Path) != nil || st.OnlyHeld(e.Path) != nil {
 				ops, sources = append(ops, e.op), append(sources, e.Document)
 			}
 		}

@@ -210,6 +210,43 @@ func TestAbortedChangeStaysOut(t *testing.T) {
 	r.expect("timeout: [1-9]s", "timeout: 8s", "timeout: 8s")
 }
 
+// TestAbortedGroupStaysOut lets a colleague edit another part of the group that an aborted commit has changed.
+func TestAbortedGroupStaysOut(t *testing.T) {
+	r := newRepository(t)
+	r.group("prod", "clients: [web]")
+	r.abort(r.startRollout())
+	r.files["group prod"] = strings.Replace(r.files["group prod"], "clusters: [dc-1]}", "clusters: [dc-1]}, {apps: [job], clusters: [dc-1]}", 1)
+	r.commit(409)
+	r.files["group prod"] = strings.Replace(r.files["group prod"], "clients: [web]", "clients: [{name: web, allow: [GET /a]}]", 1)
+	r.startRollout()
+}
+
+func TestAbortedDeletionAllowsDeletingParent(t *testing.T) {
+	r := newRepository(t)
+	r.service("stock", "clients: [till], "+slowRoute)
+	r.apply(200)
+	r.service("stock", "clients: [till]")
+	r.abort(r.startRollout())
+	r.commit(409)
+	r.must(200, "DELETE", "/v2/documents/service/retail/prod/stock", "")
+}
+
+func TestNewServiceDuringRollout(t *testing.T) {
+	r := newRepository(t)
+	r.group("new", "")
+	r.apply(200)
+	r.serviceIn("new", "a", "clients: [till]")
+	r.startRollout()
+	r.serviceIn("new", "b", "clients: [till]")
+	r.apply(200)
+
+	// The held group affects the new service, so their rollouts can't be ordered separately.
+	r.group("prod", "clients: [web]")
+	first := r.startRollout()
+	r.service("c", "app: a, clients: [till]")
+	diff(t, "the rollout that continues the group's", path.Base(r.startRollout()), r.rollout(first).ContinuedBy)
+}
+
 func TestAbortedRelabelingStaysOut(t *testing.T) {
 	r := newRepository(t)
 	relabel := func(tier string) string {
@@ -396,6 +433,27 @@ func TestRevocationDuringRollout(t *testing.T) {
 		"a group-wide client that replaces a client": {
 			before: version{"", "clients: [till, kiosk]"}, during: version{"clients: [kiosk]", "clients: [till]"}, after: &version{"", "clients: [till]"},
 		},
+		"a rule that names only a port": {
+			before:  version{"", "clients: [till, {name: kiosk, accessPoints: [{name: port, action: ALLOW, access: [], url: [], ports: [8080]}]}]"},
+			during:  version{"", "clients: [till, {name: kiosk, accessPoints: [{name: port, action: ALLOW, access: [], url: [], ports: [8080]}]}]"},
+			deleted: "accesspoint/retail/prod/stock/kiosk/port",
+		},
+		"a DENY rule of a new client with the same identity": {
+			before: version{"", "clients: [till, kiosk]"}, during: version{"", "clients: [till, kiosk]"},
+			after: &version{"", "clients: [till, kiosk, {name: k, app: kiosk, serviceAccount: kiosk, access: listed, accessPoints: [{name: d, action: DENY, access: ['*'], url: [/c]}]}]"},
+			first: "/c sa/kiosk", last: "/c sa/kiosk",
+		},
+		"a group-wide client that the rollout removes": {
+			before: version{"clients: [kiosk]", "clients: [till]"}, during: version{"", "clients: [till]"}, deleted: "client/retail/prod/stock/kiosk",
+		},
+		"a narrower group-wide client that replaces a client": {
+			before: version{"", "clients: [till, kiosk]"}, during: version{"clients: [kiosk]", "clients: [till]"},
+			after: &version{"clients: [{name: kiosk, allow: [GET /a]}]", "clients: [till]"}, first: "/a sa/kiosk", last: "/a sa/kiosk",
+		},
+		"a client whose old name is reused": {
+			before: version{"", "clients: [till, {name: x, app: kiosk, serviceAccount: kiosk}]"}, during: version{"", "clients: [till, kiosk, {name: x, app: web, serviceAccount: web}]"},
+			deleted: "client/retail/prod/stock/kiosk", first: "sa/web",
+		},
 		"a renamed client": {
 			before: version{"", "clients: [till, kiosk]"}, during: version{"", "clients: [till, {name: renamed, app: kiosk, serviceAccount: kiosk}]"},
 			deleted: "client/retail/prod/stock/renamed",
@@ -426,12 +484,78 @@ func TestRevocationDuringRollout(t *testing.T) {
 }
 
 func TestRevocationDuringRename(t *testing.T) {
+	renameService := func(spec string) func(*repository, string) {
+		return func(r *repository, clients string) {
+			delete(r.files, "service stock")
+			r.service("inventory", "app: stock, serviceName: stock, "+spec+"clients: ["+clients+"], "+slowRoute)
+		}
+	}
+	renameGroup := func(r *repository, groupClients string) {
+		r.group("prod", "clients: ["+groupClients+"]")
+		r.files["group prod"] = strings.Replace(r.files["group prod"], "name: prod", "name: live", 1)
+		r.serviceIn("live", "stock", "clients: [till], "+slowRoute)
+	}
+	for name, c := range map[string]struct {
+		groupClients, clients string
+		rename                func(r *repository, clients string)
+		during, after         string
+	}{
+		"a service":                          {"", "till, kiosk", renameService(""), "till, kiosk", "till"},
+		"a service and its labels":           {"", "till, kiosk", renameService("appLabel: app=inventory, "), "till, kiosk", "till"},
+		"a service with a group-wide client": {"kiosk", "till", renameService(""), "till", "till, {name: kiosk, allow: []}"},
+		"a group with a group-wide client":   {"kiosk", "till", renameGroup, "kiosk", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRepository(t)
+			delete(r.files, "service pay")
+			r.group("prod", "clients: ["+c.groupClients+"]")
+			r.service("stock", "clients: ["+c.clients+"]")
+			r.apply(200)
+			c.rename(r, c.during)
+			rollout := r.startRollout()
+			c.rename(r, c.after)
+			r.commit(200)
+			r.expect(stockCalls, "timeout: 9s", "")
+			r.abort(rollout)
+			r.expect(stockCalls, "", "")
+		})
+	}
+}
+
+// TestHeldExemptionIsNoRevocation deletes a held client whose removal lets a group-wide client make all calls.
+func TestHeldExemptionIsNoRevocation(t *testing.T) {
 	r := newRepository(t)
-	delete(r.files, "service stock")
-	r.service("inventory", "app: stock, serviceName: stock, clients: [till, kiosk], "+slowRoute)
+	r.group("prod", "clients: [kiosk]")
+	r.service("stock", "clients: [till, {name: kiosk, allow: [GET /limited]}]")
+	r.apply(200)
+	r.service("stock", "clients: [till]")
 	r.startRollout()
-	r.must(200, "DELETE", "/v2/documents/client/retail/prod/inventory/kiosk", "")
-	r.expect(stockCalls, "timeout: 9s", "")
+	r.must(409, "DELETE", "/v2/documents/client/retail/prod/stock/kiosk?cascade=true", "")
+	r.expect("/limited", "", "/limited")
+}
+
+func TestStatusWaitsForHeldGroup(t *testing.T) {
+	r := newRepository(t)
+	everywhere := r.files["group prod"]
+	r.files["group prod"] = strings.Replace(everywhere, "stock, a, b], selector: {tier: shop}}", "stock, b], selector: {tier: shop}}, {apps: [a], clusters: [shop-2]}", 1)
+	r.service("a", "authorization: open")
+	r.apply(200)
+	r.files["group prod"] = everywhere
+	r.startRollout()
+	r.expectUndelivered("service/retail/prod/a")
+}
+
+// expectUndelivered checks that an intent's status waits for the last wave.
+func (r *repository) expectUndelivered(name string) {
+	r.t.Helper()
+	r.waitForSnapshots()
+	var status response.IntentStatus
+	parseInto(r.t, r.must(200, "GET", "/v2/status/"+name, "").body, &status)
+	if !slices.ContainsFunc(status.Clusters, func(d response.IntentDelivery) bool {
+		return strings.HasSuffix(d.Cluster, "shop-3") && d.Sync.State != response.StateInSync
+	}) {
+		r.t.Errorf("the status of %s does not wait for shop-3: %s", name, encode(r.t, status))
+	}
 }
 
 func TestRevocationBeforeEnforcement(t *testing.T) {
@@ -450,17 +574,8 @@ func TestHeldClientIsNotDeletedYet(t *testing.T) {
 	r.service("stock", "clients: [till], "+slowRoute)
 	started := r.commit(202)
 	diff(t, "the warnings", []any{"this change revokes access in waves, because it also contains other changes; to remove a client from all clusters at once, run `meshwright delete client`"}, started.member(t, "warnings"))
-	r.waitForSnapshots()
-	for _, name := range []string{"client/retail/prod/stock/kiosk", "route/retail/prod/stock/slow"} {
-		var status response.IntentStatus
-		parseInto(t, r.must(200, "GET", "/v2/status/"+name, "").body, &status)
-		isListed := slices.ContainsFunc(status.Clusters, func(d response.IntentDelivery) bool {
-			return strings.HasSuffix(d.Cluster, "shop-3") && d.Sync.State != response.StateInSync
-		})
-		if !isListed {
-			t.Errorf("the status of %s does not wait for shop-3: %s", name, encode(t, status))
-		}
-	}
+	r.expectUndelivered("client/retail/prod/stock/kiosk")
+	r.expectUndelivered("route/retail/prod/stock/slow")
 	r.must(200, "DELETE", "/v2/documents/client/kiosk", "")
 	r.expect(stockCalls, "timeout: 9s", "")
 	r.must(404, "DELETE", "/v2/documents/client/kiosk", "")
@@ -484,6 +599,7 @@ func TestHeldGroupNeedsGrants(t *testing.T) {
 	diff(t, "a new service", "this write depends on a change that rollout "+path.Base(rollout)+" is still delivering; wait for the rollout to end, or abort it",
 		bank.must(409, "POST", "/v2/apply", service("b", "c")).member(t, "detail"))
 	bank.must(409, "POST", "/v2/apply", service("a", "c, {name: b, allow: [GET /a, PUT /c]}"))
+	bank.must(409, "POST", "/v2/apply", service("a", "{name: c, accessPoints: [{name: d, action: DENY, access: [GET], url: [/d]}]}, {name: b, allow: [GET /a, PUT /b]}"))
 	bank.must(200, "POST", "/v2/apply", service("a", "c, {name: b, allow: [GET /a]}"))
 	diff(t, "the held cluster", held, root.bundles("")[1])
 	bank.must(200, "DELETE", "/v2/documents/client/bank/shared/a/c", "")

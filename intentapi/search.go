@@ -179,6 +179,14 @@ func (s *search) absentPaths(yield func(intent.Path, response.Absence) bool) {
 			if !yield(held.Path, response.InRollout) {
 				return
 			}
+			if held.Kind() != intent.KindGroup || len(held.GroupSpec().Clients) == 0 {
+				continue
+			}
+			for client := range s.State.WithHold(o).List(intent.KindClient, held.Path) { // includes the inherited clients
+				if !yield(client.Path, response.InRollout) {
+					return
+				}
+			}
 		}
 	}
 	for e := range s.State.History() {

@@ -29,9 +29,8 @@ type RolloutSpec struct {
 	// Hold is what the clusters receive for which [waves.Progress.Holds] is true. It is nil once the rollout has ended.
 	Hold *Hold `json:"hold,omitempty"`
 
-	// Aborted has a digest of each version that an abort has reverted, or 0 if the abort has reverted a deletion.
-	// A write that stores all of these versions again is rejected.
-	Aborted map[Path]uint64 `json:"aborted,omitempty"`
+	// Aborted describes the change that an abort has reverted. A write that repeats all of it is rejected.
+	Aborted map[Path]AbortedChange `json:"aborted,omitempty"`
 	// ContinuedBy is the newer rollout that has taken over this rollout's changes, or "".
 	ContinuedBy Path `json:"continuedBy,omitempty"`
 
@@ -43,6 +42,12 @@ type RolloutSpec struct {
 	// Exposed lists the clusters that received part of the change from a rollout that this rollout continues, as
 	// sorted provider/cluster names. Their known failures and problems date from before that rollout.
 	Exposed []string `json:"exposed,omitempty"`
+}
+
+// AbortedChange identifies a change to one object by the hashes of the parts that it has added and removed.
+type AbortedChange struct {
+	Added   []uint64 `json:"added,omitempty"`
+	Removed []uint64 `json:"removed,omitempty"`
 }
 
 // RolloutChange identifies an object that a rollout writes or deletes.

@@ -306,9 +306,6 @@ func (c *examinedCall) passes(g *intent.Gateway) bool {
 // services, ambient pods and versions may bypass it. See docs/design/routing.md.
 func (c *examinedCall) needsService() bool {
 	services := c.State.IntentsOfService(c.Service)
-	if len(services) == 0 { // the service exists only in a rollout
-		return false
-	}
 	isLocalHeadless := !c.isRemote && intent.MergeServiceSpecs(services).Headless
 	isAmbient := plan.ServedPlane(c.State, c.Service, c.State.Get(c.To)).HasZtunnel()
 	return !isLocalHeadless && !isAmbient && len(plan.RoutingRules(c.State, services)) == 0

@@ -32,7 +32,7 @@ func planRollout(ctx context.Context, w *write) (err error) {
 
 	plan, inWaves := w.command.Rollout, w.diffInWaves()
 	projects := intent.ProjectsOf(state.ChangedPaths(inWaves.Changes))
-	for _, o := range rollout.FindOverlapping(w.state, inWaves.Units(), projects, w.decision.Next.ActiveRollouts()) {
+	for _, o := range rollout.FindOverlapping(w.decision.Next, inWaves.Units(), projects, w.decision.Next.ActiveRollouts()) {
 		plan.Continues = append(plan.Continues, o.Path)
 	}
 	if len(plan.Continues) > 0 {
@@ -100,7 +100,7 @@ func checkHeldStates(ctx context.Context, w *write) error {
 	for _, o := range related {
 		d := diff.New(w.state, next, w.decision.Changes).WithHold(o.Path)
 		changes := slices.DeleteFunc(slices.Clone(d.Changes), func(c state.Change) bool { return !rules.CanHold(c) })
-		if len(changes) == 0 || rules.IsRevocation(d.Old, d.New, changes) {
+		if len(changes) == 0 || rules.IsRevocation(d.Old, d.New, changes) && !slices.ContainsFunc(changes, addsDenial) {
 			continue
 		}
 		err := w.checkHeldState(ctx, d, changes)
@@ -111,6 +111,11 @@ func checkHeldStates(ctx context.Context, w *write) error {
 		}
 	}
 	return nil
+}
+
+// addsDenial reports whether c writes a DENY rule, which can also refuse callers that other policies allow.
+func addsDenial(c state.Change) bool {
+	return c.New != nil && c.Path.Kind() == intent.KindAccessPoint && c.New.AccessPointSpec().Action == intent.Deny
 }
 
 func (w *write) checkHeldState(ctx context.Context, d *diff.Diff, changes []state.Change) error {

@@ -26,7 +26,7 @@ func Roots(spec *intent.MeshCASpec) string {
 // Version returns a hash of everything in the store that a cluster's CA depends on. It returns "" if the hub
 // does not issue the cluster's CA.
 func Version(st *state.State, cluster intent.Path) string {
-	spec, record := st.MeshCA(), st.Get(cluster)
+	spec, record := st.MeshCA(), st.ForCluster(cluster).Get(cluster)
 	if spec == nil || record == nil || record.ClusterSpec().MeshCA != intent.CAFromHub {
 		return ""
 	}

@@ -132,7 +132,7 @@ type txn struct {
 	revision intent.Revision
 	at       time.Time
 
-	heldDeletions  []intent.Path               // deleted objects that were not stored, but only held
+	heldDeletions  []*intent.Object            // deleted objects that were not stored, but only held
 	healthProblems func(intent.Path) []uint32  // Command.HealthProblems
 	knownMatchKeys map[*intent.Object][]string // cached per route, because each route is compared with all others
 
@@ -189,14 +189,13 @@ func (tx *txn) applyTransaction(c Command, d *Decision) error {
 	if err := tx.transact(c.Ops, &d.Result); err != nil {
 		return err
 	}
-	if c.Rollout != nil { // the running rollout continues to deliver these deletions in waves
-		tx.heldDeletions = slices.DeleteFunc(tx.heldDeletions, func(p intent.Path) bool { return clientOf(p) == "" })
+	if c.Rollout != nil { // the running rollout continues to deliver the other deletions in waves
+		tx.heldDeletions = slices.DeleteFunc(tx.heldDeletions, isMoreThanAccess)
 	}
 
 	changes := tx.Changes()
-	onlyDeletesHeldClients := len(changes) == 0 && len(tx.heldDeletions) > 0
-	d.IsRevocation = (onlyDeletesHeldClients || IsRevocation(tx.base, tx.next, changes)) &&
-		!slices.ContainsFunc(tx.heldDeletions, func(p intent.Path) bool { return clientOf(p) == "" })
+	revokes := IsRevocation(tx.base, tx.next, changes) || len(changes) == 0 && len(tx.heldDeletions) > 0
+	d.IsRevocation = revokes && !slices.ContainsFunc(tx.heldDeletions, isMoreThanAccess)
 	if d.IsRevocation {
 		return nil
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -63,7 +64,18 @@ func newHold(stored *state.State, held versions, vips map[string]intent.VIP) (*i
 
 // changesContent reports whether c changes more than the metadata that only describes an object.
 func changesContent(c state.Change) bool {
-	return c.Old != c.New && contentDigest(c.Old) != contentDigest(c.New)
+	if c.Old == c.New || c.Old == nil || c.New == nil {
+		return c.Old != c.New
+	}
+	return !maps.Equal(contentLabels(c.Old), contentLabels(c.New)) || !isSameEncoded(c.Old.Spec, c.New.Spec)
+}
+
+// contentLabels returns the labels of o that can affect the configuration. Only clusters are selected by their labels.
+func contentLabels(o *intent.Object) map[string]string {
+	if o.Kind() != intent.KindCluster {
+		return nil
+	}
+	return o.Metadata.Labels
 }
 
 // isSameEncoded reports whether a and b have the same stored encoding, in which an empty list equals nil.
@@ -142,7 +154,7 @@ func (tx *txn) releaseFromHolds(c Command, validates bool) error {
 func describeAmendment(old, hold *intent.Hold) string {
 	for _, p := range old.Paths() {
 		if _, isHeld := hold.Version(p); !isHeld {
-			return "a later write has delivered " + document.Name(p) + " to all clusters"
+			return fmt.Sprintf("a later write has delivered %s to all clusters", document.Mention(p))
 		}
 	}
 	return "a later write has revoked access on all clusters"
@@ -160,7 +172,11 @@ func HeldConflict(c Command, o *intent.Object, remedy string) error {
 // affectedRollouts returns the other active rollouts in whose held States the command's changes may be invalid, or may
 // have another effect.
 func (tx *txn) affectedRollouts(c Command, changes []state.Change) []*intent.Object {
-	nearby := tx.base.RolloutsAt(append(state.ChangedPaths(changes), tx.heldDeletions...)...)
+	paths := state.ChangedPaths(changes)
+	for _, o := range tx.heldDeletions {
+		paths = append(paths, o.Path)
+	}
+	nearby := tx.base.RolloutsAt(paths...)
 	if c.Kind == Quarantine && !c.Quarantine.IsRelease {
 		return nearby // reading other rollouts would let them delay the quarantine
 	}
@@ -207,8 +223,10 @@ func (h *heldWrite) apply(changes []state.Change) {
 		case CanHold(c) && !changesContent(c): // a new description must not release the object
 		case clientOf(c.Path) != "":
 			clients[clientOf(c.Path)] = true
-		case isHeld && previous != nil && kind == intent.KindGroup && isRevoking(h.stored.base, h.stored.next, c):
-			h.held.Put(withNarrowedClients(previous, c))
+		case isHeld && kind == intent.KindGroup && isRevoking(h.stored.base, h.stored.next, c):
+			if previous != nil {
+				h.held.Put(withNarrowedClients(previous, c))
+			}
 		case isHeld && kind == intent.KindService && isRevoking(h.stored.base, h.stored.next, c): // writeLimits decides
 		default:
 			h.copy(c.Path, h.stored.next.Stored(c.Path))
@@ -233,6 +251,7 @@ func (h *heldWrite) apply(changes []state.Change) {
 		case !clients[p]:
 		case h.stored.next.Get(p.Service()) != nil && isNarrower(h.stored.base, p, h.stored.next, p):
 			isRevoked = true
+			h.revoke(p, p)
 			for _, twin := range h.twinsOf(p) {
 				h.revoke(twin, p)
 			}
@@ -240,10 +259,10 @@ func (h *heldWrite) apply(changes []state.Change) {
 			h.copyClient(p, p)
 		}
 	}
-	for _, p := range h.stored.heldDeletions {
-		h.held.deleteTree(p)
-		if p.Kind() == intent.KindClient {
-			h.revoke(p, p)
+	for _, o := range h.stored.heldDeletions {
+		h.held.deleteTree(o.Path)
+		if o.Kind() == intent.KindClient {
+			h.revoke(o.Path, o.Path)
 		}
 	}
 	if isRevoked {
@@ -256,6 +275,9 @@ func (h *heldWrite) copy(p intent.Path, o *intent.Object) {
 	if o == nil {
 		h.held.deleteTree(p)
 		return
+	}
+	if parent := p.Parent(); document.IsImplicit(parent) && h.held.next.Stored(parent) == nil {
+		h.copy(parent, h.stored.next.Stored(parent))
 	}
 	if err := h.held.checkParent(p); err != nil {
 		h.orphanError = cmp.Or(h.orphanError, err)
@@ -281,24 +303,31 @@ func (h *heldWrite) copyClient(to, from intent.Path) {
 	}
 }
 
-// twinsOf returns the paths under which the held State may admit the caller that the stored client at p declared:
-// p itself, and the clients for the same app and the same pods that the rollout is deleting, as in a rename.
-func (h *heldWrite) twinsOf(p intent.Path) []intent.Path {
-	twins := []intent.Path{p}
+// twinsOf returns the other clients through which the held State admits the app that the stored client at p declared:
+// the clients that the rollout is deleting or renaming, in p's service or in a service that p's service replaces.
+func (h *heldWrite) twinsOf(p intent.Path) (twins []intent.Path) {
 	stored, held := h.stored.base, h.held.base
-	client := stored.Get(p)
+	client, service := stored.Get(p), stored.Get(p.Service())
 	if client == nil {
-		return twins
+		return nil
 	}
-	service := stored.Get(p.Service())
+	isSameApp := func(o *intent.Object) bool { return o != nil && o.ClientSpec().App == client.ClientSpec().App }
+
+	services := []intent.Path{service.Path}
 	for o := range h.hold.Objects {
-		if o.Kind() != intent.KindClient || o.Path == p || stored.Stored(o.Path) != nil || o.ClientSpec().App != client.ClientSpec().App {
+		if o.Kind() != intent.KindService || o.Path.Project() != p.Project() || stored.Get(o.Path) != nil {
 			continue
 		}
-		other := held.Get(o.Path.Service())
-		isReplaced := stored.Get(other.Path) == nil && held.Namespace(other.Path) == stored.Namespace(p) && held.PodLabels(other) == stored.PodLabels(service)
-		if other.Path == service.Path || isReplaced {
-			twins = append(twins, o.Path)
+		if o.ServiceSpec().App == service.ServiceSpec().App || held.PodLabels(o) == stored.PodLabels(service) {
+			services = append(services, o.Path)
+		}
+	}
+	for _, other := range services {
+		for o := range held.List(intent.KindClient, other) {
+			// A deleted service may be unrelated, so its client must not gain any access from p.
+			if o.Path != p && isSameApp(o) && !isSameApp(stored.Get(o.Path)) && (other == service.Path || allowsNoMore(held, o.Path, h.stored.next, p)) {
+				twins = append(twins, o.Path)
+			}
 		}
 	}
 	return twins
@@ -306,12 +335,20 @@ func (h *heldWrite) twinsOf(p intent.Path) []intent.Path {
 
 // revoke ensures that the held State's client at p may make no call that the stored client at revoked may not make.
 func (h *heldWrite) revoke(p, revoked intent.Path) {
-	isEffective := func() bool { return allowsNoMore(h.stored.next, revoked, h.held.next, p) }
-	isDeleted := h.stored.next.Stored(revoked) == nil && h.held.next.Stored(p) != nil
-	if isEffective() && !isDeleted { // don't deliver the access that the rollout adds
+	stored, held := h.stored.next, h.held.next
+	isEffective := func() bool { return isNarrower(stored, revoked, held, p) }
+	isDeleted := stored.Stored(revoked) == nil && held.Stored(p) != nil
+	if held.Get(p.Service()) == nil || h.hold.HasWithin(p) && !isDeleted && isEffective() { // don't deliver the access that the rollout adds
 		return
 	}
 	if h.copyClient(p, revoked); isEffective() {
+		return
+	}
+	if inherited := stored.Get(revoked); inherited != nil { // the held group lacks this client, or allows more
+		h.copy(p, inherited)
+		for rule := range stored.List(intent.KindAccessPoint, revoked) {
+			h.copy(p+rule.Path[len(revoked):], rule)
+		}
 		return
 	}
 

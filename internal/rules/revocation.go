@@ -29,10 +29,21 @@ func IsRevocation(old, next *state.State, changes []state.Change) bool {
 
 // RevokesAccess reports whether any of the changes from old to next removes or narrows a client.
 func RevokesAccess(old, next *state.State, changes []state.Change) bool {
+	isRevoked := func(client intent.Path) bool {
+		service := next.Get(client.Service())
+		return service != nil && intent.RestrictsCallers(service) && isNarrower(old, client, next, client) && !isNarrower(next, client, old, client)
+	}
 	return slices.ContainsFunc(changes, func(c state.Change) bool {
-		client := clientOf(c.Path)
-		return client != "" && isRevoking(old, next, c) && !isNarrower(next, client, old, client)
+		if c.Path.Kind() == intent.KindGroup && c.Old != nil && len(c.Old.GroupSpec().Clients) > 0 {
+			return slices.ContainsFunc(slices.Collect(old.List(intent.KindClient, c.Path)), func(o *intent.Object) bool { return isRevoked(o.Path) })
+		}
+		return clientOf(c.Path) != "" && isRevoked(clientOf(c.Path))
 	})
+}
+
+// isMoreThanAccess reports whether deleting o can have another effect than to remove access.
+func isMoreThanAccess(o *intent.Object) bool {
+	return clientOf(o.Path) == "" || o.Kind() == intent.KindAccessPoint && o.AccessPointSpec().Action == intent.Deny
 }
 
 // isRevoking is like [IsRevocation] for one change.
@@ -80,10 +91,10 @@ func clientOf(p intent.Path) intent.Path {
 // isNarrower reports whether replacing the client at was in old with the client at is in next allows no additional
 // call. Either client may be inherited from its group, or may not exist.
 func isNarrower(old *state.State, was intent.Path, next *state.State, is intent.Path) bool {
-	if before := old.Get(was); before != nil && next.Get(is) == nil && len(rulesOf(old, was, intent.Deny)) > 0 {
+	if before := old.Get(was); before != nil && !covers(rulesOf(next, is, intent.Deny), rulesOf(old, was, intent.Deny)) {
 		// Its DENY rules also restrict the other clients that may have the same identity.
 		for other := range next.List(intent.KindClient, is.Service()) {
-			if mayShareIdentity(old.ClientAccounts(before), next.ClientAccounts(other)) {
+			if other.Path != is && mayShareIdentity(old.ClientAccounts(before), next.ClientAccounts(other)) {
 				return false
 			}
 		}
@@ -149,14 +160,14 @@ func covers(outer, inner []*intent.AccessPointSpec) bool {
 			hasNoConditions := len(o.Ports)+len(o.Users)+len(o.When) == 0
 			return !hasNoConditions && !isSameEncoded([]any{o.Ports, o.Users, o.When}, []any{rule.Ports, rule.Users, rule.When})
 		})
-		for _, method := range rule.Access {
+		for _, method := range orAny(rule.Access) {
 			var patterns []string
 			for _, o := range candidates {
-				if slices.Contains(o.Access, method) || slices.Contains(o.Access, "*") {
-					patterns = append(patterns, o.URL...)
+				if len(o.Access) == 0 || slices.Contains(o.Access, method) || method != anyRequest && slices.Contains(o.Access, "*") {
+					patterns = append(patterns, orAny(o.URL)...)
 				}
 			}
-			if slices.ContainsFunc(rule.URL, func(path string) bool { return !coversPath(patterns, path) }) {
+			if slices.ContainsFunc(orAny(rule.URL), func(path string) bool { return !coversPath(patterns, path) }) {
 				return false
 			}
 		}
@@ -164,11 +175,21 @@ func covers(outer, inner []*intent.AccessPointSpec) bool {
 	return true
 }
 
+// anyRequest stands for an empty list of methods or paths. Unlike "*", such a list also matches calls that are not HTTP.
+const anyRequest = ""
+
+func orAny(patterns []string) []string {
+	if len(patterns) == 0 {
+		return []string{anyRequest}
+	}
+	return patterns
+}
+
 // coversPath reports whether one of the patterns matches every path that the pattern inner matches.
 func coversPath(patterns []string, inner string) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		prefix, isPrefix := strings.CutSuffix(pattern, "*")
-		return pattern == inner || isPrefix && strings.HasPrefix(inner, prefix)
+		return pattern == inner || pattern == anyRequest || isPrefix && inner != anyRequest && strings.HasPrefix(inner, prefix)
 	})
 }
 

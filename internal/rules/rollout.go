@@ -3,10 +3,7 @@ package rules
 import (
 	"cmp"
 	"maps"
-	"math"
 	"slices"
-
-	"github.com/cespare/xxhash/v2"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -194,9 +191,8 @@ func addKnownProblems(r *intent.RolloutSpec, hashes []uint32) {
 // versions in stored.
 func checkRolloutSize(r *intent.RolloutSpec, stored *state.State) error {
 	aborted := *r
-	aborted.Hold, aborted.Aborted = &intent.Hold{Keys: r.Hold.Keys}, map[intent.Path]uint64{}
+	aborted.Hold, aborted.Aborted = &intent.Hold{Keys: r.Hold.Keys}, abortedChanges(r.Hold, stored)
 	for _, p := range r.Hold.Paths() {
-		aborted.Aborted[p] = math.MaxUint64
 		aborted.Hold.Versions = append(aborted.Hold.Versions, intent.HeldVersion{Path: p, Object: stored.Stored(p)})
 	}
 	for _, version := range []*intent.RolloutSpec{r, &aborted} {
@@ -255,61 +251,6 @@ func (tx *txn) controlRollout(c Command) error {
 		return nil
 	}
 	tx.putRollout(o.Path, r)
-	return nil
-}
-
-// revertChange stores a rollout's held versions again, and holds the reverted versions for the clusters that have
-// received them. It validates nothing, so that an abort can't fail.
-func (tx *txn) revertChange(r *intent.RolloutSpec, blocksRepetition bool) (err error) {
-	previous, reverted, digests := versionsOf(r.Hold), versions{}, map[intent.Path]uint64{}
-	for p, o := range previous {
-		stored := tx.base.Stored(p)
-		reverted[p], digests[p] = stored, contentDigest(stored)
-		if o != nil && stored != nil {
-			restored := *o
-			restored.Metadata.Generation = stored.Metadata.Generation + 1
-			previous[p] = &restored
-		}
-	}
-	if err := tx.putVersions(previous, r.Hold.VIPs); err != nil {
-		return err
-	}
-	if blocksRepetition {
-		r.Aborted = digests
-	}
-	r.Hold, err = newHold(tx.Snapshot(), reverted, tx.previousVIPs())
-	return err
-}
-
-// contentDigest returns a hash of the parts of an object that affect clusters, or 0 if o is nil.
-func contentDigest(o *intent.Object) uint64 {
-	if o == nil {
-		return 0
-	}
-	content := []any{o.Spec}
-	if o.Kind() == intent.KindCluster {
-		labels := o.Metadata.Labels
-		for _, key := range slices.Sorted(maps.Keys(labels)) {
-			content = append(content, key, labels[key])
-		}
-	}
-	encoded, _ := intent.CBOREncoding.Marshal(content) // an object that can't be encoded can't be committed either
-	return xxhash.Sum64(encoded)
-}
-
-// checkNotAborted rejects a transaction that completes a repetition of an aborted change. A pipeline applies all of
-// its documents for each commit, so the next commit would otherwise deliver the change again.
-func (tx *txn) checkNotAborted() error {
-	for _, o := range tx.base.AbortedAt(state.ChangedPaths(tx.Changes())...) {
-		aborted := o.RolloutSpec().Aborted
-		paths := slices.Sorted(maps.Keys(aborted))
-		isIn := func(st *state.State) bool {
-			return !slices.ContainsFunc(paths, func(p intent.Path) bool { return contentDigest(st.Stored(p)) != aborted[p] })
-		}
-		if isIn(tx.next) && !isIn(tx.base) {
-			return intent.Errorf(intent.Conflict, "this write repeats the change that rollout %s has rolled back: revert or correct the change, or allow it with `meshwright rollout forget %[1]s`", o.Path.Name())
-		}
-	}
 	return nil
 }
 

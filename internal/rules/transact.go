@@ -48,11 +48,11 @@ func (tx *txn) applyOp(op intent.Op) (*intent.Object, intent.Effect, error) {
 	if err := tx.checkQuarantineHolds(op, old); err != nil {
 		return nil, "", err
 	}
-	if op.Method == intent.Delete && old == nil && tx.base.IsOnlyHeld(op.Path) {
-		tx.heldDeletions = append(tx.heldDeletions, op.Path)
-		return nil, intent.Deleted, nil
-	}
 	if op.Method == intent.Delete {
+		if held := tx.base.OnlyHeld(op.Path); held != nil && old == nil {
+			tx.heldDeletions = append(tx.heldDeletions, held)
+			return nil, intent.Deleted, nil
+		}
 		return nil, intent.Deleted, tx.delete(op, old)
 	}
 	if old != nil && op.Method == intent.Create {

@@ -54,22 +54,34 @@ func (s *State) rolloutsByGroup(index Index, paths []intent.Path) (out []*intent
 
 func rolloutKey(p intent.Path) string { return string(cmp.Or(p.Group(), p)) }
 
-// RolloutsHolding returns the active rollouts that hold a version of the object at p, or of an object below it. p
-// may be a project.
+// RolloutsHolding returns the active rollouts that hold a version of the object at p, of an object below it, or of the
+// group or service that contains it. p may be a project.
 func (s *State) RolloutsHolding(p intent.Path) []*intent.Object {
 	candidates := s.RolloutsAt(p)
 	if p.Group() == "" {
 		candidates = slices.DeleteFunc(s.ActiveRollouts(), func(o *intent.Object) bool { return !o.RolloutSpec().HasProject(p.Project()) })
 	}
-	return slices.DeleteFunc(candidates, func(o *intent.Object) bool { return !o.RolloutSpec().Hold.HasWithin(p) })
+	return slices.DeleteFunc(candidates, func(o *intent.Object) bool {
+		hold := o.RolloutSpec().Hold
+		_, holdsGroup := hold.Version(p.Group())
+		_, holdsService := hold.Version(p.Service())
+		holdsParent := (holdsGroup || holdsService) && (s.Get(p) != nil || s.WithHold(o).Get(p) != nil)
+		return !holdsParent && !hold.HasWithin(p)
+	})
 }
 
-// IsOnlyHeld reports whether the object at p is not stored, but is still in effect on the clusters that a rollout holds.
-func (s *State) IsOnlyHeld(p intent.Path) bool {
-	return s.Stored(p) == nil && slices.ContainsFunc(s.RolloutsAt(p), func(o *intent.Object) bool {
-		held, _ := o.RolloutSpec().Hold.Version(p)
-		return held != nil
-	})
+// OnlyHeld returns the object at p if it has been deleted, but is still in effect on the clusters that a rollout holds.
+// The result may be a client that a service inherits from a held group. It is nil for any other object.
+func (s *State) OnlyHeld(p intent.Path) *intent.Object {
+	if s.Get(p) != nil {
+		return nil
+	}
+	for _, o := range s.RolloutsAt(p) {
+		if held := s.WithHold(o); held.Stored(p) != nil || p.Kind() == intent.KindClient && held.Get(p) != nil {
+			return held.Get(p)
+		}
+	}
+	return nil
 }
 
 // compareRollouts orders rollouts by their numeric names.
