@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -54,6 +55,7 @@ func decisiveCondition(phase waves.Phase, c response.RolloutCluster) response.Co
 type watch struct {
 	verified *state.State                                // the State at which the rollout's steps were last verified
 	lasted   map[string]map[response.State]time.Duration // the time spent in each state, by cluster
+	offline  map[string]time.Time                        // since when each cluster has been disconnected without interruption
 	seenAt   time.Time
 	phase    waves.Phase
 
@@ -63,12 +65,16 @@ type watch struct {
 	failingAt time.Time // when the wave began to wait only for the metric
 }
 
+// rebootTime is the shortest disconnection that counts as a reboot, and not just as a new connection.
+const rebootTime = 10 * time.Second
+
 // observe returns each cluster's state, with the total time spent in that state since the cluster was last in
-// sync. Accumulating the time ensures that a cluster with a flapping connection eventually times out too. A
-// rollback restarts the timers.
+// sync. Accumulating the time ensures that a cluster with a flapping connection eventually times out too. After a
+// reboot, a cluster has the whole timeout again, but its time of absence still adds up, so that a cluster that
+// keeps rebooting becomes absent instead of failing. A rollback restarts the timers.
 func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutCluster, now time.Time) map[string]ClusterState {
 	if w.lasted == nil || phase == waves.RollingBack && w.phase != phase {
-		w.lasted = map[string]map[response.State]time.Duration{}
+		w.lasted, w.offline = map[string]map[response.State]time.Duration{}, map[string]time.Time{}
 	}
 	out := make(map[string]ClusterState, len(states))
 	for name, conditions := range states {
@@ -84,6 +90,14 @@ func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutClu
 			w.lasted[name] = map[response.State]time.Duration{}
 		default:
 			lasted[timer] += now.Sub(w.seenAt)
+		}
+		switch since, wasOffline := w.offline[name]; {
+		case timer != response.StateDisconnected:
+			delete(w.offline, name)
+		case !wasOffline:
+			w.offline[name] = now
+		case now.Sub(since) >= rebootTime && phase != waves.RollingBack:
+			maps.DeleteFunc(w.lasted[name], func(s response.State, _ time.Duration) bool { return s != timer })
 		}
 		out[name] = ClusterState{c.State, c.Message, w.lasted[name][timer], conditions.Evidence}
 	}

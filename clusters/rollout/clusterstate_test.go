@@ -1,6 +1,8 @@
 package rollout
 
 import (
+	"cmp"
+	"slices"
 	"testing"
 	"time"
 
@@ -24,6 +26,50 @@ func TestSilentClusters(t *testing.T) {
 	}
 	if d := Decide(store.State(), specOf(store.State(), rollout), states, fleettest.Epoch); d.Action != waves.Abort {
 		t.Errorf("after half an hour of flapping: %v", d)
+	}
+}
+
+// TestRebootingCluster checks that the time that a cluster needs after each reboot does not add up to the timeout,
+// and that neither a reboot nor a flapping connection excuses a lasting problem.
+func TestRebootingCluster(t *testing.T) {
+	type period struct {
+		state  response.State
+		length time.Duration
+	}
+	const pending, unverified, degraded, off = response.StatePending, response.StateUnverified, response.StateDegraded, response.StateDisconnected
+	const outcomeOfPending, outcomeOfDegraded = "has not acknowledged the change within 10m: ", "has been degraded for 10m since the change: "
+	for name, tc := range map[string]struct {
+		periods []period
+		want    string
+	}{
+		"many reboots":                {slices.Repeat([]period{{unverified, 2 * time.Minute}, {pending, 2 * time.Minute}, {off, 30 * time.Second}}, 10), "absent"},
+		"switched off while pending":  {[]period{{pending, 9 * time.Minute}, {off, time.Hour}, {pending, 9 * time.Minute}}, ""},
+		"switched off while degraded": {[]period{{degraded, 9 * time.Minute}, {off, time.Hour}, {degraded, 9 * time.Minute}}, ""},
+		"pending after a reboot":      {[]period{{off, time.Minute}, {pending, 11 * time.Minute}}, outcomeOfPending},
+		"degraded after a reboot":     {[]period{{off, time.Minute}, {degraded, 11 * time.Minute}}, outcomeOfDegraded},
+		"a flapping connection":       {slices.Repeat([]period{{pending, time.Minute}, {off, 3 * time.Second}}, 11), outcomeOfPending},
+	} {
+		var w watch
+		var strategy waves.Strategy
+		strategy.Normalize()
+		now, failure, last := fleettest.Epoch, "", ClusterState{}
+		for _, p := range tc.periods {
+			c := response.RolloutCluster{Sync: response.Condition{State: p.state}}
+			if p.state == degraded {
+				c.Sync.State, c.Health.State = response.StateInSync, degraded
+			}
+			for end := now.Add(p.length); now.Before(end); now = now.Add(time.Second) {
+				last = w.observe(waves.Progressing, map[string]response.RolloutCluster{"shop": c}, now)["shop"]
+				failure = cmp.Or(failure, last.failure(&strategy))
+			}
+		}
+		got := failure
+		if got == "" && last.isAbsent(&strategy) {
+			got = "absent"
+		}
+		if got != tc.want {
+			t.Errorf("%s: got %q, want %q", name, got, tc.want)
+		}
 	}
 }
 
