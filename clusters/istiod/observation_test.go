@@ -1,6 +1,8 @@
 package istiod_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -80,5 +82,31 @@ func TestAppliedObjects(t *testing.T) {
 		if len(report.Istiods) != test.istiods || len(report.Unused) != test.unused {
 			t.Errorf("%s: %v", name, report)
 		}
+	}
+}
+
+// TestIstiodCatchesUp checks that the objects that an istiod has not read from the API server yet are not reported
+// as unused.
+func TestIstiodCatchesUp(t *testing.T) {
+	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
+	synced := recordedPages(t, snap)
+	empty := synced.with("/debug/configz", synced["/debug/configz"], "[]")
+	target := istiod.Target{Snapshot: snap.WithDescription(snapshot.Description{Delivery: intent.DeliverBundle}), IsApplied: true}
+	want := compareTarget(t, target, synced).Report
+
+	c := istiod.DefaultConfig()
+	c.URLs, c.SettleTime = []string{serve(t, empty, empty, empty, synced)}, 0
+	reader, err := istiod.New(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := reader.Compare(t.Context(), target); err != nil || got.Report.Accepted != want.Accepted {
+		t.Errorf("an istiod that syncs after its last reading uses %d objects, want %d: %v", got.Report.Accepted, want.Accepted, err)
+	}
+
+	target.MayLag = true
+	const lags = "istiod has not caught up with the API server, which was unavailable a moment ago"
+	if got := compareTarget(t, target, empty); len(got.Report.Unused) > 0 || !strings.Contains(fmt.Sprint(got.Observation.Err), lags) {
+		t.Errorf("after an outage of the API server, the report is %v, and the error is %v", got.Report, got.Observation.Err)
 	}
 }

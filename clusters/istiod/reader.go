@@ -147,6 +147,7 @@ func (r *Reader) Compare(ctx context.Context, target Target, revisions ...string
 		})
 	}
 
+	start := time.Now()
 	ask(func(i *istiod) error { return i.compare(ctx, target, r.config) })
 	r.awaitPush(ctx, target, asked)
 	proxies := map[string]ProxyStatus{}
@@ -154,7 +155,7 @@ func (r *Reader) Compare(ctx context.Context, target Target, revisions ...string
 
 	report := r.report(target, asked, revisions)
 	if target.IsFromAPIServer() && len(report.Unused) > 0 {
-		ask((*istiod).checkStarted)
+		ask(func(i *istiod) error { return i.checkSynced(ctx, target, start) })
 		report = r.report(target, asked, revisions)
 	}
 	isDebugDisabled := err == nil && disabled > 0 && disabled == len(r.istiods)
@@ -198,13 +199,19 @@ func (r *Reader) awaitPush(ctx context.Context, target Target, asked []*istiod) 
 	}
 }
 
-// checkStarted returns an error if the istiod may not have synced with the API server yet. An istiod that has
-// not synced yet serves its debug pages but accepts no proxies.
-func (i *istiod) checkStarted() error {
-	if len(i.unused) > 0 && i.proxies.all == 0 {
-		return errors.New("istiod has no proxies and is missing objects that are in the API server: it is still starting, or does not read those objects")
+// checkSynced returns an error if the istiod may not have synced with the API server yet. An istiod that has
+// not synced yet serves its debug pages but accepts no proxies. start is when the comparison began.
+func (i *istiod) checkSynced(ctx context.Context, target Target, start time.Time) (err error) {
+	switch {
+	case len(i.unused) == 0:
+	case i.proxies.all == 0:
+		err = errors.New("istiod has no proxies and is missing objects that are in the API server: it is still starting, or does not read those objects")
+	case target.MayLag:
+		err = errors.New("istiod has not caught up with the API server, which was unavailable a moment ago")
+	case !i.readAt.Before(start): // the istiod may have synced between the reading of its objects and of its proxies
+		_, err = i.readObjects(ctx, target)
 	}
-	return nil
+	return err
 }
 
 // report summarizes the findings for all istiods.

@@ -13,6 +13,12 @@ type Target struct {
 	Bundle string
 	// IsApplied is true if Bundle belongs to Snapshot, and all of its objects were applied.
 	IsApplied bool
+	// MayLag is true if the API server was unavailable a moment ago, so that the istiods' watches may not have
+	// resumed yet.
+	MayLag bool
+	// Connections changes whenever an istiod connects to the agent or acknowledges Snapshot, which makes the
+	// findings from before obsolete.
+	Connections string
 }
 
 // IsFromAPIServer reports whether the istiods are expected to have read all objects from the API server.

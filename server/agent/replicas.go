@@ -3,6 +3,7 @@ package agent
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/facts"
 	"github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/snapshot"
 )
 
 // replicas checks the istiods in the agent's cluster. Only the report loop uses it.
@@ -71,6 +73,24 @@ func (r *replicas) compare(ctx context.Context, target istiod.Target) (*agentpb.
 	return report, seen
 }
 
+// status returns the connections of the istiods that are ready.
+func (r *replicas) status(snap *snapshot.Snapshot) response.XDSStatus {
+	status := r.tracker.Status(snap.Cluster)
+	status.Connections = slices.DeleteFunc(status.Connections, r.isFromUnreadyPod)
+	return status
+}
+
+// describeConnections returns the value of [istiod.Target.Connections]. The objects that an istiod lacks count as
+// rejected only if they were read while it was connected and had acknowledged snap.
+func describeConnections(status response.XDSStatus, snap *snapshot.Snapshot) string {
+	var parts []string
+	for _, c := range status.Connections {
+		parts = append(parts, fmt.Sprintln(c.Address, c.Since.UnixNano(), len(c.Types)))
+	}
+	slices.Sort(parts)
+	return fmt.Sprint(parts, checkAcknowledgments(status, snap, true) == nil)
+}
+
 // compareOnce requires that every istiod is connected to the agent. If the agent knows where to find the
 // istiods, it must also be able to read back every istiod's configuration.
 //
@@ -78,8 +98,8 @@ func (r *replicas) compare(ctx context.Context, target istiod.Target) (*agentpb.
 // addresses, which a Service or NAT can change. It never reads back from a client's address, because any client
 // could then obtain the agent's token.
 func (r *replicas) compareOnce(ctx context.Context, target istiod.Target) (*agentpb.ReportRequest, istiod.Observation) {
-	status, readsBack := r.tracker.Status(target.Snapshot.Cluster), r.config.Istiods.HasIstiods()
-	status.Connections = slices.DeleteFunc(status.Connections, r.isFromUnreadyPod)
+	status, readsBack := r.status(target.Snapshot), r.config.Istiods.HasIstiods()
+	target.Connections = describeConnections(status, target.Snapshot)
 	var revisions []string
 	for _, c := range status.Connections {
 		revisions = append(revisions, c.Revision)
@@ -91,6 +111,9 @@ func (r *replicas) compareOnce(ctx context.Context, target istiod.Target) (*agen
 	}
 
 	ackErr := checkAcknowledgments(status, target.Snapshot, readsBack)
+	if ackErr == nil && len(report.Unused) > 0 && describeConnections(r.status(target.Snapshot), target.Snapshot) != target.Connections {
+		ackErr = errors.New("an istiod reconnected or received an update while the agent was reading its configuration")
+	}
 	switch connected, asked := len(revisions), len(report.Istiods); {
 	case asked > connected:
 		ackErr = cmp.Or(ackErr, fmt.Errorf("the cluster has %d istiods, but the agent serves only %d: add the agent to each istiod's meshConfig.configSources", asked, connected))

@@ -6,7 +6,10 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -22,6 +25,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // serveIstiod serves the debug pages of an istiod without objects and proxies, and returns their address.
@@ -135,4 +139,61 @@ func TestReplicas(t *testing.T) {
 	apiServer.CloseClientConnections()
 	wait.True(t, "the watch has failed", func() bool { return reader.Read(t.Context(), nil, istiod.Observation{}, time.Now()).Kubernetes == nil })
 	expect("without the API server", "", "", first)
+}
+
+// TestRestartingIstiod checks that the objects that an istiod lacked before it acknowledged them are never reported
+// without an AckError, because the hub would count them as rejected.
+func TestRestartingIstiod(t *testing.T) {
+	t.Parallel()
+	store, cluster := fleettest.Fleet(t, 2), fleettest.ClusterPath(0)
+	cache := snapshot.DefaultConfig()
+	cache.Source = store
+	snap := snapshot.New(cache).Build(store.State(), cluster)
+	tracker := clusters.NewTracker(clusters.TrackerConfig{Store: store})
+	connect := func() *clusters.Connection {
+		c := tracker.Connect(cluster, response.Peer{})
+		for _, typ := range resource.XDSTypes {
+			c.Sent(typ.GroupKind(), snap.XDSResources(typ.ID).Version(), snap.Revision)
+			c.Acknowledged(typ.GroupKind(), snap.XDSResources(typ.ID).Version())
+		}
+		return c
+	}
+
+	var reads atomic.Int32
+	duringRead := make(chan func(), 1)
+	pages := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: serveIstiod(t)})
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/debug/configz" {
+			reads.Add(1)
+			if len(duringRead) > 0 {
+				(<-duringRead)()
+			}
+		}
+		pages.ServeHTTP(w, r)
+	}))
+	t.Cleanup(server.Close)
+	c := DefaultConfig()
+	c.Istiods.URLs, c.Istiods.SettleTime, c.Istiods.ReadInterval = []string{server.URL}, 0, time.Hour
+	r, err := newReplicas(c, tracker, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	expect := func(when, ackError string, isRead bool) {
+		t.Helper()
+		report, _ := r.compare(t.Context(), istiod.Target{Snapshot: snap})
+		got := []any{strings.Split(report.AckError, ": ")[0], reads.Swap(0) > 0, len(report.Unused) > 0}
+		if diff := cmp.Diff([]any{ackError, isRead, true}, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", when, diff)
+		}
+	}
+
+	expect("while istiod starts", "no istiod is connected to the agent", true)
+	connection := connect()
+	expect("when it has acknowledged the objects", "", true)
+	expect("when nothing has changed", "", false)
+
+	connection.Close()
+	connection = connect()
+	duringRead <- connection.Close
+	expect("when it restarts during a reading", "an istiod reconnected or received an update while the agent was reading its configuration", true)
 }

@@ -15,6 +15,9 @@ import (
 
 const reportInterval = 3 * time.Second // how often the istiods are checked
 
+// maxWatchDelay is how long client-go, and therefore istiod, may wait before it retries a failed watch.
+const maxWatchDelay = time.Minute
+
 // report tells the hub which objects the istiods of the agent's own cluster
 // use, together with the cluster's facts, whenever either has changed.
 func (a *Agent) report(ctx context.Context, observer *observer) error {
@@ -26,6 +29,7 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 	sender := &reportSender{upstream: a.upstream, observer: observer}
 	failure := ""
 	var previous *version
+	var unavailableAt time.Time // when the installer was last unable to use the API server
 	for backoff.Sleep(ctx, reportInterval) {
 		current := own.latest()
 		rejection := a.link.Load().status.lastRejection()
@@ -46,6 +50,10 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 		next := &agentpb.ReportRequest{}
 		a.installation.addTo(next)
 		target := newTarget(current, next.Installation)
+		if next.Installation.GetError() != "" {
+			unavailableAt = time.Now()
+		}
+		target.MayLag = time.Since(unavailableAt) < maxWatchDelay
 		compared, seen := replicas.compare(ctx, target)
 		if target.IsFromAPIServer() && len(compared.Unused) > 0 && own.latest() != current {
 			continue // the installer may have replaced the objects meanwhile
