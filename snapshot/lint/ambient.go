@@ -53,6 +53,23 @@ func waypointRouteWarnings(st *state.State, service *intent.Object) clusterWarne
 	})
 }
 
+// remoteCallerWarnings warns about a service that is migrating to ambient mode while other clusters call it.
+func remoteCallerWarnings(st *state.State, service *intent.Object) clusterWarner {
+	if !st.MayUseAmbient() {
+		return nil
+	}
+	group, app := service.Path.Group(), service.ServiceSpec().App
+	message := "clients or ingress gateways in other clusters can call only the pods that have sidecars, so their calls fail as the pods move to ambient mode: " +
+		"set dataPlane to sidecar for app " + app + ", or run the service in its callers' clusters"
+	return warnWhere(message, func(cluster *intent.Object) bool {
+		if !st.IsAppOnCluster(group, app, cluster) || st.DataPlane(group, app, cluster) != intent.Mixed {
+			return false
+		}
+		s := diff.Generate(st, st.IntentsOfService(service)[0], cluster).Plan.Service
+		return s != nil && s.EastWestGateway != nil
+	})
+}
+
 // isServedByZtunnel reports whether a service has ambient pods or clients in any of its clusters.
 func isServedByZtunnel(st *state.State, service *intent.Object) bool {
 	return st.MayUseAmbient() && slices.ContainsFunc(st.RecordsOf(st.ServerClusters(service)), func(cluster *intent.Object) bool {

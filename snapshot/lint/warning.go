@@ -72,7 +72,7 @@ type clusterWarner func(cluster *intent.Object) []string
 // clusterWarners is like warners, for checks that depend on the cluster. A function returns nil if its check
 // doesn't apply to the unit on any cluster.
 var clusterWarners = map[intent.Kind][]func(st *state.State, unit *intent.Object) clusterWarner{
-	intent.KindService:         {enforcementWarnings, waypointRouteWarnings},
+	intent.KindService:         {enforcementWarnings, waypointRouteWarnings, remoteCallerWarnings},
 	intent.KindExternalService: {ambientNeighborWarnings},
 	intent.KindGroup:           {sidecarScopeWarnings},
 	intent.KindIstioResource:   {xdsWarnings, limitationWarnings, ownPolicyWarnings},
