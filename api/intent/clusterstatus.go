@@ -118,8 +118,11 @@ type FailedObject struct {
 	Namespace string `json:"namespace,omitempty"`
 	Name      string `json:"name"`
 	Message   string `json:"message,omitempty"`
-	IsPending bool   `json:"pending,omitempty"` // the object is only waiting for its waypoint
+	IsPending bool   `json:"pending,omitempty"` // the object was not refused, but is waiting, for example for a webhook or a waypoint
 }
+
+// AwaitsServiceMessage is the message of a pending object that only labels an app's own Service, which does not exist.
+const AwaitsServiceMessage = "waiting for the app's Service, which will be attached to its waypoint when the app is deployed"
 
 // Repair is a bundle object that was restored after someone changed or deleted it in the cluster. Its message
 // describes the change.

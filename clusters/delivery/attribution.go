@@ -41,7 +41,8 @@ func (a *attribution) changesKind(kind string) bool {
 // includes reports whether the failed object f counts against the rollout. It does if the object comes only
 // from the rollout's projects, or if the rollout changes the object and no other project is responsible for it.
 func (a *attribution) includes(f intent.FailedObject) bool {
-	if slices.Contains(a.known.Objects, f) {
+	awaitsApp := f.IsPending && f.Message == intent.AwaitsServiceMessage // pipelines deploy an app after its intents
+	if awaitsApp || !f.IsPending && slices.Contains(a.known.Objects, f) {
 		return false
 	}
 	if f.Name == "*" { // the failure applies to a whole kind or to the whole bundle
@@ -57,7 +58,11 @@ func (a *attribution) includes(f intent.FailedObject) bool {
 			others = append(others, origin)
 		}
 	}
-	if hasOwn && len(others) == 0 {
+	// If the object was already pending, its problem may predate the rollout.
+	wasPending := slices.ContainsFunc(a.known.Objects, func(k intent.FailedObject) bool {
+		return k.IsPending && k.Kind == f.Kind && k.Namespace == f.Namespace && k.Name == f.Name
+	})
+	if hasOwn && len(others) == 0 && !wasPending {
 		return true
 	}
 	// A change to a cluster record affects the objects of all projects.

@@ -45,8 +45,7 @@ func newInstallerReport(st *state.State, summary *snapshot.Summary) *installerRe
 	return out
 }
 
-// isOnlyWaiting reports whether the report lists at least one object, and every listed object is waiting for a
-// waypoint.
+// isOnlyWaiting reports whether the report lists at least one object, and every listed object is pending.
 func (r *installerReport) isOnlyWaiting() bool {
 	return len(r.Objects) > 0 && !slices.ContainsFunc(r.Objects, func(o intent.FailedObject) bool { return !o.IsPending })
 }

@@ -66,7 +66,7 @@ func TestRolloutState(t *testing.T) {
 		{unused(known), "InSync "},
 		{unused(fresh), "Rejected istiod is not using AuthorizationPolicy shop/" + fresh.Name + ": no"},
 		{installer(21, known), "Pending the installer could not apply some objects that the cluster's report does not list"},
-		{installer(1, pending), "Pending a waypoint is not ready, so the rules that need it don't apply yet: see the cluster's status"},
+		{installer(1, pending), "Pending the installer is waiting to apply AuthorizationPolicy shop/" + fresh.Name + ": no"},
 		{installer(1, fresh), "Rejected the installer could not apply AuthorizationPolicy shop/" + fresh.Name + ": no"},
 		{func(r *rig) {
 			r.store(intent.ClusterStatus{Cluster: c0, Installer: &intent.InstallerStatus{}})
@@ -107,5 +107,44 @@ func TestRolloutOnSilentCluster(t *testing.T) {
 			t.Fatal(err)
 		}
 		expect(t, "the rollback of a change that never arrived", "InSync ", r.rolloutState(rollout))
+	}
+}
+
+// TestPendingObjectsInRollout checks which pending objects a rollout waits for, and that they hide no refusal.
+func TestPendingObjectsInRollout(t *testing.T) {
+	snap := newRig(t).build(c0)
+	object := func(id resource.TypeID, isPending bool, message string) intent.FailedObject {
+		o := slices.Collect(snap.Resources(id).All())[0]
+		return intent.FailedObject{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name, Message: message, IsPending: isPending}
+	}
+	const changed, unchanged = resource.AuthorizationPolicy, resource.PeerAuthentication
+	pending := func(id resource.TypeID) intent.FailedObject { return object(id, true, "no webhook") }
+	refused := func(id resource.TypeID) intent.FailedObject { return object(id, false, "denied") }
+	type list = []intent.FailedObject
+	const waits, rejects = "Pending the installer is waiting to apply ", "Rejected the installer could not apply "
+	for name, tc := range map[string]struct {
+		before, after list
+		want          string
+	}{
+		"still pending with the change": {list{pending(changed)}, list{pending(changed)}, waits + describeFailedObject(pending(changed))},
+		"pending without a change":      {list{pending(unchanged)}, list{pending(unchanged)}, "InSync "},
+		"refused with the change":       {list{pending(changed)}, list{refused(changed)}, rejects + describeFailedObject(refused(changed))},
+		"refused without a change":      {list{pending(unchanged)}, list{refused(unchanged)}, "InSync "},
+		"refused after a pending one":   {nil, list{pending(unchanged), refused(changed)}, rejects + describeFailedObject(refused(changed))},
+		"an app that is not deployed":   {nil, list{object(changed, true, intent.AwaitsServiceMessage)}, "InSync "},
+	} {
+		r := newRig(t)
+		report := func(objects list) {
+			r.install()
+			status := r.State().InstallerStatus(c0)
+			status.Failed, status.Failures, status.At = len(objects), objects, time.Now()
+			r.store(intent.ClusterStatus{Cluster: c0, Installer: &status})
+		}
+		c := r.connect(c0, "sotw")
+		report(tc.before)
+		rollout := r.startRollout()
+		r.acknowledgeAll(c, c0)
+		report(tc.after)
+		expect(t, name, tc.want, r.rolloutState(rollout))
 	}
 }

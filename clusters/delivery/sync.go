@@ -223,9 +223,9 @@ func (j *judgment) checkInstaller() {
 	case !i.isCurrent && !j.counts(i.Revision, j.inBundle):
 		j.addDelay(response.StatePending, "the cluster's installer has not applied the bundle")
 	case j.isWhole && i.isOnlyWaiting() && i.Failed == 1:
-		j.add(response.StatePending, "1 object is waiting for a waypoint")
+		j.add(response.StatePending, "the installer has 1 pending object")
 	case j.isWhole && i.isOnlyWaiting():
-		j.add(response.StatePending, fmt.Sprintf("%d objects are waiting for a waypoint", i.Failed))
+		j.add(response.StatePending, fmt.Sprintf("the installer has %d pending objects", i.Failed))
 	case j.isWhole && i.Failed == 1:
 		j.add(response.StateRejected, "the installer could not apply 1 object")
 	case j.isWhole && i.Failed > 1:
@@ -241,13 +241,16 @@ func (j *judgment) checkFailures(complaint string, count int, named []intent.Fai
 	if j.failures == nil {
 		return
 	}
-	switch i := slices.IndexFunc(named, j.failures.includes); {
-	case i >= 0 && named[i].IsPending: // a project's failures come before its pending objects
-		j.add(response.StatePending, "a waypoint is not ready, so the rules that need it don't apply yet: see the cluster's status")
+	state := response.StateRejected
+	i := slices.IndexFunc(named, func(f intent.FailedObject) bool { return !f.IsPending && j.failures.includes(f) })
+	if pending := slices.IndexFunc(named, j.failures.includes); i < 0 && pending >= 0 {
+		i, state, complaint = pending, response.StatePending, "the installer is waiting to apply"
+	}
+	switch {
 	case i >= 0 && j.failures.canName(named[i]):
-		j.add(response.StateRejected, complaint+" "+describeFailedObject(named[i]))
+		j.add(state, complaint+" "+describeFailedObject(named[i]))
 	case i >= 0:
-		j.add(response.StateRejected, complaint+" an object of another intent: see the cluster's status")
+		j.add(state, complaint+" an object of another intent: see the cluster's status")
 	case count > len(named) && j.failures.mayBeOmitted(count, named):
 		j.add(ifOmitted, complaint+" some objects that the cluster's report does not list")
 	}

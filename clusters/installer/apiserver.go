@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -81,34 +82,74 @@ func (c creationRecorder) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// UnavailableError indicates that the API server currently can't serve any requests.
-type UnavailableError struct{ err error }
+// UnavailableError indicates that the API server has not decided on a request, so a later attempt may succeed.
+type UnavailableError struct {
+	err error
+
+	// reason is set if the API server may still serve other requests. It is the message for reports. Unlike the
+	// text of err, it does not vary between attempts, because the hub stores each new report.
+	reason string
+}
 
 func (e *UnavailableError) Error() string { return e.err.Error() }
 
 func (e *UnavailableError) Unwrap() error { return e.err }
 
-// classify wraps a client-go error in an [UnavailableError] if the error would affect all requests.
+var (
+	webhookFailure = regexp.MustCompile(`failed calling webhook ("[^"]*")`)
+
+	// invalidObject matches the refusals that the API server returns with status 500.
+	invalidObject = regexp.MustCompile(`failed to create typed patch object|request is too large|message larger than max`)
+)
+
+// isWebhookDenial reports whether an admission webhook has refused a request, which it may do with any status code.
+func isWebhookDenial(err error) bool {
+	refused, ok := errors.AsType[*apierrors.StatusError](err)
+	return ok && strings.HasPrefix(refused.ErrStatus.Message, "admission webhook ")
+}
+
+// classify wraps a client-go error in an [UnavailableError], unless the API server has refused the request.
 func (a *APIServer) classify(ctx context.Context, err error) error {
-	var refused *apierrors.StatusError
+	response, hasResponse := errors.AsType[*apierrors.StatusError](err)
 	switch {
-	case err == nil:
-		return nil
-	case errors.As(err, &refused) && strings.HasPrefix(refused.ErrStatus.Message, "admission webhook "):
-		return err // a webhook may reject a single object with any status code
-	case refused != nil:
-		switch code := refused.ErrStatus.Code; code {
-		case http.StatusUnauthorized, http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
-			return &UnavailableError{fmt.Errorf("the Kubernetes API server %s returned status %d: %w", a.host, code, err)}
-		}
+	case err == nil, isWebhookDenial(err):
 		return err
+	case hasResponse:
+		return a.classifyStatus(response)
 	case ctx.Err() != nil:
 		return ctx.Err()
 	}
 	if wrapped, ok := errors.AsType[*url.Error](err); ok { // url.Error repeats the method and URL
 		err = wrapped.Err
 	}
-	return &UnavailableError{fmt.Errorf("no response from the Kubernetes API server %s: %w", a.host, err)}
+	return &UnavailableError{err: fmt.Errorf("no response from the Kubernetes API server %s: %w", a.host, err)}
+}
+
+func (a *APIServer) classifyStatus(err *apierrors.StatusError) error {
+	code := err.ErrStatus.Code
+	unavailable := &UnavailableError{err: fmt.Errorf("the Kubernetes API server %s returned status %d: %w", a.host, code, err)}
+	switch code {
+	case http.StatusUnauthorized, http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
+		return unavailable
+	}
+
+	hasLostRace := apierrors.IsConflict(err) && !apierrors.HasStatusCause(err, metav1.CauseTypeFieldManagerConflict)
+	isServerError := code >= http.StatusInternalServerError && !invalidObject.MatchString(err.Error())
+	if !hasLostRace && !isServerError {
+		return err
+	}
+	unavailable.reason = fmt.Sprintf("the API server returned status %d: if this persists, read the log of the agent or installer", code)
+	if match := webhookFailure.FindStringSubmatch(err.Error()); match != nil {
+		unavailable.reason = "the API server can't reach the webhook " + match[1] + ": if this persists, check the webhook's pods and certificate"
+	}
+	return unavailable
+}
+
+// isStarting reports whether the API server says that it is not ready.
+func (a *APIServer) isStarting(ctx context.Context) bool {
+	var code int
+	a.rest.Get().AbsPath("/readyz").MaxRetries(0).Do(ctx).StatusCode(&code)
+	return code >= http.StatusInternalServerError
 }
 
 // call invokes request with the client for o's kind and namespace.

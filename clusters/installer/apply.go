@@ -56,12 +56,14 @@ type application struct {
 	record *record
 	dryRun bool
 
+	isStarting bool // the API server was not ready when the round began
+
 	listed     map[objectKey]fingerprint // the live objects from earlier rounds that are still in the bundle
 	unreadable map[scope]error           // why the objects of a kind can't be listed
 
 	waypointLabels map[objectKey]string         // the values of useWaypointLabel in the listed objects
 	detaching      []*unstructured.Unstructured // the live objects to detach from their waypoint
-	stillAttached  map[string]bool              // the namespaces in which an object could not be detached
+	stillAttached  map[string]Result            // by namespace, an object that could not be detached
 
 	mu      sync.Mutex // guards results and Installer.applied
 	total   int
@@ -76,7 +78,7 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 	if err != nil {
 		return nil, err
 	}
-	a := &application{Installer: i, bundle: b, record: last, dryRun: dryRun}
+	a := &application{Installer: i, bundle: b, record: last, dryRun: dryRun, isStarting: i.api.isStarting(ctx)}
 	for _, o := range b.Objects {
 		last.kinds[o.GroupVersionKind().GroupKind()] = true
 		last.namespaces[o.GetNamespace()] = true
@@ -122,6 +124,7 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 		return a.results, nil
 	}
 	a.forgetKinds(extraneous)
+	last.setStates(b, i.applied)
 	return a.results, last.save(ctx, i.api)
 }
 
@@ -216,7 +219,7 @@ func referenceTo(kind schema.GroupVersionKind, live metav1.Object) *unstructured
 	return o
 }
 
-// reportUnreadable adds a failed result for each kind that is incomplete in the bundle, and for each kind that
+// reportUnreadable adds a result for each kind that is incomplete in the bundle, and for each kind that
 // is not in the bundle but could not be listed and so may have leftover objects.
 func (a *application) reportUnreadable() {
 	for kind, err := range a.bundle.Incomplete {
@@ -224,15 +227,60 @@ func (a *application) reportUnreadable() {
 	}
 	for s, err := range a.unreadable {
 		isNeeded := slices.ContainsFunc(a.bundle.Objects, s.contains)
-		if !isNeeded && !errors.Is(err, errNoKind) { // if the cluster doesn't serve the kind, there are no objects
-			a.results = append(a.results, Result{Kind: s.Kind, Namespace: s.namespace, Name: "*", Effect: Failed, Message: "objects from earlier bundles may remain: " + err.Error()})
+		r := a.resultOf(newObject(s.WithVersion(""), s.namespace, "*"), fmt.Errorf("objects from earlier bundles may remain: %w", err))
+		hasNoObjects := errors.Is(err, errNoKind) && r.Effect == Failed
+		if !isNeeded && !hasNoObjects {
+			a.results = append(a.results, r)
 		}
 	}
 }
 
 // isFatal reports whether err affects all objects, and not just one.
 func isFatal(err error) bool {
-	return errors.As(err, new(*UnavailableError)) || errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
+	if outage, ok := errors.AsType[*UnavailableError](err); ok {
+		return outage.reason == ""
+	}
+	return errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
+}
+
+// resultOf returns the result for an object that has the error err. The object fails only if it was refused.
+func (a *application) resultOf(o *unstructured.Unstructured, err error) Result {
+	r := Result{Kind: o.GetKind(), Namespace: o.GetNamespace(), Name: o.GetName(), Effect: Pending, outage: a.outageOf(o, err)}
+	switch {
+	case r.outage != nil:
+		r.Message = r.outage.reason
+	case errors.Is(err, errWaypointNotReady), errors.Is(err, errNoService):
+		r.Message = err.Error()
+	default:
+		r.Effect, r.Message = Failed, describeFailure(o, err)
+	}
+	return r
+}
+
+// outageOf returns the outage that has caused err, or nil. Some outages look like a refusal.
+func (a *application) outageOf(o *unstructured.Unstructured, err error) *UnavailableError {
+	if outage, ok := errors.AsType[*UnavailableError](err); ok || isWebhookDenial(err) {
+		return outage
+	}
+	// A starting API server responds before it has loaded its CRDs, roles, namespaces and admission settings.
+	if a.isStarting && (errors.Is(err, errNoKind) || apierrors.IsForbidden(err) || apierrors.IsNotFound(err)) {
+		return &UnavailableError{err, "the API server is not ready yet: if this persists, check its /readyz endpoint"}
+	}
+	if apierrors.IsNotFound(err) {
+		namespace, _ := a.findResult(func(r Result) bool { return r.Kind == "Namespace" && r.Name == o.GetNamespace() })
+		return namespace.outage
+	}
+	return nil
+}
+
+// findResult returns the first result of this round that matches.
+func (a *application) findResult(matches func(Result) bool) (r Result, ok bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if i := slices.IndexFunc(a.results, matches); i >= 0 {
+		return a.results[i], true
+	}
+	return Result{}, false
 }
 
 // add records the result for o. It returns err instead if the error affects all objects.
@@ -242,7 +290,7 @@ func (a *application) add(o *unstructured.Unstructured, r Result, err error) err
 	}
 	r.Kind, r.Namespace, r.Name = o.GetKind(), o.GetNamespace(), o.GetName()
 	if err != nil {
-		r.Effect, r.Message = Failed, describeFailure(o, err)
+		r = a.resultOf(o, err)
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -308,8 +356,8 @@ func (a *application) applyObjects(ctx context.Context) error {
 	return nil
 }
 
-// reconcileObject applies one object of the bundle, unless neither its manifest nor the live
-// object has changed since the last round.
+// reconcileObject applies one object of the bundle, unless neither its manifest nor the live object has changed
+// since it was last applied. Even a write that changes nothing, or a dry run, would depend on the cluster's webhooks.
 func (a *application) reconcileObject(ctx context.Context, o *unstructured.Unstructured) (Result, error) {
 	key := keyOf(o)
 	if err := cmp.Or(a.checkScope(o), a.unreadable[scope{key.GroupKind, ""}], a.unreadable[scope{key.GroupKind, key.namespace}]); err != nil {
@@ -323,28 +371,34 @@ func (a *application) reconcileObject(ctx context.Context, o *unstructured.Unstr
 	a.mu.Lock()
 	last := a.applied[key]
 	a.mu.Unlock()
-	if last == (appliedObject{manifest, a.listed[key]}) {
+	if last.manifest == manifest && last.live == a.listed[key] {
 		return Result{Effect: Unchanged}, nil
 	}
 	live, err := a.api.get(ctx, o)
 	if err != nil {
 		return Result{}, err
 	}
-	isOurs := live == nil
+	if live == nil && onlyLabelsService(o) {
+		return Result{}, errNoService
+	}
+	isOurs, isEqual := live == nil, false
 	if live != nil {
 		if isOurs, err = a.checkOwner(live); err != nil {
 			return Result{}, err
 		}
+		isEqual = a.stateOf(o, live, isOurs) == cmp.Or(last.state, a.record.stateOf(key))
 	}
-	after, effect, err := a.applyObject(ctx, o, live, isOurs)
-	if err != nil {
-		return Result{}, err
+	after, effect := live, Unchanged
+	if !isEqual {
+		if after, effect, err = a.applyObject(ctx, o, live, isOurs); err != nil {
+			return Result{}, err
+		}
 	}
 	if a.dryRun {
 		return previewResult(live, after, effect)
 	}
 	a.mu.Lock()
-	a.applied[key] = appliedObject{manifest, fingerprintOf(after)}
+	a.applied[key] = appliedObject{manifest, fingerprintOf(after), a.stateOf(o, after, isOurs)}
 	a.mu.Unlock()
 	wasApplied := last.manifest == manifest
 	switch {
@@ -359,6 +413,25 @@ func (a *application) reconcileObject(ctx context.Context, o *unstructured.Unstr
 		return Result{Effect: Repaired, Message: "the object was changed by " + joinManagers(managers)}, nil
 	}
 	return Result{Effect: effect}, nil
+}
+
+// stateOf returns a hash of the manifest o, and of everything in the live object that applying o could change. A
+// direct comparison of the two could not tell the API server's defaults from added or obsolete fields.
+func (a *application) stateOf(o, live *unstructured.Unstructured, isOurs bool) string {
+	wanted, content := a.withLabels(o, live, isOurs), contentOf(live)
+	if onlyLabelsService(o) {
+		content = nil
+	}
+	onlyWanted := func(present, wanted map[string]string) map[string]string {
+		maps.DeleteFunc(present, func(key, _ string) bool {
+			_, isWanted := wanted[key]
+			return !isWanted
+		})
+		return present
+	}
+	ownFields := slices.DeleteFunc(live.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool { return e.Subresource != "" || isByOther(e) })
+	return shortHash(wanted.Object, content, ownFields, len(addedIstioKeys(o, live)),
+		onlyWanted(live.GetLabels(), wanted.GetLabels()), onlyWanted(live.GetAnnotations(), wanted.GetAnnotations()))
 }
 
 // isUnchanged reports whether before and after are the same, ignoring their status.
@@ -409,7 +482,9 @@ func (a *application) applyObject(ctx context.Context, o, live *unstructured.Uns
 func (a *application) replaceObject(ctx context.Context, o, live *unstructured.Unstructured, rejection error) (*unstructured.Unstructured, error) {
 	sample := o.DeepCopy()
 	sample.SetName(sampleName)
-	if _, _, err := a.api.apply(ctx, sample, applyOptions{dryRun: true}); err != nil {
+	if _, _, err := a.api.apply(ctx, sample, applyOptions{dryRun: true}); a.outageOf(o, err) != nil {
+		return nil, err
+	} else if err != nil {
 		return nil, rejection
 	}
 	if a.dryRun {

@@ -1,12 +1,14 @@
 package installer
 
 import (
+	"net/http"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/meshwright/meshwright/internal/testing/kubetest"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -28,4 +30,70 @@ func TestPolicyFilterPrecedesPolicies(t *testing.T) {
 	if diff := cmp.Diff([]string{"Namespace", "paths", "AuthorizationPolicy", "ServiceEntry", "EnvoyFilter"}, got); diff != "" {
 		t.Errorf("steps (-want +got):\n%s", diff)
 	}
+}
+
+// TestEqualObjectsAreNotWritten checks that an installer writes only the objects that differ from their manifests,
+// whether or not it has been restarted.
+func TestEqualObjectsAreNotWritten(t *testing.T) {
+	const record, web = "configmaps/" + RecordName, "authorizationpolicies/web"
+	edit := func(name string, value any, fields ...string) func(*rig) {
+		return func(r *rig) {
+			o := r.Get(name)
+			if value == nil {
+				unstructured.RemoveNestedField(o.Object, fields...)
+			} else if err := unstructured.SetNestedField(o.Object, value, fields...); err != nil {
+				r.t.Fatal(err)
+			}
+			r.Set(name, o)
+		}
+	}
+	for name, test := range map[string]struct {
+		change func(*rig)
+		want   []string
+	}{
+		"nothing":                   {func(*rig) {}, nil},
+		"a status":                  {edit("services/web", "up", "status", "state"), nil},
+		"another tool's annotation": {edit(web, "shop", "metadata", "annotations", "example.com/team"), nil},
+
+		"a changed field":     {edit(web, []any{map[string]any{}}, "spec", "rules"), []string{web}},
+		"a removed field":     {edit(web, nil, "spec", "rules"), []string{web}},
+		"an added field":      {edit(web, "AUDIT", "spec", "action"), []string{web}},
+		"Istio's annotation":  {edit(web, "true", "metadata", "annotations", resource.DryRunAnnotation), []string{web}},
+		"a removed label":     {edit(web, nil, "metadata", "labels", appliedByLabel), []string{web}},
+		"a deleted object":    {func(r *rig) { r.Set(web, nil) }, []string{web, record}},
+		"a changed manifest":  {func(r *rig) { r.setBundle(shopNamespace, policy("web", "desk"), service("web", 80)) }, []string{web, record}},
+		"a manifest's labels": {func(r *rig) { r.bundle.Objects[1].SetLabels(map[string]string{"new": ""}) }, []string{web, record}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, restarts := range []bool{false, true} {
+				r, when := newRig(t, shopNamespace, policy("web", "till"), service("web", 80)), "without a restart"
+				if test.change(r); restarts {
+					r.restart()
+					when = "after a restart"
+				}
+				if _, err := r.installer.Install(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+				r.expectWrites(when, test.want...)
+			}
+		})
+	}
+}
+
+func TestPendingNamespace(t *testing.T) {
+	r := newRig(t)
+	r.setBundle(shopNamespace, policy("web", "till"))
+	r.SetFaults(kubetest.WebhookDown("/api/v1/namespaces/shop", "EOF"))
+	r.expect("without the webhook", "pending Namespace shop: "+webhookIsDown, "pending AuthorizationPolicy shop/web: "+webhookIsDown)
+	r.SetFaults()
+	r.setBundle(policy("web", "till"))
+	r.expect("without a Namespace in the bundle", `failed AuthorizationPolicy shop/web: namespaces "shop" not found`)
+}
+
+// TestPendingReplacement changes an immutable field while the new object can't be checked.
+func TestPendingReplacement(t *testing.T) {
+	r := newRig(t, shopNamespace, service("web", 80))
+	r.setBundle(shopNamespace, service("web", 81))
+	r.SetFaults(kubetest.WebhookDown(sampleName, "EOF"), kubetest.Fault{Method: http.MethodPatch, URL: "/services/web", Err: kubetest.Status(422, "field is immutable")})
+	r.expect("without the webhook", "pending Service shop/web: "+webhookIsDown)
 }

@@ -18,6 +18,16 @@
 // An agent takes precedence over standalone installers (agent.go). It takes over their objects, and they stop
 // making changes once they find an object that the agent applied.
 //
+// # Refusals and outages
+//
+// An object fails only if the API server or a webhook has refused it, because a failure rolls a rollout back. If
+// the API server can't decide on one object, for example because a webhook is down, that object is pending and
+// the round continues. If it can't serve any request, the round is aborted (apiserver.go).
+//
+// The ConfigMap stores a hash of each object as it was last applied (record.go), so that a restarted installer
+// writes only the objects that differ, and needs no webhook for the others. The hash is not an annotation of the
+// object, because istiod copies a Gateway's annotations to its pods, which would then restart with every change.
+//
 // # Repairs
 //
 // Between rounds, the installer watches the metadata of its objects (watch.go), and any change starts the next

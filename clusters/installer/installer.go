@@ -1,6 +1,7 @@
 package installer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -97,8 +98,9 @@ func New(c Config) (*Installer, error) {
 	return &Installer{Config: c, api: api, applied: map[objectKey]appliedObject{}}, nil
 }
 
-// Install installs the current bundle once, and reports the results to the Source. It returns an error only if
-// the installation or the report was aborted; failures of individual objects are in the results.
+// Install installs the current bundle once, and reports the results to the Source. It returns an error if the
+// installation or the report was aborted, or if only an outage keeps objects from being applied. Failures of
+// individual objects are in the results.
 func (i *Installer) Install(ctx context.Context) ([]Result, error) {
 	b, err := i.Source.Fetch(ctx, "")
 	if err != nil {
@@ -108,7 +110,7 @@ func (i *Installer) Install(ctx context.Context) ([]Result, error) {
 	if err == nil {
 		err = i.Source.Report(ctx, b, orderForReport(b, results), i.repairs)
 	}
-	return results, err
+	return results, cmp.Or(err, checkOutage(results))
 }
 
 // Preview returns the results that Install would have. The API server checks each object.
@@ -117,11 +119,23 @@ func (i *Installer) Preview(ctx context.Context) ([]Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return i.apply(ctx, b, true)
+	results, err := i.apply(ctx, b, true)
+	return results, cmp.Or(err, checkOutage(results))
+}
+
+// checkOutage returns an [UnavailableError] if another attempt may apply all objects.
+func checkOutage(results []Result) error {
+	if hasEffect(results, Failed) {
+		return nil
+	}
+	return firstOutage(results)
 }
 
 // maxRetry is the longest time between two attempts to reach a server.
 const maxRetry = 30 * time.Second
+
+// maxPendingPause is the longest time between two rounds while an object is pending.
+const maxPendingPause = 10 * time.Second
 
 // Run installs each new bundle until ctx is done, and repairs changes made by others. It retries when the hub
 // or the API server fails, and keeps working with one while the other is unavailable.
@@ -170,7 +184,7 @@ func (i *Installer) Run(ctx context.Context) {
 		case i.isPaused:
 			pause = min(pause, pauseCheckInterval)
 		case hasEffect(r.results, Pending):
-			pause = min(pause, failed.Next(), maxWaypointPause)
+			pause = min(pause, failed.Next(), maxPendingPause)
 			unavailable.Reset()
 		case hasEffect(r.results, Failed): // failures need manual intervention, so back off
 			pause = min(pause, failed.Next())
@@ -277,6 +291,9 @@ func (i *Installer) recordRound(r *round, pause time.Duration) {
 		if result.Effect == Failed {
 			i.Logger.Warn("object failed", "object", result.String(), "error", result.Message)
 		}
+	}
+	if err := firstOutage(r.results); err != nil {
+		i.Logger.Warn("some objects can't be applied yet, will retry", "error", err.Error(), "retry_in", pause.Round(time.Millisecond).String())
 	}
 	i.Metrics.failed.Set(float64(counts[Failed]))
 	if i.hasApplied.Swap(true) && counts[Unchanged]+counts[Pending] == len(r.results) {

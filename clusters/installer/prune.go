@@ -2,7 +2,6 @@ package installer
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -13,11 +12,11 @@ import (
 // deleteObjects deletes or releases objects, in the reverse order of a bundle.
 func (a *application) deleteObjects(ctx context.Context, extraneous []*unstructured.Unstructured) error {
 	type place struct{ kind, namespace string }
-	incomplete := map[place]bool{}
+	incomplete := map[place]Result{} // an object that is not applied, if possible a failed one
 	for _, group := range slices.Backward(byOrder(extraneous)) {
 		for _, r := range a.results {
-			if r.Effect == Failed {
-				incomplete[place{r.Kind, r.Namespace}] = true
+			if p := (place{r.Kind, r.Namespace}); r.isUnapplied() && incomplete[p].Effect != Failed {
+				incomplete[p] = r
 			}
 		}
 		if a.Agent != nil && slices.ContainsFunc(group, isSecret) {
@@ -27,9 +26,12 @@ func (a *application) deleteObjects(ctx context.Context, extraneous []*unstructu
 		err := a.forEach(ctx, group, func(ctx context.Context, o *unstructured.Unstructured) error {
 			var effect Effect
 			var err error
-			mayProtectPolicies := isPolicyFilter(o) && incomplete[place{"AuthorizationPolicy", o.GetNamespace()}]
-			if mayProtectPolicies || incomplete[place{o.GetKind(), o.GetNamespace()}] {
-				err = errors.New("the object is no longer in the bundle, but is kept until any replacements have been applied")
+			obstacle, isKept := incomplete[place{o.GetKind(), o.GetNamespace()}]
+			if !isKept && isPolicyFilter(o) { // the filter may protect the policies
+				obstacle, isKept = incomplete[place{"AuthorizationPolicy", o.GetNamespace()}]
+			}
+			if isKept {
+				err = obstacle.keep("any replacements have been applied")
 			} else if err = a.checkDetached(ctx, o); err == nil {
 				effect, err = a.deleteObject(ctx, o)
 			}
@@ -87,7 +89,7 @@ func (a *application) forgetKinds(extraneous []*unstructured.Unstructured) {
 	remaining := slices.Clone(a.bundle.Objects)
 	for _, r := range a.results {
 		for _, o := range extraneous {
-			if r.Effect == Failed && r.Kind == o.GetKind() && r.Namespace == o.GetNamespace() && r.Name == o.GetName() {
+			if r.isUnapplied() && r.Kind == o.GetKind() && r.Namespace == o.GetNamespace() && r.Name == o.GetName() {
 				remaining = append(remaining, o)
 			}
 		}

@@ -1,6 +1,7 @@
 package installer
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/base64"
@@ -40,8 +41,14 @@ const (
 // RecordName is the name of the ConfigMap that records the installation.
 const RecordName = "meshwright-installer"
 
-// record is the state that the installer persists between rounds. It is stored in the annotations of a
-// ConfigMap, which is the parent of the ApplySet. The ConfigMap has no data.
+// statesKey is the only key in the ConfigMap's data.
+const statesKey = "states"
+
+// maxStates keeps the ConfigMap below its size limit. Any further objects are applied again after a restart.
+const maxStates = 20_000
+
+// record is the state that the installer persists between rounds. It is stored in a ConfigMap, which is the
+// parent of the ApplySet.
 type record struct {
 	namespace string // the ConfigMap's namespace
 
@@ -53,7 +60,31 @@ type record struct {
 	kinds      map[schema.GroupKind]bool // the kinds of the objects that the installer has, or may have, applied
 	namespaces map[string]bool           // the namespaces of those objects
 
-	saved map[string]string // the ConfigMap's current annotations
+	states map[string]string // each object's state when it was last applied, by the hash of its key
+
+	saved, savedStates map[string]string // the ConfigMap's current annotations and states
+}
+
+// stateOf returns the result of [application.stateOf] from when an object was last applied, or "".
+func (r *record) stateOf(key objectKey) string { return r.states[shortHash(key.String())] }
+
+// setStates records the states of b's objects. An object that this process has not applied yet keeps its state.
+func (r *record) setStates(b *Bundle, applied map[objectKey]appliedObject) {
+	states := map[string]string{}
+	for _, o := range b.Objects[:min(len(b.Objects), maxStates)] {
+		key := keyOf(o)
+		if state := cmp.Or(applied[key].state, r.stateOf(key)); state != "" {
+			states[shortHash(key.String())] = state
+		}
+	}
+	r.states = states
+}
+
+// shortHash returns a hash of the JSON form of values.
+func shortHash(values ...any) string {
+	sum := sha256.New()
+	_ = json.NewEncoder(sum).Encode(values) // the values were decoded from JSON, or have been encoded before
+	return base64.RawURLEncoding.EncodeToString(sum.Sum(nil)[:12])
 }
 
 // id returns the value of the labels that mark the installer's objects.
@@ -86,6 +117,9 @@ func loadRecord(ctx context.Context, api *APIServer, namespace string) (*record,
 	if r.position, err = timeline.ParsePosition(annotations[positionAnnotation]); err != nil {
 		return nil, fmt.Errorf("the ConfigMap %s/%s has an invalid annotation %s: %w", namespace, RecordName, positionAnnotation, err)
 	}
+	states, _, _ := unstructured.NestedString(live.Object, "data", statesKey)
+	_ = json.Unmarshal([]byte(states), &r.states) // objects without a state are applied again
+	r.savedStates = r.states
 	for kind := range strings.SplitSeq(annotations[kindsAnnotation], ",") {
 		if kind != "" {
 			r.kinds[schema.ParseGroupKind(kind)] = true
@@ -116,14 +150,19 @@ func (r *record) save(ctx context.Context, api *APIServer) error {
 		namespacesAnnotation: strings.Join(slices.Sorted(maps.Keys(others)), ","),
 		clusterAnnotation:    r.cluster, positionAnnotation: r.position.String(), etagAnnotation: r.etag, digestAnnotation: r.digest,
 	}
-	if maps.Equal(annotations, r.saved) {
+	if maps.Equal(annotations, r.saved) && maps.Equal(r.states, r.savedStates) {
 		return nil
 	}
+	states, err := json.Marshal(r.states)
+	if err != nil {
+		return err
+	}
+	o.Object["data"] = map[string]any{statesKey: string(states)}
 	o.SetAnnotations(annotations)
 	if _, _, err := api.apply(ctx, o, applyOptions{force: true}); err != nil {
 		return fmt.Errorf("write the ConfigMap %s/%s, which lists the installed objects: %w", r.namespace, RecordName, err)
 	}
-	r.saved = annotations
+	r.saved, r.savedStates = annotations, r.states
 	return nil
 }
 

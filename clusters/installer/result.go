@@ -26,7 +26,7 @@ const (
 	Repaired  Effect = "repaired" // somebody else had changed or deleted it
 	Deleted   Effect = "deleted"
 	Released  Effect = "released" // the object stays, without the installer's fields
-	Pending   Effect = "pending"  // applied, but not attached to its waypoint yet
+	Pending   Effect = "pending"  // waiting for the API server, a webhook, a waypoint or an app's Service
 	Failed    Effect = "failed"
 )
 
@@ -38,6 +38,20 @@ type Result struct {
 	Effect    Effect
 	Message   string // why it failed or is pending, or why it needed a repair
 	Patch     []byte // for a dry run, the JSON merge patch against the live object
+
+	outage *UnavailableError // set if the object is pending because the API server has not decided on it
+}
+
+// isUnapplied reports whether the cluster may still have an older version of the object, or lack it.
+func (r Result) isUnapplied() bool { return r.Effect == Failed || r.outage != nil }
+
+// keep returns the error for an object that is not deleted because of r. That object fails only if r has failed.
+func (r Result) keep(until string) error {
+	reason := "the object is no longer in the bundle, but is kept until " + until
+	if r.outage != nil {
+		return &UnavailableError{r.outage.err, reason}
+	}
+	return errors.New(reason)
 }
 
 // String returns the object's kind, namespace and name.
@@ -57,6 +71,16 @@ func (r Result) Object() intent.FailedObject {
 
 func hasEffect(results []Result, effect Effect) bool {
 	return slices.ContainsFunc(results, func(r Result) bool { return r.Effect == effect })
+}
+
+// firstOutage returns the error of the first object that the API server has not decided on, or nil.
+func firstOutage(results []Result) error {
+	for _, r := range results {
+		if r.outage != nil {
+			return r.outage
+		}
+	}
+	return nil
 }
 
 // orderForReport returns the results with the failed and pending ones first, in the order of [resource.TakeTurns].

@@ -30,7 +30,10 @@ func fingerprintOf(o metav1.Object) fingerprint {
 
 // appliedObject records the manifest that the installer last applied, and the object's resulting state. While
 // both are unchanged, the installer makes no requests for the object.
-type appliedObject struct{ manifest, live fingerprint }
+type appliedObject struct {
+	manifest, live fingerprint
+	state          string // see [application.stateOf]
+}
 
 // listing records where the list of a kind ended, so that a watch can continue from there.
 type listing struct {

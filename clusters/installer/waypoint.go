@@ -22,9 +22,6 @@ const useWaypointLabel = "istio.io/use-waypoint"
 // ingressUseWaypointLabel makes ingress gateways also send their calls through a Service's waypoint.
 const ingressUseWaypointLabel = "istio.io/ingress-use-waypoint"
 
-// maxWaypointPause is the longest time between two checks of a waypoint that is not ready.
-const maxWaypointPause = 10 * time.Second
-
 // backendDrainTime is how long the installer waits to delete a Service after the last route to it is removed.
 const backendDrainTime = 2 * time.Second
 
@@ -33,6 +30,7 @@ var (
 	endpointSliceKind = schema.GroupVersionKind{Group: "discovery.k8s.io", Version: "v1", Kind: "EndpointSlice"}
 
 	errWaypointNotReady = errors.New("waiting for waypoint")
+	errNoService        = errors.New(intent.AwaitsServiceMessage)
 )
 
 // waypointOf returns the name of the generated waypoint that an object is attached to, or "".
@@ -41,6 +39,11 @@ func waypointOf(kind string, o metav1.Object) string {
 		return name
 	}
 	return ""
+}
+
+// onlyLabelsService reports whether a manifest only adds labels to an app's own Service, and so can't create it.
+func onlyLabelsService(o *unstructured.Unstructured) bool {
+	return o.GetKind() == "Service" && o.Object["spec"] == nil
 }
 
 // reconcileAttachment is like reconcileObject, but does not attach an object to a waypoint that is not ready.
@@ -71,16 +74,16 @@ func (a *application) reconcileAttachment(ctx context.Context, o *unstructured.U
 	if _, err := a.reconcileObject(ctx, o); err != nil {
 		return Result{}, err
 	}
-	if errors.Is(obstacle, errWaypointNotReady) {
-		return Result{Effect: Pending, Message: obstacle.Error()}, nil
-	}
 	return Result{}, obstacle
 }
 
 // checkWaypoint returns an error that wraps errWaypointNotReady if a waypoint can't handle calls yet.
 func (a *application) checkWaypoint(ctx context.Context, namespace, name string) error {
-	if a.hasFailedPolicies(namespace) { // the waypoint might allow all callers
-		return fmt.Errorf("%w %s, which may be missing policies: see the failed objects in the namespace", errWaypointNotReady, name)
+	_, lacksPolicies := a.findResult(func(r Result) bool {
+		return r.isUnapplied() && r.Namespace == namespace && (r.Kind == "AuthorizationPolicy" || r.Kind == "RequestAuthentication")
+	})
+	if lacksPolicies { // the waypoint might allow all callers
+		return fmt.Errorf("%w %s, which may be missing policies: see the other objects in the namespace", errWaypointNotReady, name)
 	}
 	gateway, err := a.api.get(ctx, newObject(gatewayKind, namespace, name))
 	if err != nil {
@@ -101,14 +104,6 @@ func (a *application) checkWaypoint(ctx context.Context, namespace, name string)
 	return nil
 }
 
-func (a *application) hasFailedPolicies(namespace string) bool {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return slices.ContainsFunc(a.results, func(r Result) bool {
-		return r.Effect == Failed && r.Namespace == namespace && (r.Kind == "AuthorizationPolicy" || r.Kind == "RequestAuthentication")
-	})
-}
-
 func hasReadyEndpoint(slice unstructured.Unstructured) bool {
 	endpoints, _, _ := unstructured.NestedSlice(slice.Object, "endpoints")
 	return slices.ContainsFunc(endpoints, func(endpoint any) bool {
@@ -124,14 +119,14 @@ func (a *application) detachObjects(ctx context.Context) error {
 	if a.dryRun {
 		return nil
 	}
-	a.stillAttached = map[string]bool{}
+	a.stillAttached = map[string]Result{}
 	for _, o := range a.detaching {
 		if err := a.api.removeLabel(ctx, o, useWaypointLabel); isFatal(err) {
 			return err
 		} else if err != nil {
 			// Don't report the error here: this reconciliation writes the object again later, and reports any
 			// failure of that write. Record the namespace, so that checkDetached keeps the waypoint's policies.
-			a.stillAttached[o.GetNamespace()] = true
+			a.stillAttached[o.GetNamespace()] = a.resultOf(o, err)
 		}
 	}
 	return nil
@@ -140,7 +135,8 @@ func (a *application) detachObjects(ctx context.Context) error {
 // checkDetached returns an error if o must not be deleted yet, because o is a waypoint's policy and a service
 // in its namespace may still be attached to the waypoint.
 func (a *application) checkDetached(ctx context.Context, o *unstructured.Unstructured) error {
-	if !a.stillAttached[o.GetNamespace()] {
+	attached, isAttached := a.stillAttached[o.GetNamespace()]
+	if !isAttached {
 		return nil
 	}
 	live, err := a.api.get(ctx, o)
@@ -148,7 +144,7 @@ func (a *application) checkDetached(ctx context.Context, o *unstructured.Unstruc
 		return err
 	}
 	if targets, _, _ := unstructured.NestedSlice(live.Object, "spec", "targetRefs"); len(targets) > 0 {
-		return errors.New("the object is no longer in the bundle, but is kept until the namespace's services have been detached from their waypoint")
+		return attached.keep("the namespace's services have been detached from their waypoint")
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -8,8 +9,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/kubetest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
@@ -110,4 +115,53 @@ func TestInstallerSendsItsRecord(t *testing.T) {
 	if got := meshwright("", envOf("shop-1"), install...); got.Code != 0 || got.Stderr != "" {
 		t.Errorf("the install after the admin's write: %+v", got)
 	}
+}
+
+// TestWebhookOutageInRollout checks that a rollout survives a cluster whose webhook is down, both before and during
+// the soak, but not a webhook's refusal.
+func TestWebhookOutageInRollout(t *testing.T) {
+	t.Parallel()
+	s, api := startReadyServer(t), kubetest.Start(t)
+	kubeconfig := testfile.Temp(t, kubeconfigFor(api.URL))
+	install := func(when string, code int, sync response.Condition) {
+		t.Helper()
+		got := s.run("", "install", "edge/a", "--once", "--kubeconfig", kubeconfig)
+		var status response.ClusterStatus
+		if err := json.Unmarshal([]byte(s.run("", "status", "edge/a", "-o", "json").Stdout), &status); err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff([]any{code, sync}, []any{got.Code, status.Sync}); diff != "" {
+			t.Fatalf("%s (-want +got):\n%s\n%+v", when, diff, got)
+		}
+	}
+	strategy := testfile.Temp(t, "{waves: [{clusters: [a]}], soak: 1h}")
+	rollOut := func(labels string) (status []string) {
+		t.Helper()
+		got := s.run(strings.Replace(bundledService, "app=web", labels, 1), "apply", "-f", "-", "--confirm", "--rollout", strategy)
+		_, started, isStarted := strings.Cut(got.Stdout, "started")
+		if !isStarted {
+			t.Fatalf("no rollout has started: %+v", got)
+		}
+		return []string{"rollout", "status", strings.Fields(started)[1]}
+	}
+	inSync, webhookDown := response.Condition{State: response.StateInSync}, kubetest.WebhookDown("istio.io", "connection refused")
+	s.apply(bundledService)
+	install("at first", cli.ExitOK, inSync)
+
+	status := rollOut("app=blue")
+	api.SetFaults(webhookDown)
+	install("without the webhook", cli.ExitUnreachable, response.Condition{State: response.StatePending, Message: "the installer has 2 pending objects"})
+	s.waitForOutput(status, `the API server can't reach the webhook "validation.istio.io"`)
+	api.SetFaults()
+	install("with the webhook", cli.ExitOK, inSync)
+	s.waitForOutput(status, "Soaking")
+
+	api.SetFaults(webhookDown)
+	install("after a reboot", cli.ExitOK, inSync)
+	s.waitForOutput(status, "Soaking")
+
+	status = rollOut("app=green")
+	api.SetFaults(kubetest.Fault{Method: http.MethodPatch, URL: "istio.io", Err: kubetest.Status(500, `admission webhook "policy.example" denied the request`)})
+	s.run("", "install", "edge/a", "--once", "--kubeconfig", kubeconfig)
+	s.waitForOutput(status, "a in wave 1 rejected the change", `admission webhook "policy.example" denied the request`)
 }

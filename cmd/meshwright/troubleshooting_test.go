@@ -107,6 +107,11 @@ var symptoms = []symptom{
 	{section: "An istiod does not use an object", row: "`Shadowed`", provokedBy: "test TestUnusedObjects"},
 
 	{section: "An object was repaired", provokedBy: "test/kubernetes TestAgent"},
+	{section: "An installer's objects are pending", row: "the API server can't reach the webhook", provokedBy: "cmd/meshwright TestWebhookOutageInRollout"},
+	{section: "An installer's objects are pending", row: "the API server is not ready yet", provokedBy: "clusters/installer TestStartingServer"},
+	{section: "An installer's objects are pending", row: "the API server returned status", provokedBy: "clusters/installer TestRefusedOrUnavailable"},
+	{section: "An installer's objects are pending", row: "waiting for waypoint", provokedBy: "test/kubernetes TestWaypointAttachment"},
+	{section: "An installer's objects are pending", row: "waiting for the app's Service", provokedBy: "clusters/installer TestAppIsDeployedLater"},
 	{section: "An installer fails", row: "the cluster does not support this kind", provoke: provokeInstallerFailure("PeerAuthentication", "the cluster does not support this kind")},
 	{section: "An installer fails", row: "conflict with TOOL on FIELDS", provokedBy: "test/kubernetes TestInstaller"},
 	{section: "An installer fails", row: "the object has fields from TOOL that change its effect", provokedBy: "test/kubernetes TestAgent"},

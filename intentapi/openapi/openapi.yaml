@@ -3355,7 +3355,7 @@ components:
               name: { type: string }
               state: { type: string, enum: [Applied, Failed, Deleted] }
               message: { type: string, description: 'Why the object failed.' }
-              pending: { type: boolean, description: 'Set together with the state Failed if the object is only waiting for its waypoint.' }
+              pending: { type: boolean, description: 'Set together with the state Failed if the object was not refused, but is waiting, for example for a webhook or a waypoint.' }
         repairs: { $ref: '#/components/schemas/Repairs' }
     Repairs:
       type: array
@@ -3378,7 +3378,7 @@ components:
       additionalProperties: false
       description: 'The latest report from the agent or installer that applies the bundle. Omitted if there has been no report.'
       properties:
-        state: { type: string, enum: [Rejected, Pending, InSync], description: 'Pending means that the bundle has changed since the report, that objects are waiting for a waypoint, or that `error` is set.' }
+        state: { type: string, enum: [Rejected, Pending, InSync], description: 'Pending means that the bundle has changed since the report, that objects are pending, or that `error` is set.' }
         error: { type: string, description: 'Why the agent currently can''t apply any objects.' }
         repairs: { $ref: '#/components/schemas/Repairs' }
         revision: { type: integer, description: 'The store revision of the bundle.' }
@@ -3396,7 +3396,7 @@ components:
               namespace: { type: string }
               name: { type: string }
               message: { type: string }
-              pending: { type: boolean, description: 'Whether the object is only waiting for its waypoint.' }
+              pending: { type: boolean, description: 'Whether the object was not refused, but is waiting, for example for a webhook or a waypoint.' }
     AgentReport:
       type: object
       required: [version, revision, at, istiods, objects, used, unused]

@@ -1297,7 +1297,7 @@ type ObjectResult struct {
 	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
 	Message       string                 `protobuf:"bytes,4,opt,name=message,proto3" json:"message,omitempty"`
 	RepairedAt    *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=repaired_at,json=repairedAt,proto3" json:"repaired_at,omitempty"` // set only for repairs
-	Pending       bool                   `protobuf:"varint,6,opt,name=pending,proto3" json:"pending,omitempty"`                        // for failures: the object is only waiting for its waypoint
+	Pending       bool                   `protobuf:"varint,6,opt,name=pending,proto3" json:"pending,omitempty"`                        // for failures: the object was not refused, but is waiting
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

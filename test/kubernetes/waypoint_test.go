@@ -168,7 +168,7 @@ func TestWaypointAttachment(t *testing.T) {
 	}
 }
 
-// frozenServices makes the API server reject every update to a Service.
+// frozenServices is an unreachable webhook, which blocks every update to a Service.
 const frozenServices = `
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
@@ -202,7 +202,7 @@ func TestFailedDetachmentKeepsPolicies(t *testing.T) {
 		return nil
 	})
 	setWebClients(t, node, "desk")
-	if out, code := c.install(t, node, "--once"); code != 1 || before == "" || waypointPolicies() != before {
+	if out, code := c.install(t, node, "--once"); code != 3 || before == "" || waypointPolicies() != before {
 		t.Fatalf("the waypoint has the policies %q, want %q:\n%s", waypointPolicies(), before, out)
 	}
 

@@ -105,7 +105,7 @@ func (o *installOptions) flags() *pflag.FlagSet {
 	flags.StringVar(&o.httpAddr, "http-addr", "", "The `address` on which to serve /healthz, /readyz and /metrics. Disabled by default, and ignored with --once or --dry-run.")
 	flags.BoolVar(&o.once, "once", false, "Install the objects once, print the changes, and exit. The exit code is 0 only if all objects are installed.")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "Print the changes without making them. The API server validates each object.")
-	flags.DurationVar(&o.wait, "wait", 0, "With --once, how long to retry while the hub or the API server is unreachable.")
+	flags.DurationVar(&o.wait, "wait", 0, "With --once, how long to retry while the hub, the API server or a webhook is unreachable.")
 	flags.BoolVar(&o.forceConflicts, "force-conflicts", false, "Overwrite fields that other tools manage, even in objects that the installer did not create.")
 	flags.BoolVar(&o.acceptNewSource, "accept-new-source", false, "Install the bundle even if updates are paused because it comes from a different cluster or store, or from a store that has lost writes.")
 	flags.BoolVar(&o.takeOver, "take-over", false, "With --once or --dry-run, take over the objects of an agent that no longer applies them, or of an installer with a different --namespace.")
@@ -259,7 +259,7 @@ func printResults(w io.Writer, results []installer.Result, dryRun bool) error {
 		return fmt.Errorf("failed to install %d of the objects (%d total)", failed, len(results))
 	}
 	if pending > 0 {
-		return fmt.Errorf("a waypoint must become ready before %d of the objects (%d total) can be installed; run install again when it is ready", pending, len(results))
+		return fmt.Errorf("can't install %d of the objects (%d total) yet; run install again later", pending, len(results))
 	}
 	return nil
 }
