@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
-	"strings"
 	"sync"
 	"time"
 
@@ -96,23 +95,24 @@ func (e *UnavailableError) Error() string { return e.err.Error() }
 func (e *UnavailableError) Unwrap() error { return e.err }
 
 var (
+	denial         = regexp.MustCompile(`^admission webhook |ValidatingAdmissionPolicy '.*' denied request`)
 	webhookFailure = regexp.MustCompile(`failed calling webhook ("[^"]*")`)
 
 	// invalidObject matches the refusals that the API server returns with status 500.
 	invalidObject = regexp.MustCompile(`failed to create typed patch object|request is too large|message larger than max`)
 )
 
-// isWebhookDenial reports whether an admission webhook has refused a request, which it may do with any status code.
-func isWebhookDenial(err error) bool {
+// isDenial reports whether an admission webhook or policy has refused a request. Both choose their own status code.
+func isDenial(err error) bool {
 	refused, ok := errors.AsType[*apierrors.StatusError](err)
-	return ok && strings.HasPrefix(refused.ErrStatus.Message, "admission webhook ")
+	return ok && denial.MatchString(refused.ErrStatus.Message)
 }
 
 // classify wraps a client-go error in an [UnavailableError], unless the API server has refused the request.
 func (a *APIServer) classify(ctx context.Context, err error) error {
 	response, hasResponse := errors.AsType[*apierrors.StatusError](err)
 	switch {
-	case err == nil, isWebhookDenial(err):
+	case err == nil, isDenial(err):
 		return err
 	case hasResponse:
 		return a.classifyStatus(response)

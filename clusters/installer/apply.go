@@ -259,7 +259,7 @@ func (a *application) resultOf(o *unstructured.Unstructured, err error) Result {
 
 // outageOf returns the outage that has caused err, or nil. Some outages look like a refusal.
 func (a *application) outageOf(o *unstructured.Unstructured, err error) *UnavailableError {
-	if outage, ok := errors.AsType[*UnavailableError](err); ok || isWebhookDenial(err) {
+	if outage, ok := errors.AsType[*UnavailableError](err); ok || isDenial(err) {
 		return outage
 	}
 	// A starting API server responds before it has loaded its CRDs, roles, namespaces and admission settings.
@@ -469,7 +469,7 @@ func (a *application) applyObject(ctx context.Context, o, live *unstructured.Uns
 	if err == nil {
 		after, err = a.handleAddedFields(ctx, o, after, isOurs)
 	}
-	if apierrors.IsInvalid(err) && isOurs {
+	if apierrors.IsInvalid(err) && isOurs && !isDenial(err) { // recreating the object would bypass a denial
 		after, err = a.replaceObject(ctx, o, live, err)
 		return after, Replaced, err
 	}

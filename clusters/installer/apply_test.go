@@ -97,3 +97,19 @@ func TestPendingReplacement(t *testing.T) {
 	r.SetFaults(kubetest.WebhookDown(sampleName, "EOF"), kubetest.Fault{Method: http.MethodPatch, URL: "/services/web", Err: kubetest.Status(422, "field is immutable")})
 	r.expect("without the webhook", "pending Service shop/web: "+webhookIsDown)
 }
+
+// TestDenialIsNotBypassed checks that an object is not recreated when the cluster's admission rules forbid its update.
+func TestDenialIsNotBypassed(t *testing.T) {
+	for _, message := range []string{
+		`admission webhook "policy.example" denied the request: frozen`,
+		`authorizationpolicies.security.istio.io "web" is forbidden: ValidatingAdmissionPolicy 'frozen' with binding 'frozen' denied request: frozen`,
+	} {
+		r := newRig(t, shopNamespace, policy("web", "till"))
+		r.setBundle(shopNamespace, policy("web", "desk"))
+		r.SetFaults(kubetest.Fault{Method: http.MethodPatch, URL: "/authorizationpolicies/web", Err: kubetest.Status(422, message)})
+		r.expect(message, "failed AuthorizationPolicy shop/web: "+message)
+		if r.Get("authorizationpolicies/web") == nil {
+			t.Errorf("%s: the policy was deleted", message)
+		}
+	}
+}

@@ -114,7 +114,9 @@ func TestRebootInRollout(t *testing.T) {
 
 	c.Kubectl(t, unreachableWebhook, "delete", "-f", "-")
 	waitForInstaller(t, node, "InSync")
-	if got := status(); !strings.Contains(got, "Progressing") || strings.Contains(agent.Logs(), "object failed") {
+	got := status()
+	isActive := strings.Contains(got, ": Progressing;") || strings.Contains(got, ": Soaking;") // the phase depends on when the agent misses istiod
+	if !isActive || strings.Contains(agent.Logs(), "object failed") {
 		t.Fatalf("the rollout has not waited for the cluster:\n%s", got)
 	}
 
