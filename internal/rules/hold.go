@@ -337,18 +337,20 @@ func (h *heldWrite) twinsOf(p intent.Path) (twins []intent.Path) {
 func (h *heldWrite) revoke(p, revoked intent.Path) {
 	stored, held := h.stored.next, h.held.next
 	isEffective := func() bool { return isNarrower(stored, revoked, held, p) }
-	isDeleted := stored.Stored(revoked) == nil && held.Stored(p) != nil
-	if held.Get(p.Service()) == nil || h.hold.HasWithin(p) && !isDeleted && isEffective() { // don't deliver the access that the rollout adds
+	isDeleted := stored.Get(revoked) == nil && held.Stored(p) != nil
+	isUpToRollout := h.hold.HasWithin(p) || stored.Stored(revoked) == nil && held.Stored(p) == nil
+	if held.Get(p.Service()) == nil || isUpToRollout && !isDeleted && isEffective() { // don't deliver the access that the rollout adds
 		return
 	}
-	if h.copyClient(p, revoked); isEffective() {
-		return
-	}
-	if inherited := stored.Get(revoked); inherited != nil { // the held group lacks this client, or allows more
-		h.copy(p, inherited)
+
+	h.copyClient(p, revoked)
+	if stored.IsInherited(revoked) && (held.Get(p) == nil || !isEffective()) { // the held group lacks this client, or allows more
+		h.copy(p, stored.Get(revoked))
 		for rule := range stored.List(intent.KindAccessPoint, revoked) {
 			h.copy(p+rule.Path[len(revoked):], rule)
 		}
+	}
+	if isEffective() {
 		return
 	}
 
