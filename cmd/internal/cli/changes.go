@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -35,10 +36,10 @@ func IsDelivered(kind intent.Kind) bool {
 }
 
 // PrintResult prints the result of a write: the preview for a dry run, and otherwise the changed objects and the rollouts
-// that deliver the changes.
+// that deliver the changes. After it has printed a preview, it returns an error if the write would need confirmation.
 func PrintResult(cmd *cobra.Command, f Format, result client.WriteResult) error {
 	if result.Preview != nil {
-		return PrintPreview(cmd.OutOrStdout(), cmd.ErrOrStderr(), f, result.Preview)
+		return cmp.Or(PrintPreview(cmd.OutOrStdout(), cmd.ErrOrStderr(), f, result.Preview), UnconfirmedError(result.Preview.NeedsConfirmation))
 	}
 	changes := []Change{}
 	if result.Rollout != "" {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -27,6 +28,15 @@ func (v *consentValue) Set(value string) error {
 	}
 	*v = consentValue(value)
 	return nil
+}
+
+// UnconfirmedError returns the error for a dry run that has found losses, or nil if there are none. The hub responds
+// to such a dry run with the plan, but it would reject the write, so the command must have the write's exit code.
+func UnconfirmedError(losses []string) error {
+	if len(losses) == 0 {
+		return nil
+	}
+	return errors.New("the hub would reject this change, because it needs confirmation: correct the change, or confirm it")
 }
 
 // PrintLosses prints the effects of a write that require --confirm, if there are any.

@@ -1,6 +1,7 @@
 package clustercmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -79,6 +80,7 @@ type importCommand struct {
 	cluster importer.Cluster
 	objects []unstructured.Unstructured
 	plan    importer.Plan
+	losses  []string // the effects that need confirmation, after a dry run
 }
 
 // open fetches the cluster's record and objects, and computes the import plan.
@@ -117,7 +119,7 @@ func (i *importCommand) run(ctx context.Context) error {
 	if err := i.store(ctx, items); err != nil {
 		return err
 	}
-	return i.print()
+	return cmp.Or(i.print(), cli.UnconfirmedError(i.losses))
 }
 
 // store stores items, and creates their group if it does not exist. It retries without any items that the hub
@@ -147,7 +149,8 @@ func (i *importCommand) store(ctx context.Context, items []*importer.Item) error
 		}
 		if preview := result.Preview; preview != nil {
 			cli.PrintWarnings(i.stderr, preview.Warnings)
-			cli.PrintLosses(i.stderr, preview.NeedsConfirmation)
+			i.losses = preview.NeedsConfirmation
+			cli.PrintLosses(i.stderr, i.losses)
 		}
 		cli.PrintWarnings(i.stderr, result.Warnings)
 		return err

@@ -27,8 +27,8 @@ Applying a Service replaces everything in it: its clients, access points and rou
 describes them. Likewise, applying a Client replaces its access points. A change that removes authorization policies
 or routes from a cluster is rejected unless you specify --confirm.
 
-Use --dry-run to preview the changes, which requires only the viewer role. Add -o markdown to format the preview as a
-pull request comment.
+Use --dry-run to preview the changes, which requires only the viewer role. A dry run has the exit code that the write
+would have. Add -o markdown to format the preview as a pull request comment.
 
 With --set, the objects join an apply set and are labeled ` + intent.SetLabel + `. With --prune, the objects in the
 apply set that no document describes are deleted in the same transaction. An object leaves the apply set when it is
@@ -61,9 +61,13 @@ func newApply(conn *cli.Connection) *cobra.Command {
 			}
 			result, err := a.send(cmd, conn)
 			if format == formatMarkdown {
-				return printPlan(cmd.OutOrStdout(), result.Preview, err)
-			} else if err != nil {
+				err = printPlan(cmd.OutOrStdout(), result.Preview, err)
+			}
+			switch {
+			case err != nil:
 				return err
+			case format == formatMarkdown:
+				return cli.UnconfirmedError(result.Preview.NeedsConfirmation)
 			}
 			return cli.PrintResult(cmd, format, result)
 		},
