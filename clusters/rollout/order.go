@@ -12,6 +12,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/lint"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
@@ -89,6 +91,18 @@ func newOrder(st *state.State, clusters []intent.Path, chosen map[intent.Path]in
 	}
 	o.moveComponents()
 	return o, nil
+}
+
+// renameError explains how to roll out a change that has no safe order because it renames a service. It returns nil
+// if d renames no service. Even within one wave, a rename would cut off the apps that still call the old host.
+func renameError(d *diff.Diff) error {
+	renames := lint.Renames(d.Old, d.New, d.Changes)
+	if len(renames) == 0 {
+		return nil
+	}
+	return intent.Errorf(intent.Invalid, "this change renames %s to %s, so calls would fail regardless of which cluster receives it first: "+
+		"keep the old service, and add a service for %[2]s with the same app and clients; when that rollout has ended and the callers use the new host, delete the old service",
+		renames[0].From, renames[0].To)
 }
 
 // findParts splits each dependency's cluster groups, and all remaining clusters, into parts by their chosen

@@ -81,8 +81,11 @@ func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.S
 		return nil, nil, err
 	}
 	steps, warnings, err = change.order(old, chosen)
-	if err != nil || steps[0].Wave == 1 {
-		return steps, warnings, err
+	if err != nil {
+		return nil, nil, cmp.Or(renameError(d), err)
+	}
+	if steps[0].Wave == 1 {
+		return steps, warnings, nil
 	}
 	// Without a first wave, many clusters would receive an untested change at once.
 	canary := steps[0].Clusters[0]

@@ -8,8 +8,23 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// renameWarnings warns about each service whose pods get a different host. Callers of the old host are cut off.
+// A Rename is a change that gives a service's pods a different host, and so cuts off the callers of the old host.
+type Rename struct {
+	Service  intent.Path   // the service that has the new host
+	From, To string        // the hosts
+	Callers  []intent.Path // the clusters that run clients of the old host
+}
+
 func renameWarnings(old, next *state.State, changes []state.Change) (out []plan.Problem) {
+	for _, r := range Renames(old, next, changes) {
+		out = append(out, plan.NewProblem(r.Service, "calls from %s to the old host %s will fail: keep the old service until its callers use %s",
+			old.DescribeClusters(r.Callers), r.From, r.To))
+	}
+	return out
+}
+
+// Renames returns the renames of services that have clients, given the changes between old and next.
+func Renames(old, next *state.State, changes []state.Change) (out []Rename) {
 	for _, c := range changes {
 		was := old.Get(c.Path)
 		if was == nil || was.Kind() != intent.KindService {
@@ -26,8 +41,7 @@ func renameWarnings(old, next *state.State, changes []state.Change) (out []plan.
 			callers = state.UniteClusters(callers, old.ClientClusters(client))
 		}
 		if len(callers) > 0 {
-			out = append(out, plan.NewProblem(services[0].Path, "calls from %s to the old host %s will fail: keep the old service until its callers use %s",
-				old.DescribeClusters(callers), host, next.Host(services[0])))
+			out = append(out, Rename{Service: services[0].Path, From: host, To: next.Host(services[0]), Callers: callers})
 		}
 	}
 	return out

@@ -2,6 +2,7 @@ package lint
 
 import (
 	"net/netip"
+	"reflect"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -40,7 +41,7 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 		if !limited || len(shared) == 0 {
 			continue
 		}
-		if limits && spec.App == theirs.App && (isForPeersOnly(st, service) || isForPeersOnly(st, other)) {
+		if limits && spec.App == theirs.App && (isForPeersOnly(st, service) || isForPeersOnly(st, other) || haveSameClients(st, service, other)) {
 			continue
 		}
 		if limits {
@@ -55,6 +56,23 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 // isForPeersOnly reports whether a service only lets its pods find each other, like the headless Service of a StatefulSet.
 func isForPeersOnly(st *state.State, service *intent.Object) bool {
 	return service.ServiceSpec().Headless && hasNoClient(st, service) && plan.PeerAccessOf(st, service).IsAllowed
+}
+
+// haveSameClients reports whether two services of one group have equal clients with equal rules, so that neither
+// service changes who may call the other. That is the case while a service has both its old and its new name.
+func haveSameClients(st *state.State, a, b *intent.Object) bool {
+	rulesOf := func(service *intent.Object) map[string]intent.Spec {
+		specs := map[string]intent.Spec{} // by path below the service
+		for client := range st.List(intent.KindClient, service.Path) {
+			specs[client.Path.Name()] = client.Spec
+			for point := range st.List(intent.KindAccessPoint, client.Path) {
+				specs[client.Path.Name()+"/"+point.Path.Name()] = point.Spec
+			}
+		}
+		return specs
+	}
+	isAlike := a.Path.Group() == b.Path.Group() && a.ServiceSpec().Authorization == b.ServiceSpec().Authorization
+	return isAlike && !hasNoClient(st, a) && reflect.DeepEqual(rulesOf(a), rulesOf(b))
 }
 
 // nestedSelectorWarnings warns about a service whose pods are also selected by a service with fewer labels.

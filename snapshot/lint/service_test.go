@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -48,6 +49,37 @@ func TestOverlappingSelectorWarnings(t *testing.T) {
 		m.MustApply(t, fleettest.PutOp(t, b, &spec))
 		if diff := cmp.Diff([][]string{step.wantA, step.wantB}, [][]string{warnings(a), warnings(b)}); diff != "" {
 			t.Errorf("warnings about both (-want +got):\n%s", diff)
+		}
+	}
+}
+
+// TestSecondNameOfService checks that two services for the same pods cause no warning while their clients are equal.
+func TestSecondNameOfService(t *testing.T) {
+	m := fleettest.Fleet(t, 2)
+	second := fleettest.ServiceSpec(1)
+	second.AppLabel = fleettest.ServiceSpec(0).AppLabel
+	a, b := fleettest.ServicePath(0, 0), fleettest.ServicePath(0, 1)
+	equal := append(fleettest.ServiceOps(t, 0, 1), fleettest.PutOp(t, b, second))
+	m.MustApply(t, equal...)
+	audited, stranger := *second, fleettest.ClientSpec()
+	audited.Authorization, stranger.ServiceAccount = intent.AuthorizeAudit, "stranger"
+	for name, tc := range map[string]struct {
+		change    intent.Op
+		hasWarned bool
+	}{
+		"equal clients":    {fleettest.PutOp(t, b, second), false},
+		"another client":   {fleettest.PutOp(t, b+"/clients/more", stranger), true},
+		"another identity": {fleettest.PutOp(t, b+"/clients/c", stranger), true},
+		"a deny rule":      {fleettest.PutOp(t, a+"/clients/c/access-points/no", &intent.AccessPointSpec{Action: intent.Deny, URL: []string{"/admin"}, Access: []string{"GET"}}), true},
+		"audit mode":       {fleettest.PutOp(t, b, &audited), true},
+	} {
+		st, _, err := rules.Apply(m.State(), rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: []intent.Op{tc.change}})
+		if err != nil {
+			t.Fatal(name, err)
+		}
+		warnings := append(overlappingSelectorWarnings(st, st.Get(a)), overlappingSelectorWarnings(st, st.Get(b))...)
+		if (len(warnings) > 0) != tc.hasWarned {
+			t.Errorf("%s: the warnings are %v", name, warnings)
 		}
 	}
 }
