@@ -34,6 +34,7 @@ func applyDocuments(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.PlanAsAdmin(change.paths())
 	if err := r.authorizeEntries(change.entries); err != nil {
 		return nil, err
 	}
@@ -44,7 +45,7 @@ func applyDocuments(r *request) (*rest.Response, error) {
 		if err != nil || !prune {
 			return command, err
 		}
-		deletions, kept := pruneSet(st, change, r.canExport)
+		deletions, kept := pruneSet(st, change, func(p intent.Path) bool { return r.IsAdminPlan() || r.canExport(p) })
 		for _, e := range deletions {
 			command.Ops = append(command.Ops, e.op)
 		}

@@ -154,6 +154,14 @@ func (c *ChangeSet) Operations(st *state.State) (command rules.Command, err erro
 	return command, err
 }
 
+// paths returns the objects that the documents describe.
+func (c *ChangeSet) paths() (paths []intent.Path) {
+	for _, e := range c.entries {
+		paths = append(paths, e.Path)
+	}
+	return paths
+}
+
 // replaced returns the objects whose documents describe all of their children.
 func (c *ChangeSet) replaced() (paths []intent.Path) {
 	for _, e := range c.entries {

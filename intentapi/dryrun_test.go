@@ -149,3 +149,54 @@ func TestViewerDryRunAndKeys(t *testing.T) {
 	}
 	diff(t, "the answers to guesses in documents", apply(wrong), apply(right))
 }
+
+// TestViewerPlansPlatform checks that a viewer of all projects receives an admin's plan for clusters, projects and
+// role bindings, except for the stored role bindings, and that the viewer gains no other access.
+func TestViewerPlansPlatform(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, viewer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer-everywhere"))
+	const (
+		apply, plan = "/v2/apply?set=platform&prune=true", "/v2/apply?set=platform&prune=true&dryRun=true"
+		ingress     = `{"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`
+	)
+	binding := func(name, user string) string {
+		return documentAt("/v2/role-bindings/"+name, `{"spec":{"role":"admin","subjects":[{"user":"`+user+`"}]}}`)
+	}
+	project := func(namespace string) string {
+		return documentAt("/v2/projects/games", `{"spec":{"namespaces":["`+namespace+`"]}}`)
+	}
+	list := func(documents ...string) string { return "[" + strings.Join(documents, ",") + "]" }
+	closed, opened := documentAt("/v2/cluster-providers/acme/clusters/closed", `{"spec":{}}`), documentAt("/v2/cluster-providers/acme/clusters/opened", `{"spec":{}}`)
+	root.must(200, "POST", apply+"&confirm=true", list(documentAt(edge1, ingress), closed, project("old"), binding("changed", "stored-user"), binding("pruned", "stored-user")))
+	certificate, key, secret := keyPair(t)
+	root.must(200, "PUT", servicePath, exposed(certificate, key))
+	before := s.store.State()
+
+	// The cluster loses the Secret with the private key, and the group exceeds its project's grants.
+	changed := list(documentAt(edge1, `{"spec":{}}`), opened, project("new"), binding("changed", "given-user"), documentAt(groupsPath+"/other", group("other", "kube-system")))
+	want, got := root.must(200, "POST", plan, changed), viewer.must(200, "POST", plan, changed)
+	for _, member := range []string{"objects", "clusters", "traffic", "warnings"} {
+		diff(t, member, want.member(t, member), got.member(t, member))
+	}
+	documents := want.member(t, "documents").([]any)
+	for _, d := range documents {
+		if d := d.(map[string]any); strings.HasPrefix(d["name"].(string), "rolebinding ") {
+			d["before"] = "# Only an admin may read the stored document.\n"
+		}
+	}
+	diff(t, "documents", documents, got.member(t, "documents"))
+	if !strings.Contains(got.body, `"Secret"`) || strings.Contains(got.body, key) || strings.Contains(got.body, secret) || strings.Contains(got.body, "stored-user") {
+		t.Errorf("the plan must name a Secret, and show no private key and no stored subject: %s", got.body)
+	}
+
+	viewer.must(403, "POST", apply, changed)
+	s.withToken(issuer.Token("editor-everywhere")).must(403, "POST", apply, changed)
+	s.withToken(issuer.Token("viewer")).must(403, "POST", plan, changed)
+	viewer.must(403, "POST", plan, list(opened, documentAt("/v2/generators/g", `{"spec":{"host":"127.0.0.1","port":1}}`)))
+	viewer.must(403, "POST", plan, documentAt(groupsPath+"/other", group("other", "kube-system"))) // a tenant's documents
+	viewer.must(403, "POST", "/v2/rollback/rolebindings/changed?dryRun=true", `{"to":"1"}`)
+	diff(t, "a patch", 403, viewer.raw("PATCH", "/v2/documents/rolebindings/changed?dryRun=true", `{"metadata":{"description":"x"}}`, mergePatchHeader).status)
+	if s.store.State() != before {
+		t.Error("the store has changed")
+	}
+}

@@ -29,13 +29,16 @@ func (r *request) previewChanges(d *diff.Diff, changes []state.Change, canSee fu
 	} else if err != nil {
 		return nil, err
 	}
-	changes = slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool { return !r.canExport(c.Path) })
+	changes = slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool { return !r.canExport(c.Path) && !r.PlansAsAdmin(c.Path) })
 	for _, c := range changes {
 		out.Objects = append(out.Objects, response.ObjectChange{Path: c.Path, Effect: c.Effect()})
 	}
-	out.Documents, err = compareDocuments(d.Old, changes)
+	out.Documents, err = compareDocuments(d.Old, changes, r.CanRead)
 	return out, err
 }
+
+// hiddenDocument replaces the text of a stored document that the caller may plan to change, but may not read.
+const hiddenDocument = "# Only an admin may read the stored document.\n"
 
 // previewWrite returns the response to a dry run.
 func (r *request) previewWrite(result *pipeline.Result) (*response.Preview, error) {
@@ -53,7 +56,7 @@ func (r *request) previewWrite(result *pipeline.Result) (*response.Preview, erro
 
 // compareDocuments returns the old and new text of each document that contains a changed object. The documents'
 // unchanged objects are read from st.
-func compareDocuments(st *state.State, changes []state.Change) (out []response.DocumentChange, _ error) {
+func compareDocuments(st *state.State, changes []state.Change, canRead func(intent.Path) bool) (out []response.DocumentChange, _ error) {
 	var tops []intent.Path
 	byDocument, hasChangedChild := map[intent.Path][]state.Change{}, map[intent.Path]bool{}
 	for _, c := range changes {
@@ -84,9 +87,13 @@ func compareDocuments(st *state.State, changes []state.Change) (out []response.D
 		if err != nil {
 			return nil, err
 		}
-		if before != after {
-			out = append(out, response.DocumentChange{Name: document.Name(top), Before: before, After: after})
+		if before == after {
+			continue
 		}
+		if before != "" && top.Kind() == intent.KindRoleBinding && !canRead(top) {
+			before = hiddenDocument
+		}
+		out = append(out, response.DocumentChange{Name: document.Name(top), Before: before, After: after})
 	}
 	return out, nil
 }

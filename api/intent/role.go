@@ -30,6 +30,9 @@ const (
 // requirement is a tenant, and is limited by the grants of their projects.
 var EditAllProjects = RoleRequirement{Roles: []Role{Admin, Editor + onAllProjects}}
 
+// ViewAllProjects requires that a caller may read every project.
+var ViewAllProjects = RoleRequirement{Roles: []Role{Admin, Editor + onAllProjects, Viewer + onAllProjects}}
+
 // RoleRequirement specifies which roles allow a request. The caller needs any one of Roles, bound to the
 // project or cluster that the request targets.
 type RoleRequirement struct {

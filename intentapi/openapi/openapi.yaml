@@ -210,6 +210,8 @@ components:
       description: >-
         Validate the request and return a Preview, without changing anything. If `x-roles` includes `editor`, a `viewer`
         of the project may also send a dry run. It is then evaluated as if an editor of only that project had sent it.
+        A viewer of all projects may also send a dry run of POST /v2/apply with clusters, projects or role bindings,
+        which is evaluated as if an admin had sent it.
       schema: { type: boolean, default: false }
     confirm:
       name: confirm

@@ -111,6 +111,9 @@ func (r *Request) roleRequirement(method string, p intent.Path) intent.RoleRequi
 
 // RoleFor returns the roles that allow an operation.
 func (r *Request) RoleFor(op intent.Op) intent.RoleRequirement {
+	if r.PlansAsAdmin(op.Path) {
+		return intent.ViewAllProjects
+	}
 	needed := r.roleRequirement(string(op.Method), op.Path)
 	// Both require an admin. Setting the state can make an object appear older than other users' objects.
 	// Editors may call the project routes only for EMCO's format, which stores nothing.

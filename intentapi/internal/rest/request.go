@@ -36,6 +36,8 @@ type Request struct {
 	challenge string                   // for the header WWW-Authenticate
 	required  []intent.RoleRequirement // the roles that the request requires
 
+	isAdminPlan bool // see [Request.PlanAsAdmin]
+
 	// The outcome of a write, for the audit log.
 	hasWritten      bool            // the request changed something, or may have
 	written         []intent.Op     // the operations, if it changed objects

@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
+	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -14,6 +15,9 @@ import (
 func (r *Request) Submit(p *pipeline.Pipeline, operations pipeline.Operations, options pipeline.Options) (*pipeline.Result, error) {
 	options.DryRun = r.IsDryRun() // override the handler's options, because the caller may be a viewer
 	caller := pipeline.Caller{Identity: r.Caller, Required: r.required, Tenant: r.tenant, CanRead: r.CanRead, CanSee: r.CanSee}
+	if r.isAdminPlan && options.DryRun {
+		caller.Identity = access.Unrestricted // CanRead and CanSee still limit the response
+	}
 	result, err := p.Submit(r.Context, caller, operations, options)
 	// Installers repeat their registration in each round.
 	isRoutine := len(result.Changes)+len(result.Warnings) == 0 && rules.IsRegistration(p.Store.State(), result.Command)
