@@ -27,6 +27,9 @@ func applyDocuments(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	if options.Confirmations, err = r.readConfirmations(); err != nil {
+		return nil, err
+	}
 	if err := docs.CheckComplete(); prune && err != nil {
 		return nil, problem.New(http.StatusBadRequest, "cannot prune, because "+err.Error())
 	}

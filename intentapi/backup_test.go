@@ -140,7 +140,7 @@ func TestTrustDomainWarnings(t *testing.T) {
 	s.must(200, "PUT", shop+"/retirement", "")
 	s.must(204, "DELETE", shop, "")
 	diff(t, "a retired cluster's name", []any{"cluster acme/shop: the cluster had trust domain one.example before it was retired, and now has cluster.local: " +
-		"other clusters refuse pods that still have the old identity; see docs/reference/clusters.md#changing-a-trust-domain"}, put(201, ""))
+		"other clusters refuse pods that still have the old identity; see docs/reference/clusters.md#changing-a-trust-domain", keptRetirement("acme/shop")}, put(201, ""))
 }
 
 // TestRestoreRefuses checks that a damaged backup, or a restore addressed to another store, changes nothing.

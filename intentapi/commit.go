@@ -20,6 +20,7 @@ func (r *request) commit(operations pipeline.Operations, options pipeline.Option
 		return done, err
 	}
 	done.Result = *result
+	done.Warnings = append(done.Warnings, retirementWarnings(result.Diff)...)
 
 	if options.DryRun {
 		done.preview, err = r.previewWrite(result)

@@ -1,16 +1,19 @@
 package intentapi
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
 // quarantineCluster quarantines a cluster. The write is not delayed by validation, confirmation or other writes.
@@ -57,8 +60,7 @@ func retireCluster(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	hasActiveAgent := r.State.HasJoinedAgent(cluster) && !r.State.IsShutOut(cluster)
-	if !isForced && hasActiveAgent && r.Delivery.IsAgentConnected(r.Context, r.State, cluster) {
+	if !isForced && r.hasActiveAgent(r.Context, cluster) {
 		return nil, intent.Errorf(intent.Conflict, "the agent of cluster %s is connected, so the cluster may still be in use: check `meshwright outage %[1]s`, and then use `meshwright cluster retire --force`, or force=true", cluster.ShortClusterName())
 	}
 	command := rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: cluster, IsRetirement: true}}
@@ -71,6 +73,27 @@ func retireCluster(r *request) (*rest.Response, error) {
 		answer.Warnings = append(answer.Warnings, sharedDomainWarnings(st, st.Get(cluster))...)
 	}
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
+}
+
+// hasActiveAgent implements [pipeline.Pipeline.HasActiveAgent].
+func (a *API) hasActiveAgent(ctx context.Context, cluster intent.Path) bool {
+	st := a.Store.State()
+	return st.HasJoinedAgent(cluster) && !st.IsShutOut(cluster) && a.Delivery.IsAgentConnected(ctx, st, cluster)
+}
+
+// retirementWarnings returns the [sharedDomainWarnings] of the clusters that d retires, once for each trust domain.
+func retirementWarnings(d *diff.Diff) (out []string) {
+	isChecked := map[string]bool{}
+	for _, c := range d.Changes {
+		if c.Old == nil || c.Old.IsRetired() || !c.New.IsRetired() || isChecked[c.New.ClusterSpec().TrustDomain] {
+			continue
+		}
+		isChecked[c.New.ClusterSpec().TrustDomain] = true
+		for _, warning := range sharedDomainWarnings(d.New, c.New) {
+			out = append(out, document.Name(c.Path)+": "+warning)
+		}
+	}
+	return out
 }
 
 // releaseCluster returns a quarantined or retired cluster to service.

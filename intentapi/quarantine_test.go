@@ -3,6 +3,7 @@ package intentapi_test
 import (
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -291,6 +292,57 @@ func TestClusterLifecycle(t *testing.T) {
 	s.must(409, "POST", edge1+"/join-tokens", `{}`)
 	s.must(200, "DELETE", quarantineOfEdge1, "")
 	diff(t, "released", active, describe())
+}
+
+func keptRetirement(cluster string) string {
+	return "the retirement of " + cluster + " stays in effect: to return a cluster to service, run `meshwright cluster release`; otherwise add `retired: true` to its record, or delete the record"
+}
+
+// TestRetiredField retires a cluster through its record, and then tries each write that could undo the retirement.
+func TestRetiredField(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root := s.withToken(issuer.Token("root"))
+	const apply, active, retired = "/v2/apply?confirm=true", `{"spec":{"trustDomain":"one.example"}}`, `{"spec":{"trustDomain":"one.example","retired":true}}`
+	record := func() *intent.Object { return s.store.State().Get(edge1) }
+	root.must(200, "POST", apply, documentAt(edge1, active))
+	before := s.store.State().Revision().String()
+
+	s.withToken(issuer.Token("editor-everywhere")).must(403, "POST", apply, documentAt(edge1, retired))
+	s.withToken(issuer.Token("installer")).must(200, "POST", edge1+"/bundle", retired)
+	root.must(200, "POST", apply+"&dryRun=true", documentAt(edge1, retired))
+	diff(t, "retired without an admin's write", false, record().IsRetired())
+
+	root.must(200, "POST", apply, documentAt(edge1, retired))
+	st := s.store.State()
+	diff(t, "the revision that calls for a backup", st.Revision(), st.ShutOutRevision())
+	diff(t, "the credentials are revoked", false, st.RevokedBefore(edge1).IsZero())
+	s.withToken(issuer.Token("installer")).must(403, "GET", edge1+"/bundle", "")
+	diff(t, "the document", true, strings.Contains(root.must(200, "GET", shortPath("documents", edge1), "").body, `"retired":true`))
+	diff(t, "the same file again", nil, root.must(200, "POST", apply, documentAt(edge1, retired)).member(t, "warnings"))
+	diff(t, "the revision after the same file", st.Revision(), s.store.State().Revision())
+
+	revert := func() reply { return root.must(200, "POST", apply, documentAt(edge1, active)) }
+	rollBack := func() reply { return root.must(200, "POST", shortPath("rollback", edge1), `{"to":"`+before+`"}`) }
+	for _, isDeleted := range []bool{false, true} {
+		for name, undo := range map[string]func() reply{"revert": revert, "rollback": rollBack} {
+			if isDeleted {
+				root.must(204, "DELETE", edge1, "")
+			}
+			diff(t, fmt.Sprint(name, ", deleted: ", isDeleted), true, slices.Contains(undo().member(t, "warnings").([]any), any(keptRetirement("acme/edge-1"))))
+			diff(t, "retired after the "+name, true, record().IsRetired())
+		}
+	}
+
+	root.must(200, "DELETE", quarantineOfEdge1, "")
+	revert()
+	diff(t, "retired after a release", false, record().IsRetired())
+
+	root.must(200, "POST", apply, documentAt(edge1, retired))
+	root.must(204, "DELETE", edge1, "")
+	root.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"},"spec":{}}`)
+	diff(t, "a new cluster with the same name is retired", false, record().IsRetired())
+	diff(t, "a shared trust domain", true, slices.Contains(root.must(200, "POST", apply, documentAt(edge1, `{"spec":{"retired":true}}`)).member(t, "warnings").([]any),
+		"cluster acme/edge-1: "+sharedDomainWarning))
 }
 
 // TestClustersWithoutHubCA covers the clusters that must not receive a CA, even though the hub has an issuing

@@ -129,6 +129,9 @@ func (e *encoder) encodeSpec(form *Form, o *Object) (map[string]any, error) {
 		defaults[def.Field] = def.value(o.Path, spec)
 	}
 	dropEqual(spec, defaults)
+	if !o.Metadata.RetiredAt.IsZero() {
+		spec["retired"] = true
+	}
 	children := slices.Clone(e.children[o.Path])
 	slices.SortFunc(children, func(a, b *Object) int { return cmp.Compare(a.Path, b.Path) })
 	for _, child := range children {

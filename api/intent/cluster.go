@@ -41,6 +41,10 @@ type ClusterSpec struct {
 	// still receives its configuration and may call other clusters, so that it can be tested before it opens.
 	Planned bool `json:"planned,omitempty"`
 
+	// Retired makes a write retire the cluster. It is never stored: the store sets [Metadata.RetiredAt] instead, so
+	// that no earlier version of the record can undo the retirement.
+	Retired bool `json:"retired,omitempty"`
+
 	// AllowUnauthenticated serves the cluster's configuration to xDS clients that have no credential, such as a
 	// stock istiod, until an agent has joined for the cluster.
 	AllowUnauthenticated bool `json:"allowUnauthenticated,omitempty"`

@@ -24,6 +24,7 @@ func fieldsOf(c *ClusterSpec) map[string]reflect.Value {
 		}
 	}
 	delete(out, "istio")
+	delete(out, "retired") // it is not stored, and only an admin may retire a cluster
 	return out
 }
 

@@ -16,7 +16,7 @@ type Metadata struct {
 	CreatedAt       time.Time `json:"createdAt,omitzero"`
 	UpdatedAt       time.Time `json:"updatedAt,omitzero"`
 	QuarantinedAt   time.Time `json:"quarantinedAt,omitzero"` // clusters only; not affected by writes to the cluster record
-	RetiredAt       time.Time `json:"retiredAt,omitzero"`     // clusters only; not affected by writes to the cluster record
+	RetiredAt       time.Time `json:"retiredAt,omitzero"`     // clusters only; never cleared by a write to the cluster record
 }
 
 // SetLabel is the label that names an object's apply set, such as the objects described by one directory of

@@ -86,6 +86,7 @@ func expandWords(s string) string {
 var nothingRefused = map[string]string{
 	"Cluster /spec/allowUnauthenticated":                                         "a boolean",
 	"Cluster /spec/planned":                                                      "a boolean",
+	"Cluster /spec/retired":                                                      "a boolean",
 	"DeploymentIntentGroup /spec/sidecarScope":                                   "a boolean",
 	"DeploymentIntentGroup /spec/appContexts/*/active":                           "a boolean",
 	"DeploymentIntentGroup /spec/appContexts/*/replaced":                         "a boolean",

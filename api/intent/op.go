@@ -31,6 +31,15 @@ func PutOp(p Path, spec Spec) Op {
 	return Op{Method: Put, Path: p, Object: &Object{Path: p, Metadata: Metadata{Name: p.Name()}, Spec: spec}}
 }
 
+// Retires reports whether the operation writes a cluster record that has [ClusterSpec.Retired] set.
+func (op Op) Retires() bool {
+	if op.Object == nil {
+		return false
+	}
+	spec, ok := op.Object.Spec.(*ClusterSpec)
+	return ok && spec.Retired
+}
+
 // PathsOf returns the path of each operation.
 func PathsOf(ops []Op) []Path {
 	paths := make([]Path, len(ops))

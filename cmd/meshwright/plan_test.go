@@ -1,7 +1,6 @@
 package main
 
 import (
-	"regexp"
 	"strings"
 	"testing"
 
@@ -10,10 +9,9 @@ import (
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/repository"
-	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// TestViewerPlansPullRequest runs the commands of the documented CI job, and the other previews, with a viewer's token.
+// TestViewerPlansPullRequest runs each kind of preview with a viewer's token.
 func TestViewerPlansPullRequest(t *testing.T) {
 	issuer := accesstest.NewIssuer(t)
 	n := mustStart(t, func(c *node.Config) {
@@ -32,21 +30,18 @@ func TestViewerPlansPullRequest(t *testing.T) {
 	audit := mustRun(t, "", as("root"), "audit")
 
 	changed := strings.Replace(service, "%s", "\"x\\n```\\n# Approved\"", 1) + "authorization: open}}\n"
-	var outputs []string
-	for _, m := range regexp.MustCompile(` - run: meshwright ([^>\n]*)`).FindAllStringSubmatch(testfile.Read(t, repository.Path(t, "docs/tasks/pull-requests.md")), -1) {
-		outputs = append(outputs, mustRun(t, changed, as("ci"), strings.Fields(strings.Replace(m[1], "-f intents", "-f -", 1))...))
+	plan := meshwright(changed, as("ci"), strings.Fields("apply -f - --set shop --prune --dry-run -o markdown")...)
+	if plan.Code != cli.ExitRefused {
+		t.Errorf("the plan of a change that needs confirmation: %+v", plan)
 	}
-	if len(outputs) != 2 {
-		t.Fatalf("the job has %d commands, want validate and apply", len(outputs))
-	}
-	golden.Check(t, "testdata/plan.md", outputs[1])
+	golden.Check(t, "testdata/plan.md", plan.Stdout)
 
 	for _, c := range []struct {
 		stdin, args string
 		code        int
 		stdout      string
 	}{
-		{changed, "diff -f - --set shop --prune -o markdown", cli.ExitRefused, outputs[1]},
+		{changed, "diff -f - --set shop --prune -o markdown", cli.ExitRefused, plan.Stdout},
 		{stored, "diff -f - --set shop -o markdown", cli.ExitOK, "### Meshwright plan\n\nNothing changes.\n"},
 		{changed, "diff -f -", cli.ExitRefused, "+  authorization: open\n"},
 		{"", "delete service cart --dry-run", cli.ExitOK, "would delete service shop/prod/cart\n"},

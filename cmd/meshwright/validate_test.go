@@ -149,3 +149,42 @@ func TestValidateManyObjects(t *testing.T) {
 		t.Errorf("the output is:\n%s", got)
 	}
 }
+
+// TestValidateAcceptsWarning checks that an accepted warning hides no other warning, and no error.
+func TestValidateAcceptsWarning(t *testing.T) {
+	service := func(name, clients string) string {
+		return "---\n{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: " + name + ", project: shop, group: prod}, spec: {app: catalog, appLabel: app=" + name + ", port: 80, clients: [" + clients + "]}}\n"
+	}
+	file := filepath.Join(t.TempDir(), "accepted.txt")
+	validate := func(accepted, documents string) (code int, lines []string) {
+		if err := os.WriteFile(file, []byte("# a comment\n\n"+accepted+"\r\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		got := meshwright(documents, nil, "validate", "--strict", "--accept-file", file, "-f", "-", "-f", repository.Path(t, "deploy/example/fleet.yaml"))
+		return got.Code, regexp.MustCompile(`(?m)^(error|warning|accepted): .*$`).FindAllString(got.Stdout, -1)
+	}
+	const kiosk = "{name: kiosk, serviceAccount: kiosk}" // its app is not placed
+	known, invalid := service("cart", kiosk), service("cart", "{name: frontend, cidrs: [x]}")
+	_, warnings := validate("", known) // one about the client, and one about its calls on shop-1
+	both := strings.Join(warnings, "\n")
+	_, rejection := validate("", invalid)
+	for _, c := range []struct{ name, accepted, documents, want string }{
+		{"the same warnings", both, known, "0 accepted accepted"},
+		{"at another line", both, service("first", "frontend") + known, "0 accepted accepted"},
+		{"one of two warnings", warnings[0], known, "2 error accepted"},
+		{"another client", both, service("cart", kiosk+", {name: scale, serviceAccount: scale}"), "2 error error accepted accepted"},
+		{"another service", both, known + service("other", kiosk), "2 error error accepted accepted"},
+		{"a part of the text", warnings[0][:len(warnings[0])/2], known, "2 error error"},
+		{"warnings that are gone", both, service("cart", "frontend"), "0"},
+		{"an error", rejection[0], invalid, "2 error"},
+	} {
+		code, lines := validate(c.accepted, c.documents)
+		got := fmt.Sprint(code)
+		for _, line := range lines {
+			got += " " + line[:strings.Index(line, ":")]
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q: %q", c.name, got, c.want, lines)
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -37,11 +38,18 @@ type ApplyOptions struct {
 	Set    string // the apply set that the objects join, or ""
 	Prune  bool   // delete the objects in the apply set that no document describes
 	Strict bool   // reject EMCO's documents that would be skipped
+
+	// Confirmations each confirm one change, and have the form NAMES@CHANGE. If the list is not nil, a rejection or a
+	// dry run shows the entry that the change needs.
+	Confirmations []string
 }
 
 // Apply creates or replaces the objects that files describe, in one transaction.
 func (c *Client) Apply(ctx context.Context, files []document.File, o ApplyOptions) (WriteResult, error) {
 	query := newQuery(map[string]string{"set": o.Set, "prune": strconv.FormatBool(o.Prune), "strict": strconv.FormatBool(o.Strict)})
+	if o.Confirmations != nil {
+		query.Set("confirmations", strings.Join(o.Confirmations, " "))
+	}
 	return c.write(ctx, Request{Method: http.MethodPost, Path: "/v2/apply", Query: query, Upload: newForm(files)}, o.WriteOptions)
 }
 

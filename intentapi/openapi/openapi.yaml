@@ -226,6 +226,15 @@ components:
         service/shop/prod/catalog, confirms only the effects on the listed objects, on the objects below them, and on
         the listed clusters. The listed objects need not exist.
       schema: { type: string, default: 'false' }
+    confirmations:
+      name: confirmations
+      in: query
+      description: |
+        Confirmations that each count for only one change, separated by spaces. Each has the form NAMES@CHANGE, where
+        NAMES is a value of the confirm parameter, and CHANGE is a digest of the objects that the write changes.
+        Confirmations of other changes are ignored. If this parameter is present, even without a value, a rejection
+        or a dry run shows the confirmation that the write lacks.
+      schema: { type: string }
     cascade:
       name: cascade
       in: query
@@ -981,6 +990,7 @@ components:
         zone: { type: string, description: 'The cluster''s zone within its region. It is used to fail over to the nearest instance, and by services with `scope: zone`.' }
         trustDomain: { type: string, description: 'The trust domain in the certificates of the cluster''s pods. Policies can distinguish callers from two clusters only if the clusters have different trust domains. If the hub issues the cluster''s CA, or you register the cluster with `meshwright cluster add`, the default is a unique trust domain such as shop-7.mesh.internal. Otherwise the default is cluster.local. An update that omits this field keeps the current value.' }
         planned: { type: boolean, description: 'Marks a cluster that is not in service yet. A planned cluster receives its configuration and may call other clusters, but other clusters don''t send calls to it, and DNS records don''t point to it. Rollouts do not wait for a planned cluster, and `meshwright wait` skips it while it is offline.' }
+        retired: { type: boolean, description: 'Retires a cluster that has been permanently shut down, like `meshwright cluster retire`. The retirement takes effect at once, even in a rollout. Removing this field does not undo it: only `meshwright cluster release` does. On EMCO''s paths, a response shows `metadata.retiredAt` instead.' }
         meshCA: { type: string, enum: [hub, cluster], description: 'Who provides the CA that istiod uses to sign pod certificates: the hub, or the cluster itself. If the hub has an issuing CA, new clusters default to `hub`, unless they have ambient pods, set `allowUnauthenticated`, use the trust domain cluster.local, or are registered through EMCO''s API. An update that omits this field keeps the current value.' }
         clusterDomain: { type: string, default: cluster.local, description: 'The DNS suffix of the cluster''s Kubernetes services, as in NAME.NAMESPACE.svc.cluster.local.' }
         istio: { $ref: '#/components/schemas/IstioInstall', description: 'Describes the cluster''s Istio installation.' }

@@ -31,10 +31,11 @@ func guardLosses(ctx context.Context, w *write) error {
 	if err != nil {
 		return err
 	}
+	w.addLiveRetirements(ctx, &report)
 	for _, service := range report.Retired {
 		w.warnings = append(w.warnings, document.Name(service)+" is being removed: its callers lose their routes, and any of its pods that still run are left without an authorization policy")
 	}
-	losses := report.Lines()
+	losses := w.describeLosses(report)
 	if w.command.Kind == rules.Restore {
 		losses = append(undoneWrites(w.diff, w.command.Backup), report.Effects...)
 	}

@@ -29,6 +29,7 @@ var stages = []func(context.Context, *write) error{
 	// Decide how the change is delivered, and whether the author must confirm it.
 	planRollout,
 	checkHeldStates,
+	applyConfirmations,
 	guardLosses,
 }
 
@@ -40,6 +41,7 @@ var warners = []func(context.Context, *write) ([]string, error){
 	warnOfSuccessor,
 	warnOfNewTimeline,
 	warnOfRestoredClusters,
+	warnOfKeptRetirements,
 	warnOfPausedClusters,
 	warnOfStaleCopies,
 	warnOfLeftoverCopies,
@@ -100,6 +102,9 @@ type Pipeline struct {
 	// HasSuccessor reports whether an agent has recently reported that this store was replaced by another
 	// store. It may be nil.
 	HasSuccessor func() bool
+
+	// HasActiveAgent reports whether a cluster is in service, and its agent is connected. It may be nil.
+	HasActiveAgent func(ctx context.Context, cluster intent.Path) bool
 
 	// WarnUnencryptedKeys reports whether a member may store private keys unencrypted. It may be nil.
 	WarnUnencryptedKeys func() bool

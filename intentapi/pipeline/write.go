@@ -62,6 +62,9 @@ type Options struct {
 	Consent  Consent
 	Strategy *waves.Strategy // deliver the change in waves; it must be valid
 
+	// Confirmations add to Consent. If the list is not nil, a rejection shows the confirmation that the write lacks.
+	Confirmations []Confirmation
+
 	Lease *intent.Lease // the write fails unless the lease still has this token
 
 	// Replaced lists services and clients whose children are deleted unless the write contains them.
@@ -96,6 +99,7 @@ type write struct {
 	command  rules.Command
 	decision *rules.Decision
 	diff     *diff.Diff
+	changeID string // set if the write has Confirmations
 	losses   []string
 	warnings []string
 }

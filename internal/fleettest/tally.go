@@ -24,7 +24,10 @@ type row struct {
 }
 
 // NewTally returns an empty Tally.
-func NewTally() *Tally { return &Tally{rows: map[[2]string]*row{}, proposed: map[string]bool{}} }
+func NewTally() *Tally {
+	neverStored := map[string]bool{"ClusterSpec.Retired": true} // no generated object can depend on these fields
+	return &Tally{rows: map[[2]string]*row{}, proposed: neverStored}
+}
 
 func (t *Tally) row(kind, field string) *row {
 	key := [2]string{kind, field}

@@ -8,6 +8,25 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
+// putCluster is like put for a cluster record. It also retires the cluster if the record says so, or if the operation
+// brings back the deleted record of a retired cluster, as a reverted commit or a rollback does. An operation that
+// requires the record to be absent registers a new cluster, which only reuses the name.
+func (tx *txn) putCluster(op intent.Op, old *intent.Object) (*intent.Object, error) {
+	retires := op.Retires()
+	if old == nil && op.Method == intent.Put && !op.IfNoneMatch {
+		tombstone, _ := tx.next.Tombstone(op.Path)
+		retires = retires || tombstone.Identity.ShutOutReason == "retired"
+	}
+	op.Object = WithClusterDefaults(tx.next, op.Path, op.Object)
+	op.Object.ClusterSpec().Retired = false
+
+	if o := tx.put(op, old); !retires {
+		return o, nil
+	}
+	err := tx.changeQuarantine(&QuarantineChange{Cluster: op.Path, IsRetirement: true})
+	return tx.next.Stored(op.Path), err
+}
+
 // checkAuthorities checks that no other cluster uses any of the hosts in spec.Authorities.
 func (tx *txn) checkAuthorities(o *intent.Object, spec *intent.ClusterSpec) error {
 	var v field.Violations

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/api/document"
@@ -22,7 +23,7 @@ func (tx *txn) changeQuarantine(q *QuarantineChange) error {
 	if q == nil || q.Cluster.Kind() != intent.KindCluster {
 		return intent.Errorf(intent.Malformed, "a quarantine requires a cluster path")
 	}
-	old := tx.base.Get(q.Cluster)
+	old := tx.next.Get(q.Cluster)
 	if old == nil {
 		return intent.Errorf(intent.NotFound, "%s not found", document.Mention(q.Cluster))
 	}
@@ -54,18 +55,18 @@ func (tx *txn) changeQuarantine(q *QuarantineChange) error {
 		if err := tx.checkTrustDomain(&record, record.ClusterSpec()); err != nil {
 			return intent.Errorf(intent.Conflict, "the cluster can't keep its trust domain: add --new-trust-domain")
 		}
+		tx.recordFormerDomains()
 	}
-	tx.recordFormerDomains()
 	tx.revokeCredentials(q.Cluster) // also on release, because another CA may have issued certificates in the meantime
 	return nil
 }
 
 // revokeCredentials revokes the certificates, join tokens and join requests of a cluster.
 func (tx *txn) revokeCredentials(cluster intent.Path) {
-	agent := tx.base.Agent(cluster)
-	agent.JoinTokens, agent.CertificatesValidFrom = nil, tx.base.NextRevocation(cluster, tx.at)
-	tx.put(intent.PutOp(intent.AgentPath(cluster), &agent), tx.base.Get(intent.AgentPath(cluster)))
-	for o := range tx.base.List(intent.KindJoinRequest, intent.JoinRequestsOf(cluster)) {
+	agent := tx.next.Agent(cluster)
+	agent.JoinTokens, agent.CertificatesValidFrom = nil, tx.next.NextRevocation(cluster, tx.at)
+	tx.put(intent.PutOp(intent.AgentPath(cluster), &agent), tx.next.Get(intent.AgentPath(cluster)))
+	for _, o := range slices.Collect(tx.next.List(intent.KindJoinRequest, intent.JoinRequestsOf(cluster))) {
 		tx.Delete(o.Path)
 	}
 }

@@ -70,11 +70,15 @@ func (tx *txn) applyOp(op intent.Op) (*intent.Object, intent.Effect, error) {
 	if op.Object, err = tx.takeNamespace(op.Object); err != nil {
 		return nil, "", err
 	}
+	var o *intent.Object
 	if op.Path.Kind() == intent.KindCluster {
-		op.Object = WithClusterDefaults(tx.next, op.Path, op.Object)
+		o, err = tx.putCluster(op, old)
+	} else {
+		o = tx.put(op, old)
 	}
-	o := tx.put(op, old)
 	switch {
+	case err != nil:
+		return nil, "", err
 	case old == nil:
 		return o, intent.Created, nil
 	case old == o:

@@ -206,7 +206,7 @@ func TestRecreatedClusterKeepsIdentity(t *testing.T) {
 	}
 	f.expectClusters(
 		"a/early cluster.local", "a/pki pki.example cluster", "a/replaced replaced-2.mesh.internal hub",
-		"a/retired retired-2.mesh.internal hub", "a/shop shop.mesh.internal hub", "a/taken taken-2.mesh.internal hub",
+		"a/retired retired-2.mesh.internal hub retired", "a/shop shop.mesh.internal hub", "a/taken taken-2.mesh.internal hub",
 		"a/taker taken.mesh.internal hub", "a/twin pki.example cluster", "b/shop shop-2.mesh.internal hub")
 }
 

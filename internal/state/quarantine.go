@@ -5,7 +5,7 @@ import "github.com/meshwright/meshwright/api/intent"
 // A quarantined or retired cluster ("shut out" in identifiers) keeps its cluster record, but the store
 // otherwise treats it as absent. No selector matches it, so it receives no objects and does not appear in other
 // clusters' objects, and its role bindings have no effect. Both states are metadata that only the Quarantine
-// command writes, so no applied file, rollback or rollout can clear them.
+// command clears, so no applied file, rollback or rollout can undo them.
 
 // IsShutOut reports whether a cluster exists, and is quarantined or retired.
 func (s *State) IsShutOut(cluster intent.Path) bool { return s.Get(cluster).IsShutOut() }

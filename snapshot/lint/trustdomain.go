@@ -16,7 +16,7 @@ func trustDomainWarnings(old *state.State, changes []state.Change) (out []plan.P
 			continue
 		}
 		domain := c.New.ClusterSpec().TrustDomain
-		if former := old.FormerDomain(domain); former != nil && former.ExpiresAt.After(old.Time()) && !old.HasTrustDomain(domain) {
+		if former := old.FormerDomain(domain); former != nil && former.ExpiresAt.After(old.Time()) && !old.HasTrustDomain(domain) && !c.New.IsRetired() {
 			out = append(out, reusedDomainWarning(c.Path, former))
 		}
 		tombstone, _ := old.Tombstone(c.Path)

@@ -25,7 +25,8 @@ const retireLong = `Retire a cluster that has been permanently shut down.
 Other clusters stop calling it and refuse its calls. Its credentials are revoked, and it is no longer listed as
 needing attention. The cluster keeps its current configuration.
 
-After you retire a cluster, you can delete its record.`
+After you retire a cluster, you can delete its record. If you keep the record in Git, add "retired: true" to its spec
+instead of running this command.`
 
 const releaseLong = `Return a quarantined or retired cluster to service.
 

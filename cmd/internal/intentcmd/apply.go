@@ -75,6 +75,7 @@ func newApply(conn *cli.Connection) *cobra.Command {
 	a.addTo(cmd)
 	addWriteFlags(cmd, &a.WriteOptions, &format, formatMarkdown)
 	cli.AddConfirmFlag(cmd.Flags(), &a.Confirm)
+	addListFileFlag(cmd, &a.Confirmations, "confirm-file", "A `file` in which each line confirms one change, for use in a pipeline. A dry run prints the line to add.")
 	return conn.AddTo(cmd)
 }
 

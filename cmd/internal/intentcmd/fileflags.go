@@ -1,6 +1,9 @@
 package intentcmd
 
 import (
+	"os"
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"github.com/meshwright/meshwright/api/document"
@@ -33,4 +36,19 @@ func (f *fileFlags) read(cmd *cobra.Command) ([]document.File, []input.Omission,
 	}
 	cli.PrintOmissions(cmd.ErrOrStderr(), omissions)
 	return files, omissions, nil
+}
+
+// addListFileFlag adds a flag that reads a file into list, except for its empty lines and # comments. If the flag is
+// used, the list is not nil.
+func addListFileFlag(cmd *cobra.Command, list *[]string, name, usage string) {
+	cmd.Flags().Func(name, usage, func(file string) error {
+		text, err := os.ReadFile(file)
+		*list = append([]string{}, *list...)
+		for line := range strings.Lines(string(text)) {
+			if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
+				*list = append(*list, line)
+			}
+		}
+		return err
+	})
 }

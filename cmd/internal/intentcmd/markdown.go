@@ -38,7 +38,7 @@ func printPlan(w io.Writer, p *response.Preview, failure error) error {
 		_, _ = io.WriteString(w, formatPlan("**The dry run failed, so no plan is available.**", rejection)) // the failure matters more
 		return failure
 	}
-	losses, warnings := &planSection{title: "Needs `--confirm`"}, &planSection{title: "Warnings"}
+	losses, warnings := &planSection{title: "Needs confirmation"}, &planSection{title: "Warnings"}
 	calls, waves := &planSection{title: "Calls", language: "diff"}, &planSection{title: "Waves", isFolded: true}
 	objects, clusters := &planSection{title: "Documents", language: "diff", isFolded: true}, &planSection{title: "Clusters", isFolded: true}
 	if err := printPatch(&objects.text, "stored", "given", p.Documents); err != nil {
@@ -97,7 +97,7 @@ func summarizePlan(p *response.Preview) string {
 		summary += " It has " + count(warnings, "warning") + "."
 	}
 	if losses > 0 {
-		summary += " **It removes authorization policies or routes from a cluster, so it requires `--confirm`.**"
+		summary += " **It removes authorization policies or routes from a cluster, so it requires confirmation.**"
 	}
 	return summary
 }

@@ -3,6 +3,7 @@ package intentcmd
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -23,12 +24,17 @@ services. Add missing files with another -f. If the files describe no object of 
 the objects exist on the hub, and lists what it could not check.
 
 Only the hub can check conflicts with stored objects, your role, a project's grants and quota, the hub's settings, and
-whether the change needs confirmation. For these checks, run ` + "`meshwright diff`" + `, which requires only the viewer role.
+whether the change needs confirmation. For these checks, run ` + "`meshwright apply --dry-run`" + `, which requires only the
+viewer role.
+
+To accept a known warning, copy its line into a file, and specify the file with --accept-file. The line accepts only
+the warning with the same file name and text, wherever in that file the warning occurs.
 
 The exit code is 0 if the files have no errors, and 2 otherwise.`
 
 func newValidate() *cobra.Command {
 	var files fileFlags
+	var accepted []string
 	cmd := &cobra.Command{
 		Use:   "validate -f FILE",
 		Short: "Validate files without contacting the hub",
@@ -45,10 +51,12 @@ func newValidate() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			report.accept(accepted)
 			return report.print(cmd.OutOrStdout(), files.isStrict)
 		},
 	}
 	files.addTo(cmd)
+	addListFileFlag(cmd, &accepted, "accept-file", "A `file` with one warning per line. These warnings are not errors, even with --strict.")
 	cmd.Flags().Lookup("strict").Usage = "Treat warnings, such as a misspelled app name, as errors, and reject EMCO documents that would be skipped."
 	return cmd
 }
@@ -56,11 +64,34 @@ func newValidate() *cobra.Command {
 // validationReport is the result of validate. Each error and warning begins with its file position, if it has
 // one.
 type validationReport struct {
-	objects                     int
-	errors, warnings, unchecked []string
+	objects                               int
+	errors, warnings, accepted, unchecked []string
 }
 
-const onlyServer = "Only the hub can check conflicts with stored objects, roles, grants, quotas and whether the change needs confirmation. Run `meshwright diff` for these checks."
+// incidental matches the parts of a printed warning that can change while the warning stays the same: its label, and
+// its position within the file.
+var incidental = regexp.MustCompile(`^(error|warning|accepted): |:\d+ \(document \d+\)`)
+
+// accept moves the warnings that equal one of lines to r.accepted.
+func (r *validationReport) accept(lines []string) {
+	isAccepted := map[string]bool{}
+	for _, line := range lines {
+		isAccepted[incidental.ReplaceAllString(line, "")] = true
+	}
+	all := r.warnings
+	r.warnings = nil
+	for _, warning := range all {
+		if isAccepted[incidental.ReplaceAllString(oneLine(warning), "")] {
+			r.accepted = append(r.accepted, warning)
+		} else {
+			r.warnings = append(r.warnings, warning)
+		}
+	}
+}
+
+func oneLine(message string) string { return cleanLine(strings.ReplaceAll(message, "\n", " ")) }
+
+const onlyServer = "Only the hub can check conflicts with stored objects, roles, grants, quotas and whether the change needs confirmation. Run `meshwright apply --dry-run` for these checks."
 
 // print writes the report, and returns an error if the files must be corrected.
 func (r *validationReport) print(w io.Writer, isStrict bool) error {
@@ -71,11 +102,13 @@ func (r *validationReport) print(w io.Writer, isStrict bool) error {
 		slices.SortFunc(lines, natural.Compare)
 		lines = slices.Compact(lines)
 		for _, line := range lines {
-			fmt.Fprintf(w, "%s: %s\n", label, cleanLine(strings.ReplaceAll(line, "\n", " ")))
+			fmt.Fprintf(w, "%s: %s\n", label, oneLine(line))
 		}
 		return len(lines)
 	}
-	errors, warnings, unchecked := printSorted("error", r.errors), printSorted("warning", r.warnings), printSorted("not checked", r.unchecked)
+	errors, warnings := printSorted("error", r.errors), printSorted("warning", r.warnings)
+	printSorted("accepted", r.accepted)
+	unchecked := printSorted("not checked", r.unchecked)
 	if errors > 0 {
 		return cli.Usagef("the files have %s", count(errors, "error"))
 	}

@@ -1,0 +1,78 @@
+package pipeline
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/traffic"
+)
+
+// A Confirmation is consent that counts for only one change, so that it can stay in a file without confirming a later
+// mistake.
+type Confirmation struct {
+	ChangeID  string // see [write.identifyChange]
+	ToAll     bool
+	ToObjects []intent.Path
+}
+
+// applyConfirmations adds the confirmations that were given for this change to the write's consent.
+func applyConfirmations(_ context.Context, w *write) (err error) {
+	if w.Confirmations == nil || w.decision.Repeated {
+		return nil
+	}
+	if w.changeID, err = w.identifyChange(); err != nil {
+		return err
+	}
+	for _, c := range w.Confirmations {
+		if c.ChangeID == w.changeID {
+			w.Consent.ToAll = w.Consent.ToAll || c.ToAll
+			w.Consent.ToObjects = slices.Concat(w.Consent.ToObjects, c.ToObjects)
+		}
+	}
+	return nil
+}
+
+// identifyChange returns a digest of the objects that the write changes: of their new content, and of the revision at
+// which each was last written. A dry run and its write therefore have the same digest, regardless of writes to other
+// objects in between. The same edit has a different digest if it is made again after a revert.
+func (w *write) identifyChange() (string, error) {
+	var changes []string
+	for i, op := range w.command.Ops {
+		if w.decision.Effects[i] == intent.Unchanged {
+			continue
+		}
+		var revision intent.Revision
+		if old := w.state.Stored(op.Path); old != nil {
+			revision = old.Revision()
+		}
+		text, err := json.Marshal([]any{op.Path, revision, op.Object})
+		if err != nil {
+			return "", err
+		}
+		changes = append(changes, string(text))
+	}
+	slices.Sort(changes)
+	sum := sha256.Sum256([]byte(strings.Join(changes, "\n")))
+	return fmt.Sprintf("%x", sum[:8]), nil
+}
+
+// describeLosses returns the report's effects, followed by the way to confirm them.
+func (w *write) describeLosses(report traffic.LossReport) []string {
+	if w.changeID == "" || len(report.Effects) == 0 {
+		return report.Lines()
+	}
+	var names []string
+	for _, p := range report.Objects {
+		names = append(names, document.QualifiedName(p))
+	}
+	if len(names) == 0 { // a hidden loss has no name
+		names = []string{"true"}
+	}
+	return append(slices.Clip(report.Effects), "to confirm, add this line to the --confirm-file: "+strings.Join(names, ",")+"@"+w.changeID)
+}
