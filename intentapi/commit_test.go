@@ -101,7 +101,7 @@ func TestWarnings(t *testing.T) {
 func TestWarningsAboutMissingObjects(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	r := s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1"}}`)
+	r := s.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"network":"n1"}}`)
 	diff(t, "a lost gateway", any([]any{
 		"service shop/store/v1/production/traffic/basket on acme/edge-2: cluster acme/edge-1 has no east-west gateway address, so its instances are unreachable from this cluster: add an address to its gateways",
 		"service shop/store/v1/production/traffic/basket on acme/edge-1: this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add an east-west gateway to the cluster record",

@@ -140,7 +140,8 @@ func TestClusterRecordContradictsIntent(t *testing.T) {
 	}
 
 	expectConfirmation(`"gateways":[{"name":"ingress","role":"ingress","addresses":["192.0.2.9"],"ports":{"https":5432}}]`,
-		"on acme/mall: spec.port of service games/app/v1/main/tg/db would conflict with the cluster record, so the external exposure would be omitted")
+		"on acme/mall: spec.port of service games/app/v1/main/tg/db would conflict with the cluster record, so the external exposure would be omitted",
+		"on acme/mall: calls from outside the mesh to db.games.mesh.internal would fail: no ingress gateway exposes the service")
 	n.games.put(200, mainGroup("games"), "?confirm=true", `"namespace":"games","dataPlane":"ambient","placements":[{"app":"web","clusters":[`+onMall+`]}]`)
 	expectConfirmation(mallGateway+`,"delivery":"xds"`,
 		"on acme/mall: delivery: xds removes Istio objects from the API server, and no agent has reported that every istiod receives them over xDS, "+

@@ -2,6 +2,7 @@ package intentapi_test
 
 import (
 	"fmt"
+	"log/slog"
 	"strings"
 	"sync"
 	"testing"
@@ -9,7 +10,10 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/rollout"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/testing/background"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -17,6 +21,8 @@ const (
 	shopPath    = clustersPath + "/edge-1"
 	basketOpen  = "on acme/edge-1: anyone could call the pods with app=basket in shop, which would lose authorization and mutual TLS"
 	confirmShop = "to confirm by name: --confirm=cluster/acme/edge-1"
+	webFails    = "on acme/edge-2: calls from web to basket.shop.mesh.internal would fail: "
+	webCut      = webFails + "the service does not run on any cluster: add app basket to its group's placements"
 	shopEmpty   = "on acme/edge-1: no intents would remain"
 )
 
@@ -66,7 +72,7 @@ func withParameter(url, parameter string) string {
 func TestGuardedWrites(t *testing.T) {
 	type write struct{ method, url, body, header string }
 	const asJSON = "Content-Type: application/json"
-	mistyped, both := shopRecord(`"tier":"shpo"`), []string{shopEmpty, basketOpen, confirmShop}
+	mistyped, both := shopRecord(`"tier":"shpo"`), []string{shopEmpty, basketOpen, webCut, confirmShop}
 	confirmBasket := "to confirm by name: --confirm=" + document.QualifiedName(servicePath)
 	relabeled := strings.Replace(serviceBody, "app=basket", "app=bakset", 1)
 	// earlier stores a mistake and corrects it. It returns the revision that had the mistake.
@@ -86,7 +92,7 @@ func TestGuardedWrites(t *testing.T) {
 		"registration": {func(*server) write { return write{"POST", shopPath + "/bundle", mistyped, asJSON} }, both},
 		"rollout": {func(*server) write {
 			return write{"PUT", groupPath + withStrategy(`{"waves":[{"percent":100}]}`), groupSelecting(`"tier":"shpo"`), asJSON}
-		}, []string{shopEmpty, basketOpen, confirmBasket}},
+		}, []string{shopEmpty, basketOpen, webCut, confirmBasket}},
 		"transaction": {func(*server) write {
 			return write{"POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"` + accessPath + `"},{"method":"PUT","path":"` + servicePath + `","body":` + relabeled + `}]}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},
@@ -105,7 +111,7 @@ func TestGuardedWrites(t *testing.T) {
 			backup := s.raw("GET", "/v2/backup", "")
 			s.must(200, "PUT", shopPath, shopRecord(tierLabel))
 			return write{"POST", "/v2/backup?store=" + backup.header.Get("Meshwright-Store"), backup.body, "Content-Type: application/octet-stream"}
-		}, []string{"cluster acme/edge-1 would be reverted", shopEmpty, basketOpen}},
+		}, []string{"cluster acme/edge-1 would be reverted", shopEmpty, basketOpen, webCut}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := start(t)
@@ -131,7 +137,7 @@ func TestExemptWrites(t *testing.T) {
 	s.fleet()
 	s.must(201, "POST", shopPath+"/labels", `{"clusterLabel":"shop"}`)
 	s.must(200, "PUT", groupPath, groupSelecting(`"shop":""`))
-	diff(t, "EMCO's label", []string{`299 - "` + shopEmpty + `"`, `299 - "` + basketOpen + `"`}, lastOf(s.must(204, "DELETE", shopPath+"/labels/shop", "").header.Values("Warning"), 2))
+	diff(t, "EMCO's label", []string{`299 - "` + shopEmpty + `"`, `299 - "` + basketOpen + `"`, `299 - "` + webCut + `"`}, lastOf(s.must(204, "DELETE", shopPath+"/labels/shop", "").header.Values("Warning"), 3))
 	s.must(201, "POST", shopPath+"/labels", `{"clusterLabel":"shop"}`)
 	var done response.Transaction
 	parseInto(t, s.must(200, "POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"`+servicePath+`","cascade":true}]}`).body, &done)
@@ -149,7 +155,7 @@ func TestGuardJudgesTheCommittedSet(t *testing.T) {
 	behind := s.store.State()
 	s.must(200, "PUT", groupPath, groupSelecting(ringLabel))
 	store.paused.Store(behind)
-	diff(t, "a write that has become harmful", []string{shopEmpty, basketOpen, confirmShop}, s.do("PUT", shopPath, shopRecord(tierLabel)).losses(t))
+	diff(t, "a write that has become harmful", []string{shopEmpty, basketOpen, webCut, confirmShop}, s.do("PUT", shopPath, shopRecord(tierLabel)).losses(t))
 	store.paused.Store(behind)
 	s.must(200, "PUT", shopPath, shopRecord(ringLabel)) // this write has become harmless
 }
@@ -176,5 +182,82 @@ func TestGuardDuringRollout(t *testing.T) {
 	s := start(t)
 	s.labeledFleet()
 	s.must(202, "PUT", groupPath+serverFirst, strings.Replace(groupSelecting(ringLabel), `"web":"web"`, `"web":"front"`, 1))
-	diff(t, "refusal", []string{shopEmpty, basketOpen, confirmShop}, s.do("PUT", shopPath, shopRecord(tierLabel)).losses(t))
+	diff(t, "refusal", []string{shopEmpty, basketOpen, webCut, confirmShop}, s.do("PUT", shopPath, shopRecord(tierLabel)).losses(t))
+}
+
+const outOfScope = "the client's calls fail, because the service's scope is cluster and the service does not run on this cluster: place app basket on this cluster, or widen the scope"
+
+var scopedServiceBody = strings.Replace(serviceBody, `"port"`, `"scope":"cluster","port"`, 1)
+
+// TestGuardJudgesCalls cuts off the web app, which calls the basket service from another cluster.
+func TestGuardJudgesCalls(t *testing.T) {
+	const noGateway = `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","gateways":[]}}`
+	const unreachable = webFails + "cluster acme/edge-1 has no east-west gateway address, so its instances are unreachable from this cluster: add an address to its gateways"
+	basket := document.QualifiedName(servicePath)
+	for name, test := range map[string]struct{ caller, method, url, body, loss, confirm string }{
+		"a scope":              {"editor", "PUT", servicePath, scopedServiceBody, webFails + outOfScope, basket},
+		"a scope in a rollout": {"editor", "PUT", servicePath + serverFirst, scopedServiceBody, webFails + outOfScope, basket},
+		"a lost gateway":       {"admin", "PUT", shopPath, noGateway, unreachable, "cluster/acme/edge-1"},
+		"a retirement":         {"admin", "PUT", shopPath + "/retirement", "", webCut, "cluster/acme/edge-1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, issuer := startWithAccess(t)
+			s = s.withToken(issuer.Token(test.caller))
+			want := []string{test.loss, "to confirm by name: --confirm=" + test.confirm}
+			diff(t, "refusal", want, s.do(test.method, test.url, test.body).losses(t))
+			diff(t, "consent to another service", want, s.do(test.method, withParameter(test.url, "confirm="+basket+"-2"), test.body).losses(t))
+			if r := s.do(test.method, withParameter(test.url, "confirm="+test.confirm), test.body); r.status >= 300 {
+				t.Errorf("the confirmed write is refused: %d %s", r.status, r.body)
+			}
+		})
+	}
+}
+
+// TestClosingClusters checks that only the deletion of a cluster that is still in use needs confirmation.
+func TestClosingClusters(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(200, "PUT", clustersPath+"/edge-2", `{"metadata":{"name":"edge-2","labels":{`+ringLabel+`}},"spec":{"network":"n2"}}`)
+	s.must(200, "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
+		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},{"app":"web","selector":{"matchLabels":{`+ringLabel+`}}}]}}`)
+	const caller = clustersPath + "/edge-2"
+	deletion := func(cluster string) string { // the second operation makes the deletion more than an explicit one
+		return tx(`{"method":"DELETE","path":"`+cluster+`"}`, putOp(servicePath, serviceBody))
+	}
+	diff(t, "a cluster in use", []string{
+		"on acme/edge-2: the cluster is not retired, and would keep its last configuration without receiving updates or revocations: retire a cluster before you delete it",
+		"to confirm by name: --confirm=cluster/acme/edge-2",
+	}, s.do("POST", "/v2/transactions", deletion(caller)).losses(t))
+
+	s.must(200, "PUT", shopPath+"/quarantine", "") // although it is the service's only cluster
+	s.must(200, "PUT", shopPath+"/retirement", "")
+	s.must(200, "DELETE", shopPath+"/quarantine?newTrustDomain=true", "")
+	s.must(200, "PUT", caller+"/retirement", "")
+	s.must(200, "POST", "/v2/transactions", deletion(caller))
+}
+
+// TestRolloutFailsForUnconfirmedLoss adds a client to a service while a rollout narrows the service's scope.
+func TestRolloutFailsForUnconfirmedLoss(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(200, "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
+		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]},
+		{"app":"kiosk","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}]}}`)
+	s.must(202, "PUT", servicePath+serverFirst+"&confirm=true", scopedServiceBody)
+	// A second commit continues the rollout, and needs no confirmation.
+	started := s.must(202, "PUT", servicePath+serverFirst, strings.Replace(scopedServiceBody, `"port":8080`, `"port":8080,"targetPort":8081`, 1)).header.Get("Location")
+	st := s.store.State()
+	if err := rollout.Verify(t.Context(), st, st.ActiveRollouts()[0]); err != nil {
+		t.Fatalf("the confirmed loss fails the rollout: %v", err)
+	}
+
+	controller, err := rollout.NewController(rollout.Config{Store: s.store, Delivery: s.delivery, Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer background.Run(t, controller.Run)()
+	s.must(201, "POST", servicePath+"/clients", `{"metadata":{"name":"kiosk"},"spec":{"app":"kiosk","namespaces":[],"cidrs":[]}}`)
+	wait.True(t, "the failure of the rollout", func() bool { return strings.Contains(s.rollout(started).Reason, "kiosk") })
+	want := "a later write conflicts with the rollout: the rollout's author has not confirmed this loss: " + strings.Replace(webFails, "web", "kiosk", 1) + outOfScope
+	diff(t, "the reason", want, s.rollout(started).Reason)
 }

@@ -164,7 +164,7 @@ func TestExternalService(t *testing.T) {
 	s.must(422, "POST", externalServicesPath, strings.Replace(body("bad", 81, `{}`), `"HTTP"`, `"HTTPS"`, 1))
 
 	// Without the gateway, only a ServiceEntry without endpoints remains, and the status reports the problem.
-	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
+	s.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	kinds, on = s.kinds(externalServicesPath + "/pay")
 	diff(t, "kinds without the gateway", []string{"ServiceEntry"}, kinds)
 	diff(t, "state without the gateway", "Incomplete", syncOf(on)["state"])

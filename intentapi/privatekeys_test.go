@@ -22,7 +22,7 @@ import (
 func TestPrivateKeyIsNeverShown(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(200, "PUT", clustersPath+"/edge-1", `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
+	s.must(200, "PUT", clustersPath+"/edge-1?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
 	cert1, key1, secret1 := keyPair(t)
 	cert2, key2, secret2 := keyPair(t)
 	put := `,"body":`

@@ -60,11 +60,15 @@ func retireCluster(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	var options pipeline.Options
+	if options.Consent.ToAll, options.Consent.ToObjects, err = parseConfirm(r.Gin.Query("confirm")); err != nil {
+		return nil, err
+	}
 	if !isForced && r.hasActiveAgent(r.Context, cluster) {
 		return nil, intent.Errorf(intent.Conflict, "the agent of cluster %s is connected, so the cluster may still be in use: check `meshwright outage %[1]s`, and then use `meshwright cluster retire --force`, or force=true", cluster.ShortClusterName())
 	}
 	command := rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: cluster, IsRetirement: true}}
-	done, err := r.Submit(r.writes, pipeline.Fixed(command), pipeline.Options{})
+	done, err := r.Submit(r.writes, pipeline.Fixed(command), options)
 	if err != nil {
 		return nil, err
 	}

@@ -285,7 +285,7 @@ func TestClusterLifecycle(t *testing.T) {
 	diff(t, "planned", "Planned, 1 need attention, has policies: true, is called: false", describe())
 	s.must(200, "PUT", edge1, edge1WithIngress)
 	diff(t, "active", active, describe())
-	s.must(200, "PUT", edge1+"/retirement", "")
+	s.must(200, "PUT", edge1+"/retirement?confirm=true", "")
 	s.must(200, "PUT", edge1, edge1WithIngress)
 	diff(t, "retired", retired, describe())
 	s.must(409, "GET", edge1+"/bundle", "") // an empty bundle would leave its pods unprotected

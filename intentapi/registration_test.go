@@ -327,7 +327,7 @@ func TestRegistrationReturnsWarnings(t *testing.T) {
 	if len(preview.Warnings) == 0 {
 		t.Fatal("removing the gateway causes no warning")
 	}
-	diff(t, "warnings", append([]string{duplicateWarning}, preview.Warnings...), headerWarnings(t, c.root.must(200, "POST", edge1+"/bundle", body)))
+	diff(t, "warnings", append([]string{duplicateWarning}, preview.Warnings...), headerWarnings(t, c.root.must(200, "POST", edge1+"/bundle?confirm=true", body)))
 }
 
 // TestUnchangedRegistrationDuringRollout restarts an installer while a rollout changes a field that the installer

@@ -60,7 +60,7 @@ func TestRollbackValidatesAgain(t *testing.T) {
 func TestRollbackKeepsPrivateKey(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
+	s.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
 	cert1, key1, secret1 := keyPair(t)
 	cert2, key2, secret2 := keyPair(t)
 	s.must(200, "PUT", servicePath, exposed(cert1, key1))

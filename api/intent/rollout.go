@@ -42,6 +42,9 @@ type RolloutSpec struct {
 	// Exposed lists the clusters that received part of the change from a rollout that this rollout continues, as
 	// sorted provider/cluster names. Their known failures and problems date from before that rollout.
 	Exposed []string `json:"exposed,omitempty"`
+	// ConfirmedLosses lists the clients, services and external services whose calls the authors of the change have
+	// agreed to break. The rollout fails if its change would break any other call.
+	ConfirmedLosses []Path `json:"confirmedLosses,omitempty"`
 }
 
 // AbortedChange identifies a change to one object by the hashes of the parts that it has added and removed.

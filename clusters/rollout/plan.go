@@ -204,14 +204,17 @@ func namedClusters(st *state.State, w waves.Wave) ([]intent.Path, error) {
 	return out, nil
 }
 
-// Verify returns an error if later writes have made an active rollout's steps unsafe. Clusters that are not in
-// any step receive the change when the rollout ends.
+// Verify returns an error if later writes have made an active rollout's steps unsafe, or if its change now breaks
+// calls that its author has not confirmed. Clusters that are not in any step receive the change when the rollout ends.
 func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error {
 	staged := diff.OfRollout(st, rollout)
 	projects := rollout.RolloutSpec().Projects
 	isIgnored := func(p intent.Path) bool { return isOfOtherTenant(st, projects, p) }
 	err := admission.Validate(ctx, staged, nil)
 	if rejection, ok := errors.AsType[*intent.Error](err); err != nil && (!ok || !isIgnored(rejection.Path)) {
+		return err
+	}
+	if err := verifyCalls(ctx, staged, rollout.RolloutSpec().ConfirmedLosses, isIgnored); err != nil {
 		return err
 	}
 	change, err := newImpact(ctx, staged, slices.DeleteFunc(staged.Units(), isIgnored))
@@ -244,6 +247,17 @@ func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error 
 		}
 	}
 	return nil
+}
+
+// verifyCalls returns an error if d breaks a call whose declaration is neither confirmed nor ignored.
+func verifyCalls(ctx context.Context, d *diff.Diff, confirmed []intent.Path, isIgnored func(intent.Path) bool) error {
+	calls, err := traffic.LostCalls(ctx, d, func(p intent.Path) bool { return !isIgnored(p) })
+	for _, call := range calls {
+		if !isIgnored(call.Declaration) && !slices.Contains(confirmed, call.Declaration) {
+			return errors.New("the rollout's author has not confirmed this loss: " + call.Describe(d.Old))
+		}
+	}
+	return err
 }
 
 // listClusters formats names for a message. It lists a few clusters by name, and describes a larger set by its

@@ -146,6 +146,26 @@ func TestVerify(t *testing.T) {
 	}
 }
 
+// TestVerifyJudgesCalls rolls out a scope that cuts off the only client.
+func TestVerifyJudgesCalls(t *testing.T) {
+	service := fleettest.ServicePath(0, 0)
+	scoped := fleettest.ServiceSpec(0)
+	scoped.Scope = intent.ScopeCluster
+	const lost = "the rollout's author has not confirmed this loss: on c1: calls from client to svc0.shop.mesh.internal would fail: the client's calls fail, " +
+		"because the service's scope is cluster and the service does not run on this cluster: place app server on this cluster, or widen the scope"
+	for confirmed, want := range map[intent.Path]string{service + "/clients/c": "<nil>", service + "/clients/other": lost, service: lost} {
+		store := fleettest.Fleet(t, 2)
+		c, _, err := startCommand(store.State(), firstWave("c1"), fleettest.PutOp(t, service, scoped))
+		c.Rollout.ConfirmedLosses = []intent.Path{confirmed}
+		if err := errors.Join(err, store.Run(c)); err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(Verify(t.Context(), store.State(), store.State().ActiveRollouts()[0])); got != want {
+			t.Errorf("with %s confirmed, got %s, want %s", confirmed, got, want)
+		}
+	}
+}
+
 // TestPlanOfChain checks that a plan is the same for any number of shops, and that planning for an additional
 // shop costs less than generating its configuration.
 func TestPlanOfChain(t *testing.T) {

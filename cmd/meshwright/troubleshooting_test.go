@@ -428,7 +428,8 @@ func provokeInstallerFailure(kind, reason string) func(*testing.T) {
 
 func provokeGenerationProblem(t *testing.T) {
 	s := startExample(t)
-	s.apply("anchor: /v2/cluster-providers/edge/clusters/shop-1\nspec: {network: shop-1}\n") // without a gateway
+	const withoutGateway = "anchor: /v2/cluster-providers/edge/clusters/shop-1\nspec: {network: shop-1}\n"
+	mustRun(t, withoutGateway, nil, "apply", "-f", "-", "--confirm", "--server", s.url)
 	s.waitForOutput([]string{"status", "edge/shop-2"}, "gateway", "service shop/prod/catalog")
 	s.waitForOutput([]string{"status", "-o", "json"}, `"withProblems": 2`)
 }
@@ -438,7 +439,8 @@ func provokeUnreachableNameServer(t *testing.T) {
 	s := startExample(t, "--dns-config", testfile.Temp(t, "zones: [{name: example.com, server: '127.0.0.1:1', keyFile: "+key+"}]"))
 	s.apply(`
 anchor: /v2/cluster-providers/edge/clusters/shop-1
-spec: {dns: {provider: rfc2136, zone: example.com}, gateways: [{name: ingressgateway, role: ingress, addresses: [203.0.113.10]}]}
+spec: {dns: {provider: rfc2136, zone: example.com}, network: shop-1, gateways: [
+  {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}, {name: ingressgateway, role: ingress, addresses: [203.0.113.10]}]}
 ---
 anchor: ` + exampleService + `
 spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, protocol: HTTP, externalSupport: true, externalName: catalog.example.com}

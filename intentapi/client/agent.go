@@ -27,9 +27,10 @@ func (c *Client) Quarantine(ctx context.Context, cluster intent.Path) (done resp
 	return done, err
 }
 
-// Retire retires a cluster that has been permanently shut down.
-func (c *Client) Retire(ctx context.Context, cluster intent.Path, force bool) (done response.LifecycleChange, err error) {
-	err = c.doJSON(ctx, Request{Method: http.MethodPut, Path: string(cluster) + "/retirement", Query: url.Values{"force": {strconv.FormatBool(force)}}}, &done)
+// Retire retires a cluster that has been permanently shut down. confirm is as in [WriteOptions].
+func (c *Client) Retire(ctx context.Context, cluster intent.Path, force bool, confirm string) (done response.LifecycleChange, err error) {
+	query := newQuery(map[string]string{"force": strconv.FormatBool(force), "confirm": confirm})
+	err = c.doJSON(ctx, Request{Method: http.MethodPut, Path: string(cluster) + "/retirement", Query: query}, &done)
 	return done, err
 }
 

@@ -217,10 +217,10 @@ components:
       name: confirm
       in: query
       description: |
-        Apply the write even if it removes protection or routes from a cluster. Without this parameter, such a write
-        fails with a 409 of type urn:meshwright:problem:unconfirmed, whose errors describe who could then call what. No
-        confirmation is needed for a request that only deletes objects that it names explicitly, or for the resources of
-        EMCO's orchestrator.
+        Apply the write even if it removes protection or routes from a cluster, or breaks declared calls. Without this
+        parameter, such a write fails with a 409 of type urn:meshwright:problem:unconfirmed, whose errors describe these
+        effects. No confirmation is needed for a request that only deletes objects that it names explicitly, or for the
+        resources of EMCO's orchestrator.
 
         The value true confirms all such effects. A comma-separated list of paths or full names, such as
         service/shop/prod/catalog, confirms only the effects on the listed objects, on the objects below them, and on

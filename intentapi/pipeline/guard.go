@@ -2,11 +2,14 @@ package pipeline
 
 import (
 	"context"
+	"slices"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
@@ -20,10 +23,10 @@ type Consent struct {
 	IsImplied bool
 }
 
-// guardLosses rejects a write that removes authorization policies or routes from a cluster, or that restores a
-// backup over newer objects, unless its author has confirmed that.
+// guardLosses rejects a write that removes authorization policies or routes from a cluster, breaks declared calls,
+// or restores a backup over newer objects, unless its author has confirmed that. It never examines a quarantine.
 func guardLosses(ctx context.Context, w *write) error {
-	isGuarded := w.command.Kind == rules.Transact || w.command.Kind == rules.Restore
+	isGuarded := w.command.Kind == rules.Transact || w.command.Kind == rules.Restore || slices.ContainsFunc(w.diff.Changes, isRetirement)
 	if !isGuarded || w.Consent.ToAll {
 		return nil
 	}
@@ -54,4 +57,16 @@ func guardLosses(ctx context.Context, w *write) error {
 		return problem.Unconfirmed(losses)
 	}
 	return nil
+}
+
+func isRetirement(c state.Change) bool { return c.New.IsRetired() && !c.Old.IsRetired() }
+
+// confirmedLosses returns the declarations of the calls that a rollout of d breaks. The rollout starts only if
+// [guardLosses] finds that its author has confirmed all of them.
+func confirmedLosses(ctx context.Context, d *diff.Diff) (declarations []intent.Path, _ error) {
+	calls, err := traffic.LostCalls(ctx, d, nil)
+	for _, call := range calls {
+		declarations = append(declarations, call.Declaration)
+	}
+	return declarations, err
 }

@@ -60,6 +60,9 @@ func planRollout(ctx context.Context, w *write) (err error) {
 		w.warnings = append(w.warnings, "this change revokes access in waves, because it also contains other changes; to remove a client from all clusters at once, run `meshwright delete client`")
 	}
 	w.warnings, plan.Steps = append(w.warnings, warnings...), steps
+	if plan.ConfirmedLosses, err = confirmedLosses(ctx, w.diff); err != nil {
+		return err
+	}
 	w.decision, err = rules.Decide(w.state, w.command)
 	return err
 }

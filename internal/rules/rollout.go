@@ -23,6 +23,9 @@ type RolloutPlan struct {
 	// Continues lists active rollouts whose changes become part of the new rollout. The new rollout also continues
 	// each rollout whose held versions the transaction changes or conflicts with.
 	Continues []intent.Path
+
+	// ConfirmedLosses is as in [intent.RolloutSpec]. The new rollout adds those of the rollouts that it continues.
+	ConfirmedLosses []intent.Path
 }
 
 // RolloutControl is an action on a rollout.
@@ -50,7 +53,7 @@ func (tx *txn) startRollout(c Command, d *Decision) error {
 
 	r := intent.RolloutSpec{Strategy: c.Rollout.Strategy, Progress: waves.Progress{Steps: c.Rollout.Steps}, By: c.By, Confined: c.Confined}
 	r.KnownFailures = reportedFailures(tx.base, r.Progress.Steps)
-	held, vips := versions{}, tx.previousVIPs()
+	held, vips, losses := versions{}, tx.previousVIPs(), slices.Clone(c.Rollout.ConfirmedLosses)
 	for _, change := range changes {
 		held[change.Path] = change.Old
 	}
@@ -59,9 +62,12 @@ func (tx *txn) startRollout(c Command, d *Decision) error {
 		if old.Progress.Phase != waves.RollingBack { // after an abort, the oldest versions are the stored versions
 			maps.Copy(held, versionsOf(old.Hold))
 			maps.Copy(vips, old.Hold.VIPs)
+			losses = append(losses, old.ConfirmedLosses...)
 		}
 		inheritKnownProblems(&r, old)
 	}
+	slices.Sort(losses)
+	r.ConfirmedLosses = slices.Compact(losses)
 	if r.Hold, err = newHold(tx.Snapshot(), held, vips); err != nil {
 		return err
 	}

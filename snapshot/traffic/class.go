@@ -21,6 +21,9 @@ import (
 // It refines [plan.ClusterClasses]. A unit's cluster classes are not suitable: shops in two regions receive the
 // same objects but prefer different data centers, and shops that fail over to each other receive different
 // objects but make equivalent calls.
+//
+// Its scans of the whole store stay out of a write's read set. They only decide which clusters are evaluated
+// together, and would make the write conflict with most other writes.
 type callClassifier struct {
 	states  []*state.State   // one, or two to compare
 	classes []plan.ClassFunc // one per State
@@ -66,7 +69,7 @@ func (o owners) add(value string, cluster intent.Path) {
 func newCallClassifier(canSee func(intent.Path, ...intent.Path) bool, states []*state.State) *callClassifier {
 	l := &callClassifier{states: states, canSee: canSee, ids: map[kindKey]int{}, known: map[intent.Path]int{}, scopeKeys: map[string]bool{}}
 	for _, st := range states {
-		l.classes = append(l.classes, plan.ClusterClasses(st))
+		l.classes = append(l.classes, plan.ClusterClasses(st.Untracked()))
 	}
 	return l
 }
@@ -146,7 +149,7 @@ func addressForm(address string) string {
 func (l *callClassifier) isScopeKey(key string) bool {
 	is, isKnown := l.scopeKeys[key]
 	if !isKnown {
-		is = slices.ContainsFunc(l.states, func(st *state.State) bool { return len(slices.Collect(st.ServicesScopedByLabel(key))) > 0 })
+		is = slices.ContainsFunc(l.states, func(st *state.State) bool { return len(slices.Collect(st.Untracked().ServicesScopedByLabel(key))) > 0 })
 		l.scopeKeys[key] = is
 	}
 	return is
@@ -158,7 +161,7 @@ func (l *callClassifier) findOwners() {
 	}
 	l.zones, l.domains = owners{}, owners{}
 	for _, st := range l.states {
-		for o := range st.List(intent.KindCluster, "") {
+		for o := range st.Untracked().List(intent.KindCluster, "") {
 			spec := o.ClusterSpec()
 			l.zones.add(spec.Region+"/"+spec.Zone, o.Path)
 			l.domains.add(spec.TrustDomain, o.Path)
@@ -172,7 +175,7 @@ func (l *callClassifier) isNamedDomain(domain string) bool {
 	if l.namedDomains == nil {
 		l.namedDomains = map[string]bool{}
 		for _, st := range l.states {
-			for _, value := range policyValues(st) {
+			for _, value := range policyValues(st.Untracked()) {
 				if start, _, _ := strings.Cut(value, "/"); strings.Contains(start, "*") {
 					l.domainPatterns = append(l.domainPatterns, start)
 				} else {

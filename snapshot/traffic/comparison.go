@@ -41,6 +41,12 @@ type comparison struct {
 // newComparison finds the units and clusters that are affected by changes, the differences between f's two
 // States.
 func newComparison(f *fleet, changes []state.Change, known []response.ClusterGroup) *comparison {
+	return newComparisonWith(f, changes, known, (*comparison).addNeighbors)
+}
+
+// newComparisonWith is like newComparison. If only a few cluster records change, addNearby adds the clusters to
+// evaluate, or returns false if all clusters of the affected units must be evaluated.
+func newComparisonWith(f *fleet, changes []state.Change, known []response.ClusterGroup, addNearby func(*comparison, *clusterLists, []intent.Path) bool) *comparison {
 	old, next := f.states[0], f.states[1]
 	changes = slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool { return c.Path.Kind() == intent.KindDrainingRoute }) // up-to-date callers don't use draining routes
 	c := &comparison{fleet: f, changes: changes, before: newGraphBuilder(old, f), after: newGraphBuilder(next, f), groups: newClusterGroups(f, known)}
@@ -54,7 +60,7 @@ func newComparison(f *fleet, changes []state.Change, known []response.ClusterGro
 	var clusters clusterLists
 	isLocal := len(records) == len(changes) && len(records) <= maxLocalChange
 	c.findUnits(changes, sorted.Unique(records))
-	if !isLocal || !c.addNeighbors(&clusters, records) {
+	if !isLocal || !addNearby(c, &clusters, records) {
 		clusters.addUnits(old, c.units)
 		clusters.addUnits(next, c.units)
 	}
@@ -78,11 +84,7 @@ const maxLocalChange = 50
 // it finds too many servers.
 func (c *comparison) addNeighbors(clusters *clusterLists, changed []intent.Path) bool {
 	for _, st := range c.fleet.states {
-		services := servicesOf(st, c.units)
-		for _, cluster := range changed {
-			clusters.addCallers(st, services, cluster)
-		}
-		for _, service := range services {
+		for _, service := range servicesOf(st, c.units) {
 			servers := serversNaming(st, service, changed)
 			if len(servers) > maxLocalChange {
 				return false
@@ -92,6 +94,17 @@ func (c *comparison) addNeighbors(clusters *clusterLists, changed []intent.Path)
 					clusters.addCallers(st, []*intent.Object{service}, server)
 				}
 			}
+		}
+	}
+	return c.addCallers(clusters, changed)
+}
+
+// addCallers adds the clusters in changed, and the clusters that call them. It always returns true.
+func (c *comparison) addCallers(clusters *clusterLists, changed []intent.Path) bool {
+	for _, st := range c.fleet.states {
+		services := servicesOf(st, c.units)
+		for _, cluster := range changed {
+			clusters.addCallers(st, services, cluster)
 		}
 	}
 	return true

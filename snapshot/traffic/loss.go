@@ -40,10 +40,11 @@ func (r LossReport) Lines() []string {
 }
 
 // Losses reports each way in which d removes protection from pods, displaces an intent through a conflict,
-// breaks calls that need sidecars, or leaves a cluster without intents.
+// breaks a declared call (see [LostCall]), leaves a cluster without intents, or deletes a cluster that is in use.
 //
 // Pods are assumed to keep running wherever policies have selected them, unless their service is retired. A
 // loss is omitted if its cluster, or every intent that it concerns, is at or below a path in consented.
+// A call that is lost through the records of the clusters that served it is also omitted if these are in consented.
 // Clusters for which a rollout holds other versions are also evaluated with those versions. The
 // sentences name only the intents and clusters that canSee allows; a nil canSee allows all.
 //
@@ -88,13 +89,14 @@ func mayCauseLoss(c state.Change) bool {
 	return c.Path.Kind() != intent.KindCluster || c.Old != nil || c.New.ClusterSpec().DNS != nil
 }
 
-// A loss is a sentence without its list of clusters. If the loss is about pods, they are named between opening
-// and closing.
+// A loss is a sentence without its list of clusters. If the loss is about pods or calls, the pods or callers
+// are named between opening and closing.
 type loss struct {
 	opening   string
 	namespace string // of the pods; "" if the loss is not about pods
-	selector  string // of the pods; "" for all
+	selector  string // of the pods, or "" for all; for calls, the caller
 	closing   string
+	isCall    bool
 	about     intent.Path // the client or raw policy, if the loss is about only one of the pods' intents
 }
 
@@ -143,20 +145,16 @@ func (l *losses) withoutConsented(paths []intent.Path) []intent.Path {
 // add adds the losses that d causes on the clusters for which counts returns true.
 func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster intent.Path) bool) {
 	var touched []intent.Path
-	hasIntents, changesPlane := false, false
+	hasIntents := false
 	for _, c := range d.Changes {
 		switch c.Path.Kind() {
 		case intent.KindCluster:
 			touched = append(touched, c.Path)
-			if c.Old == nil || c.New == nil {
-				continue
-			}
-			changesPlane = changesPlane || c.Old.ClusterSpec().DataPlane != c.New.ClusterSpec().DataPlane
-			harm := describeChannelLoss(d.Old, c.Path, c.Old.ClusterSpec(), c.New.ClusterSpec())
+			harm := describeRecordLoss(d.Old, c)
 			if harm != "" && counts(c.Path) && len(plan.ClusterUnits(d.Old, c.Path)) > 0 {
 				l.record(loss{opening: harm}, []intent.Path{c.Path}, nil, []intent.Path{c.Path})
 			}
-		case intent.KindRollout, intent.KindDrainingRoute:
+		case intent.KindRollout, intent.KindDrainingRoute, intent.KindAgent, intent.KindJoinRequest, intent.KindFormerDomain:
 		default:
 			hasIntents = true
 		}
@@ -171,16 +169,14 @@ func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster inte
 		units = sorted.Unique(units)
 	}
 	keep := func(clusters []intent.Path) []intent.Path {
-		return slices.DeleteFunc(clusters, func(cluster intent.Path) bool { return !counts(cluster) })
+		return slices.DeleteFunc(clusters, func(cluster intent.Path) bool {
+			record := d.New.Get(cluster)
+			return record == nil || record.IsShutOut() || !counts(cluster) // such a cluster keeps its last configuration
+		})
 	}
 	for _, unit := range units {
 		for found, clusters := range c.undeliveredParts(unit, touched, l.canSee) {
 			l.record(found, []intent.Path{unit}, []intent.Path{unit}, keep(clusters))
-		}
-		if changesPlane {
-			for caller, clusters := range c.callsCutByAmbient(unit) {
-				l.record(loss{opening: "calls from " + document.Name(caller) + " would fail, because they need sidecars"}, []intent.Path{caller}, []intent.Path{caller}, keep(clusters))
-			}
 		}
 	}
 	for _, t := range c.targets(units) {
@@ -203,6 +199,34 @@ func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster inte
 		}
 		l.record(emptied, []intent.Path{unit}, []intent.Path{unit}, keep(clusters))
 	}
+
+	calls, _ := LostCalls(ctx, d, func(p intent.Path) bool { return l.canSee("", p) }) // Losses checks ctx
+	for _, call := range calls {
+		unit := plan.UnitOf(call.Declaration)
+		found := loss{opening: "calls from", selector: call.caller, closing: call.outcome, isCall: true}
+		subjects := []intent.Path{unit}
+		if slices.ContainsFunc(l.consented, call.Declaration.IsWithin) {
+			subjects = nil
+		} else if len(call.servers) > 0 && !l.changed[unit] {
+			subjects = call.servers // naming the service would also confirm later mistakes
+		}
+		l.record(found, subjects, []intent.Path{call.Declaration}, keep(slices.Clone(call.clusters)))
+	}
+}
+
+// describeRecordLoss describes the harm that c, the change of a cluster record in st, does to that cluster apart
+// from the changes to its objects. It returns "" if there is none.
+func describeRecordLoss(st *state.State, c state.Change) string {
+	switch {
+	case c.Old == nil || c.Old.IsShutOut() || c.New.IsShutOut():
+		return ""
+	case c.New == nil:
+		if c.Old.ClusterSpec().Planned || !slices.ContainsFunc(plan.ClusterUnits(st, c.Path), configuresPods) {
+			return ""
+		}
+		return "the cluster is not retired, and would keep its last configuration without receiving updates or revocations: retire a cluster before you delete it"
+	}
+	return describeChannelLoss(st, c.Path, c.Old.ClusterSpec(), c.New.ClusterSpec())
 }
 
 // undeliveredParts returns the clusters that keep unit but can no longer use part of it, either because of a
@@ -249,43 +273,25 @@ func (c *policyDiff) undeliveredParts(unit intent.Path, touched []intent.Path, c
 	return out
 }
 
-// callsCutByAmbient returns the clusters on which ambient mode newly prevents calls. The result is keyed by
-// unit if it is an external service, and by client if it is a service.
-func (c *policyDiff) callsCutByAmbient(unit intent.Path) map[intent.Path][]intent.Path {
-	out := map[intent.Path][]intent.Path{}
-	add := func(caller intent.Path) {
-		if rejections := plan.AddedAmbientRejections(c.old, c.next, caller); len(rejections) > 0 {
-			out[caller] = slices.Sorted(maps.Keys(rejections))
-		}
-	}
-	switch unit.Kind() {
-	case intent.KindExternalService:
-		add(unit)
-	case intent.KindService:
-		for client := range c.next.List(intent.KindClient, unit) {
-			add(client.Path)
-		}
-	}
-	return out
+// configuresPods is false for groups, because a namespace alone configures nothing, and for draining routes, because
+// they expire automatically.
+func configuresPods(unit intent.Path) bool {
+	return unit.Kind() != intent.KindGroup && unit.Kind() != intent.KindDrainingRoute
 }
 
 // emptiedClusters returns the clusters that lose all of their units, keyed by each affected unit that they had,
 // except for retired services.
 //
-// Three kinds of units are ignored: groups, because a namespace alone configures nothing; draining routes,
-// because they expire automatically; and units that the writer can't see, because the result would reveal them.
+// It ignores the units that the writer can't see, because the result would reveal them.
 func (c *policyDiff) emptiedClusters(units []intent.Path, canSee func(intent.Path, ...intent.Path) bool) map[intent.Path][]intent.Path {
 	out, isEmptied := map[intent.Path][]intent.Path{}, map[intent.Path]bool{}
 	var remaining *intent.Object // a unit of the previous cluster, which most others have as well
-	counts := func(unit intent.Path) bool {
-		return unit.Kind() != intent.KindGroup && unit.Kind() != intent.KindDrainingRoute
-	}
 	hasUnits := func(cluster intent.Path) bool {
 		if remaining != nil && plan.Concerns(c.next, remaining, c.next.Get(cluster)) && canSee(cluster, remaining.Path) {
 			return true
 		}
 		for _, unit := range plan.ClusterUnits(c.next, cluster) {
-			if counts(unit) && canSee(cluster, unit) {
+			if configuresPods(unit) && canSee(cluster, unit) {
 				remaining = c.next.Get(unit)
 				return true
 			}
@@ -293,7 +299,7 @@ func (c *policyDiff) emptiedClusters(units []intent.Path, canSee func(intent.Pat
 		return false
 	}
 	for _, unit := range units {
-		if !counts(unit) || isRetired(c.diff, c.old.Get(unit)) {
+		if !configuresPods(unit) || isRetired(c.diff, c.old.Get(unit)) {
 			continue
 		}
 		for _, cluster := range withoutClusters(c.clustersOf(c.old, unit), c.clustersOf(c.next, unit)) {
@@ -324,9 +330,16 @@ func withoutClusters(clusters, others []intent.Path) (out []intent.Path) {
 	return out
 }
 
-// sentences formats the losses. Pods with the same loss on the same clusters share a sentence.
+// sentences formats the losses. Pods or callers with the same loss on the same clusters share a sentence. Calls
+// come last, so that a long list of them doesn't displace a loss of protection.
 func (l *losses) sentences(old *state.State) (out []string) {
 	order := slices.SortedFunc(maps.Keys(l.clusters), func(a, b loss) int {
+		switch {
+		case a.isCall && !b.isCall:
+			return 1
+		case b.isCall && !a.isCall:
+			return -1
+		}
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.opening, b.opening), cmp.Compare(a.closing, b.closing), cmp.Compare(a.selector, b.selector))
 	})
 	for len(order) > 0 {
@@ -345,6 +358,8 @@ func (l *losses) sentences(old *state.State) (out []string) {
 			return append(out, "more effects are not listed: run a dry run to see the full plan")
 		case first == hiddenLoss:
 			out = append(out, first.opening)
+		case first.isCall:
+			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening+" "+joinWith(abbreviate(selectors, "apps"), " and ")+first.closing)
 		case first.namespace == "":
 			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening)
 		default:
@@ -356,12 +371,17 @@ func (l *losses) sentences(old *state.State) (out []string) {
 
 // describePods describes the pods in namespace that the sorted selectors match.
 func describePods(namespace string, selectors []string) string {
-	const most = 4
 	if selectors[0] == "" {
 		return "the pods in " + namespace
 	}
-	if len(selectors) > most {
-		selectors = append(selectors[:most-1:most-1], fmt.Sprint(len(selectors)-most+1, " other labels"))
+	return "the pods with " + joinWith(abbreviate(selectors, "labels"), " or ") + " in " + namespace
+}
+
+// abbreviate replaces the end of a long list with a count, such as "17 other labels".
+func abbreviate(words []string, noun string) []string {
+	const most = 4
+	if len(words) <= most {
+		return words
 	}
-	return "the pods with " + joinWith(selectors, " or ") + " in " + namespace
+	return append(words[:most-1:most-1], fmt.Sprint(len(words)-most+1, " other ", noun))
 }

@@ -84,12 +84,24 @@ func TestLosses(t *testing.T) {
 	byApp := func(text string) ops {
 		return slices.Concat(labels(text), service(func(s *intent.ServiceSpec) { s.AppLabel = "" }))
 	}
+	// groupWide adds a client "client" with the rules own to the service, and an entry of that name to the group.
+	groupWide := func(inherited []string, own ...string) ops {
+		out := slices.Concat(
+			group(edited(tierGroup("shop", "shop", "dc"), func(g *intent.GroupSpec) { g.Clients = []intent.GroupClient{{Name: "client", Allow: inherited}} })),
+			put(in+"/clients/client", &intent.ClientSpec{App: "client", Access: intent.AccessListed}))
+		for i, method := range own {
+			out = append(out, put(in+"/clients/client/access-points/allow-"+intent.Path(fmt.Sprint(i+1)), fleettest.AccessPointSpec(method))...)
+		}
+		return out
+	}
 	withoutMesh := service(func(s *intent.ServiceSpec) { s.ServiceMesh = "none" })
 	exposed := service(func(s *intent.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" })
 	const (
 		shops, pods = "on c0, c1: ", " the pods with app=server0 in shop"
 		open        = "anyone could call" + pods + ", which would lose authorization and mutual TLS"
 		emptied     = "on c0, c1, c2: no intents would remain"
+		cut         = "on c2: calls from client to svc0.shop.mesh.internal would fail: the service does not run on any cluster: add app server to its group's placements"
+		inherits    = shops + "client client would be inherited from the group, and could make more calls to" + pods + " (to refuse its calls, declare it with allow: [])"
 		strict      = `{"mtls":{"mode":"STRICT"}}`
 		denyAdmin   = `{"selector":{"matchLabels":{"app":"db"}},"action":"DENY","rules":[{"to":[{"operation":{"paths":["/admin"]}}]}]}`
 	)
@@ -97,21 +109,22 @@ func TestLosses(t *testing.T) {
 		before, write ops
 		want          []string
 	}{
-		"a mistyped label":    {nil, label(1, "shpo"), []string{"on c1: no intents would remain", "on c1: " + open}},
-		"a mistyped selector": {nil, group(tierGroup("shop", "shpo", "dc")), []string{shops + "no intents would remain", shops + open}},
-		"a client leaves":     {nil, group(tierGroup("shop", "shop", "shop")), []string{"on c2: no intents would remain"}},
-		"another namespace":   {nil, group(tierGroup("shpo", "shop", "dc")), []string{shops + open}},
-		"a cluster goes":      {nil, remove(fleettest.ClusterPath(0)), []string{"on c0: no intents would remain", "on c0: " + open}},
-		"a new shop":          {nil, label(3, "shop"), nil},
-		"a cluster joins":     {label(3, "spare"), label(3, "shop"), nil},
-		"another appLabel":    {nil, service(func(s *intent.ServiceSpec) { s.AppLabel = "app=sever0" }), []string{shops + open}},
-		"the app's labels":    {nil, byApp("app=server0"), nil},
-		"other app labels":    {byApp("app=server0"), labels("app=sever0"), []string{shops + open}},
-		"one more app label":  {byApp("app=server0"), labels("app=server0,release=a"), []string{shops + open}},
-		"one app label less":  {byApp("app=server0,release=a"), labels("app=server0"), nil},
-		"overridden labels":   {labels("app=server0"), labels("app=other"), nil},
-		"another port":        {nil, service(func(s *intent.ServiceSpec) { s.Port, s.OpenPorts = 80, []int{9090} }), nil},
-		"another name":        {nil, slices.Concat(remove(in), put(in+"-2", fleettest.ServiceSpec(0)), put(in+"-2/clients/c", fleettest.ClientSpec())), nil},
+		"a mistyped label":       {nil, label(1, "shpo"), []string{"on c1: no intents would remain", "on c1: " + open}},
+		"a mistyped selector":    {nil, group(tierGroup("shop", "shpo", "dc")), []string{shops + "no intents would remain", shops + open, cut}},
+		"a client leaves":        {nil, group(tierGroup("shop", "shop", "shop")), []string{"on c2: no intents would remain"}},
+		"another namespace":      {nil, group(tierGroup("shpo", "shop", "dc")), []string{shops + open}},
+		"a cluster goes":         {nil, remove(fleettest.ClusterPath(0)), []string{"on c0: the cluster is not retired, and would keep its last configuration without receiving updates or revocations: retire a cluster before you delete it"}},
+		"a planned cluster goes": {ops{fleettest.PutOp(t, fleettest.ClusterPath(3), &intent.ClusterSpec{Planned: true}, "tier", "shop")}, remove(fleettest.ClusterPath(3)), nil},
+		"a new shop":             {nil, label(3, "shop"), nil},
+		"a cluster joins":        {label(3, "spare"), label(3, "shop"), nil},
+		"another appLabel":       {nil, service(func(s *intent.ServiceSpec) { s.AppLabel = "app=sever0" }), []string{shops + open}},
+		"the app's labels":       {nil, byApp("app=server0"), nil},
+		"other app labels":       {byApp("app=server0"), labels("app=sever0"), []string{shops + open}},
+		"one more app label":     {byApp("app=server0"), labels("app=server0,release=a"), []string{shops + open}},
+		"one app label less":     {byApp("app=server0,release=a"), labels("app=server0"), nil},
+		"overridden labels":      {labels("app=server0"), labels("app=other"), nil},
+		"another port":           {nil, service(func(s *intent.ServiceSpec) { s.Port, s.OpenPorts = 80, []int{9090} }), nil},
+		"another name":           {nil, slices.Concat(remove(in), put(in+"-2", fleettest.ServiceSpec(0)), put(in+"-2/clients/c", fleettest.ClientSpec())), nil},
 		"authorization open": {
 			nil, service(func(s *intent.ServiceSpec) { s.Authorization = intent.AuthorizeOpen }),
 			[]string{shops + "every workload in the mesh could call" + pods + ", which would lose authorization"},
@@ -140,7 +153,7 @@ func TestLosses(t *testing.T) {
 		"an unrelated app":                 {nil, group(place("server", "new")), nil},
 		"a retired service":                {nil, slices.Concat(remove(in), group(place())), nil},
 		"a deleted service":                {nil, remove(in), []string{emptied, shops + open}},
-		"a mistyped app":                   {nil, group(place("sever")), []string{shops + "no intents would remain", shops + open}},
+		"a mistyped app":                   {nil, group(place("sever")), []string{shops + "no intents would remain", shops + open, cut}},
 		"a deleted group":                  {nil, remove(fleettest.GroupPath(0)), []string{emptied, shops + open}},
 		"an emptied group":                 {nil, slices.Concat(remove(in), group(&intent.GroupSpec{Namespace: "shop"})), []string{emptied, shops + open}},
 		"a rename with a mistyped app":     {nil, slices.Concat(remove(in), put(in+"-2", fleettest.ServiceSpec(0)), group(place("sever"))), []string{emptied, shops + open}},
@@ -160,6 +173,10 @@ func TestLosses(t *testing.T) {
 		"a DENY grows":                     {deny("/admin"), deny("/admin*", "/debug"), nil},
 		"a DENY shrinks":                   {deny("/admin", "/debug"), deny("/admin"), []string{shops + "the deny rules of client c would no longer refuse some calls to" + pods}},
 		"a client goes with its DENY":      {slices.Concat(deny("/admin"), put(client+"2", fleettest.ClientSpec())), remove(client), nil},
+		"the group allows everything":      {groupWide(nil, "GET"), remove(in + "/clients/client"), []string{inherits}},
+		"the group allows another method":  {groupWide([]string{"POST /"}, "GET"), remove(in + "/clients/client"), []string{inherits}},
+		"an exemption from the group goes": {groupWide([]string{"GET /"}), remove(in + "/clients/client"), []string{inherits}},
+		"the group allows less":            {groupWide([]string{"GET /"}, "GET", "POST"), remove(in + "/clients/client"), nil},
 		"a lost account":                   {nil, caller(func(s *intent.ClientSpec) { s.ServiceAccount = "" }), []string{shops + "every workload in namespace shop could impersonate client c and call" + pods}},
 		"a named namespace":                {nil, caller(func(s *intent.ClientSpec) { s.Namespaces = []string{"jobs"} }), nil},
 		"emptied namespaces": {
@@ -276,10 +293,16 @@ func BenchmarkLosses(b *testing.B) {
 	old := fleettest.Shops(b, chain).State()
 	mistyped := chain.ShopOp(b, 7)
 	mistyped.Object.Metadata.Labels["tier"] = "shpo"
+	readdressed := chain.ShopOp(b, 7)
+	readdressed.Object.ClusterSpec().Gateways[0].Addresses = []string{"10.200.0.1"}
 	for name, op := range map[string]intent.Op{
 		"new shop":       chain.ShopOp(b, chain.Shops),
 		"mistyped label": mistyped,
 		"access point":   fleettest.PutOp(b, fleettest.ChainService("local-0")+"/clients/local-1/access-points/read", fleettest.AccessPointSpec("GET")),
+		"scope":          scopeOp(b, "central-0", intent.ScopeCluster, false),
+		"local scope":    scopeOp(b, "local-0", intent.ScopeCluster, false),
+		"lost gateway":   fleettest.Chain{HasTrustDomains: true}.ShopOp(b, 7),
+		"new address":    readdressed,
 		"placement":      chainGroup(b, old, func(s *intent.GroupSpec) { s.Placements[0].Selector = tierSelector("shpo") }),
 		"namespace":      chainGroup(b, old, func(s *intent.GroupSpec) { s.Namespace = "shpo" }),
 	} {
@@ -427,35 +450,4 @@ func defensesOfPods(objects []object, root, namespace, app string) (out []string
 		out = append(out, "mutual TLS")
 	}
 	return out
-}
-
-func TestDataPlaneChangeThatCutsCalls(t *testing.T) {
-	const (
-		remote   = "on c1: calls from client p/ca/v1/g0/tg/in0/c would fail, because they need sidecars"
-		external = "on c1: calls from externalservice p/ca/v1/g0/tg/bank would fail, because they need sidecars"
-	)
-	for name, test := range map[string]struct {
-		cluster int
-		plane   intent.DataPlane
-		want    []string
-	}{
-		"the client turns ambient":  {1, intent.Ambient, []string{remote, external}},
-		"the service turns ambient": {0, intent.Ambient, []string{remote}},
-		"the service turns mixed":   {0, intent.Mixed, nil},
-	} {
-		t.Run(name, func(t *testing.T) {
-			m := fleettest.Fleet(t, 2)
-			m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0).Parent()+"/outbound-intents/bank", &intent.ExternalServiceSpec{
-				App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP", TLS: &intent.ExternalServiceTLS{Mode: intent.TLSSimple},
-			}))
-			old, path := m.State(), fleettest.ClusterPath(test.cluster)
-			spec := *old.Get(path).ClusterSpec()
-			spec.DataPlane = test.plane
-			m.MustApply(t, fleettest.PutOp(t, path, &spec, "index", fmt.Sprint(test.cluster)))
-			got, err := Losses(t.Context(), diff.New(old, m.State(), old.ChangesTo(m.State(), []intent.Path{path})), nil, nil)
-			if err != nil || !slices.Equal(got.Effects, test.want) {
-				t.Errorf("got %q and the error %v, want %q", got, err, test.want)
-			}
-		})
-	}
 }

@@ -246,7 +246,7 @@ func (p *protection) lostEffect(o object, next *protection, ports []int) string 
 			return ""
 		}
 		isSuccessor := func(other object) bool {
-			return actionOf(other) == action && (proto.Equal(o.Spec, other.Spec) || other.Namespace == o.Namespace && other.Name == o.Name && p.refusesAll(other, o, ports))
+			return actionOf(other) == action && (proto.Equal(o.Spec, other.Spec) || other.Namespace == o.Namespace && other.Name == o.Name && p.matchesAll(other, o, ports))
 		}
 		if !slices.ContainsFunc(others, isSuccessor) {
 			return "refuse some calls to"
@@ -260,12 +260,12 @@ func limitsEgress(o object) bool {
 	return slices.Contains(spec.PolicyTypes, networkingv1.PolicyTypeEgress) || len(spec.PolicyTypes) == 0 && len(spec.Egress) > 0
 }
 
-// refusesAll reports whether policy o matches all requests that its earlier version matches. Callers are
+// matchesAll reports whether policy o matches all requests that policy other matches. Callers are
 // ignored, because they change with the client's placement.
-func (p *protection) refusesAll(o, earlier object, ports []int) bool {
+func (p *protection) matchesAll(o, other object, ports []int) bool {
 	for _, port := range ports {
 		now := p.requestsOf(o, port)
-		for _, was := range p.requestsOf(earlier, port) {
+		for _, was := range p.requestsOf(other, port) {
 			if !slices.ContainsFunc(now, func(is response.Permission) bool {
 				if len(is.Paths) > 0 && len(was.Paths) > 0 && matchesPattern(is.Paths[0], was.Paths[0]) {
 					is.Paths = nil
@@ -321,6 +321,10 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 			return ok && spec.Action == intent.Allow && !slices.Contains(was.Origins, origin)
 		}
 		switch {
+		case next.state.IsInherited(path) && !p.state.IsInherited(path):
+			if p.allowsLess(next, path) {
+				out = append(out, loss{about: path, opening: name + " would be inherited from the group, and could make more calls to", closing: " (to refuse its calls, declare it with allow: [])"})
+			}
 		case !hadGrant && slices.ContainsFunc(is.Origins, isNew):
 		case intent.RestrictsCallers(p.state.Get(path.Service())) && p.state.RestrictsClient(client) && !next.state.RestrictsClient(next.state.Get(path)):
 			out = append(out, loss{about: path, opening: name + " could make any call to", closing: " (set access: listed to restrict it to its allow rules)"})
@@ -334,6 +338,16 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 		}
 	}
 	return out
+}
+
+// allowsLess reports whether next allows a client to make requests that p does not allow.
+func (p *protection) allowsLess(next *protection, client intent.Path) bool {
+	policiesIn := func(p *protection) []object {
+		return slices.DeleteFunc(p.withAction(security.AuthorizationPolicy_ALLOW), func(o object) bool { return clientOf(o) != client })
+	}
+	return slices.ContainsFunc(policiesIn(next), func(is object) bool {
+		return !slices.ContainsFunc(policiesIn(p), func(was object) bool { return p.matchesAll(was, is, p.ports()) })
+	})
 }
 
 // limitsOf returns, for each kind of call that policy allows, the request attributes that it restricts.

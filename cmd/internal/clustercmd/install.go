@@ -109,7 +109,7 @@ func (o *installOptions) flags() *pflag.FlagSet {
 	flags.BoolVar(&o.forceConflicts, "force-conflicts", false, "Overwrite fields that other tools manage, even in objects that the installer did not create.")
 	flags.BoolVar(&o.acceptNewSource, "accept-new-source", false, "Install the bundle even if updates are paused because it comes from a different cluster or store, or from a store that has lost writes.")
 	flags.BoolVar(&o.takeOver, "take-over", false, "With --once or --dry-run, take over the objects of an agent that no longer applies them, or of an installer with a different --namespace.")
-	flags.BoolVar(&o.confirm, "confirm", false, "Send the cluster record even if the change leaves pods without an authorization policy or empties the cluster.")
+	flags.BoolVar(&o.confirm, "confirm", false, "Send the cluster record even if the change leaves pods without an authorization policy, breaks declared calls, or empties the cluster.")
 	cli.AddVariables(flags)
 	return flags
 }

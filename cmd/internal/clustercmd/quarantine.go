@@ -25,6 +25,8 @@ const retireLong = `Retire a cluster that has been permanently shut down.
 Other clusters stop calling it and refuse its calls. Its credentials are revoked, and it is no longer listed as
 needing attention. The cluster keeps its current configuration.
 
+If other clusters call a service that runs only in this cluster, the command lists these calls and requires --confirm.
+
 After you retire a cluster, you can delete its record. If you keep the record in Git, add "retired: true" to its spec
 instead of running this command.`
 
@@ -88,6 +90,7 @@ func writeQuarantine(w io.Writer, q response.Quarantine) {
 
 func newRetire(conn *cli.Connection) *cobra.Command {
 	var force bool
+	var confirm string
 	cmd := &cobra.Command{
 		Use:     "retire CLUSTER",
 		Short:   "Retire a cluster that has been permanently shut down",
@@ -99,7 +102,7 @@ func newRetire(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			done, err := c.Retire(cmd.Context(), cluster, force)
+			done, err := c.Retire(cmd.Context(), cluster, force, confirm)
 			if err != nil {
 				return err
 			}
@@ -109,6 +112,7 @@ func newRetire(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&force, "force", false, "Retire the cluster even if its agent is connected.")
+	cli.AddConfirmFlag(cmd.Flags(), &confirm)
 	return cli.TakeCluster(conn, cmd)
 }
 

@@ -25,7 +25,7 @@ Warnings are written to standard error. Run ` + "`meshwright explain`" + ` to li
 
 Applying a Service replaces everything in it: its clients, access points and routes are deleted unless a document
 describes them. Likewise, applying a Client replaces its access points. A change that removes authorization policies
-or routes from a cluster is rejected unless you specify --confirm.
+or routes from a cluster, or that breaks declared calls, is rejected unless you specify --confirm.
 
 Use --dry-run to preview the changes, which requires only the viewer role. A dry run has the exit code that the write
 would have. Add -o markdown to format the preview as a pull request comment.

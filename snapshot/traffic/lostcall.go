@@ -1,0 +1,202 @@
+package traffic
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// A LostCall is a call that the configuration delivers before a change, that is still declared afterward, and
+// that the configuration no longer delivers.
+type LostCall struct {
+	// Declaration is the client or external service that declares the call. It is the service itself for calls
+	// from outside the mesh, and if the service has too many calls to evaluate.
+	Declaration intent.Path
+
+	caller   string
+	outcome  string        // the rest of the sentence, after the caller
+	clusters []intent.Path // of the callers, in path order
+	servers  []intent.Path // the other clusters that served the call, and whose records change
+}
+
+// Describe returns a sentence about the call. st provides the labels of the clusters.
+func (c *LostCall) Describe(st *state.State) string {
+	return "on " + st.DescribeClusters(c.clusters) + ": calls from " + c.caller + c.outcome
+}
+
+// LostCalls returns the calls that d breaks. It reads the same graphs as the plan of a dry run. The sentences
+// mention other intents only if canRead allows them; a nil canRead allows all. LostCalls fails only if ctx is done.
+func LostCalls(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool) ([]LostCall, error) {
+	changes := slices.DeleteFunc(slices.Clone(d.Changes), func(c state.Change) bool { return !mayBreakCalls(c) })
+	if len(changes) == 0 {
+		return nil, nil
+	}
+	if canRead == nil {
+		canRead = func(intent.Path) bool { return true }
+	}
+	// A cluster's record can break only the calls from and to that cluster.
+	return newComparisonWith(newFleet(nil, d.Old, d.New), changes, nil, (*comparison).addCallers).lostCalls(ctx, canRead)
+}
+
+// mayBreakCalls reports whether c can break a call that stays declared. It rules out the most frequent writes:
+// new objects that only add calls, changes to clients and their rules, and new addresses of gateways.
+func mayBreakCalls(c state.Change) bool {
+	switch c.Path.Kind() {
+	case intent.KindCluster:
+		return c.Old != nil && (c.New == nil || c.ChangesShutOut() || !maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels) ||
+			!reflect.DeepEqual(withAddressForms(*c.Old.ClusterSpec()), withAddressForms(*c.New.ClusterSpec())))
+	case intent.KindGroup:
+		if c.Old == nil || c.New == nil {
+			return true
+		}
+		was, is := *c.Old.GroupSpec(), *c.New.GroupSpec()
+		was.Clients, is.Clients = nil, nil
+		return !reflect.DeepEqual(was, is)
+	case intent.KindService, intent.KindRoutingRule, intent.KindExternalService, intent.KindIstioResource:
+		return c.Old == nil || c.New == nil || !reflect.DeepEqual(c.Old.Spec, c.New.Spec)
+	}
+	return false
+}
+
+// withAddressForms returns a copy of spec in which each gateway address is replaced by its [addressForm].
+func withAddressForms(spec intent.ClusterSpec) intent.ClusterSpec {
+	spec.Gateways = slices.Clone(spec.Gateways)
+	for i, g := range spec.Gateways {
+		spec.Gateways[i].Addresses = nil
+		for _, address := range g.Addresses {
+			spec.Gateways[i].Addresses = append(spec.Gateways[i].Addresses, addressForm(address))
+		}
+	}
+	return spec
+}
+
+func (c *comparison) lostCalls(ctx context.Context, canRead func(intent.Path) bool) (out []LostCall, _ error) {
+	isUnknown := map[intent.Path]bool{}
+	for _, unit := range c.units {
+		c.before.work, c.after.work = 0, 0 // one tenant's large service must not use up the limit of the others
+		err := cmp.Or(c.before.addUnits(ctx, []intent.Path{unit}), c.after.addUnits(ctx, []intent.Path{unit}))
+		if err != nil && !errors.Is(err, ErrTooLarge) {
+			return nil, err
+		}
+		isUnknown[unit] = err != nil
+		if was := c.before.state.Get(unit); err != nil && was != nil && c.after.state.Get(unit) != nil {
+			out = append(out, LostCall{
+				Declaration: unit, caller: "the clients of " + unit.Name(), outcome: " might fail: there are too many to evaluate",
+				clusters: plan.UnitClusters(c.before.state, was),
+			})
+		}
+	}
+	matchMovedCalls(c.before, c.after)
+
+	added := map[[2]string][]callKey{} // by caller and callee; for callers outside the mesh, it has all calls
+	for _, key := range slices.SortedFunc(maps.Keys(c.after.calls), callKey.compare) {
+		if pair := [2]string{key.from, key.to}; c.before.calls[key] == nil || key.from == string(response.NodeOutside) {
+			added[pair] = append(added[pair], key)
+		}
+	}
+	indexes := map[[3]string]int{}
+	for _, key := range slices.SortedFunc(maps.Keys(c.before.calls), callKey.compare) {
+		call := c.before.calls[key]
+		for _, cluster := range sortedKeys(call.ways) {
+			was := call.ways[cluster]
+			if cluster == "" || !was.Possible || isUnknown[call.intent] {
+				continue
+			}
+			lost, isLost := c.lostCall(key, added[[2]string{key.from, key.to}], cluster, canRead)
+			if !isLost {
+				continue
+			}
+			id := [3]string{string(lost.Declaration), lost.caller, lost.outcome}
+			if _, isKnown := indexes[id]; !isKnown {
+				indexes[id], out = len(out), append(out, lost)
+			}
+			merged := &out[indexes[id]]
+			merged.clusters = state.UniteClusters(merged.clusters, c.fleet.members[cluster])
+			merged.servers = state.UniteClusters(merged.servers, c.changedServers(&was, cluster))
+		}
+	}
+	return out, nil
+}
+
+// lostCall reports whether the change breaks a call that was possible from cluster. If the call's name, port or
+// identity changes, its successors take its place. The result has no clusters yet.
+func (c *comparison) lostCall(key callKey, successors []callKey, cluster string, canRead func(intent.Path) bool) (_ LostCall, isLost bool) {
+	from, next := c.before.nodes[key.from], c.after.state
+	record := next.Get(intent.ParseClusterName(cluster))
+	if record == nil {
+		return LostCall{}, false
+	}
+	if _, isListed := c.after.waysOf(key)[cluster]; isListed {
+		successors = []callKey{key}
+	}
+	successors = slices.DeleteFunc(slices.Clone(successors), func(k callKey) bool {
+		_, isListed := c.after.waysOf(k)[cluster]
+		return !isListed
+	})
+
+	if from.Kind == response.NodeOutside && len(successors) == 0 {
+		service := next.Get(c.before.calls[key].intent)
+		if service == nil || !service.ServiceSpec().ExternalSupport || !next.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, record) {
+			return LostCall{}, false
+		}
+		return LostCall{Declaration: service.Path, caller: from.Name, outcome: " to " + key.host + " would fail: no ingress gateway exposes the service"}, true
+	}
+	isPossible := func(k callKey) bool { return c.after.waysOf(k)[cluster].Possible }
+	if from.Kind != response.NodeApp || len(successors) == 0 || slices.ContainsFunc(successors, isPossible) {
+		return LostCall{}, false
+	}
+
+	call := c.after.calls[successors[0]]
+	is, unit := call.ways[cluster], next.Get(call.intent)
+	reasons := is.Problems
+	switch {
+	case unit.Kind() != intent.KindService:
+	case len(is.Routes) == 0: // the problems in the graph may name other tenants' intents
+		routes := plan.RoutesFrom(next, unit, record)
+		reasons = firstProblems(sorted.Unique(append(routes.ProblemsOf(unit.Path, canRead), routes.ProblemsOf(call.caller.Client, canRead)...)))
+	case c.changesRules(unit, &from):
+		return LostCall{}, false
+	}
+	lost := LostCall{Declaration: cmp.Or(call.caller.Client, unit.Path), caller: from.Name, outcome: " to " + successors[0].host + " would fail"}
+	if len(reasons) > 0 {
+		lost.outcome += ": " + strings.Join(reasons, "; ")
+	}
+	return lost, true
+}
+
+// changesRules reports whether the change edits the clients of service that declare app, or starts to enforce
+// them. If the service then refuses the app's calls, they are revoked and not lost.
+func (c *comparison) changesRules(service *intent.Object, app *response.TrafficNode) bool {
+	clientsIn := func(st *state.State) (out []plan.Client) {
+		for o := range st.List(intent.KindClient, service.Path) {
+			if o.ClientSpec().App == app.Name {
+				out = append(out, plan.NewClient(st, o))
+			}
+		}
+		return out
+	}
+	was := c.before.state.Get(service.Path)
+	startsEnforcing := was == nil || !intent.RestrictsCallers(was) && intent.RestrictsCallers(service)
+	return startsEnforcing || !reflect.DeepEqual(clientsIn(c.before.state), clientsIn(c.after.state))
+}
+
+// changedServers returns the clusters other than caller that serve w's calls and whose records change.
+func (c *comparison) changedServers(w *response.Way, caller string) (out []intent.Path) {
+	for _, name := range firstChoice(w) {
+		if server := intent.ParseClusterName(name); name != caller && c.before.state.Get(server) != c.after.state.Get(server) {
+			out = append(out, server)
+		}
+	}
+	return sorted.Unique(out)
+}
