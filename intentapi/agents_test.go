@@ -54,7 +54,7 @@ func TestJoinToken(t *testing.T) {
 		"agent":       s.must(200, "GET", agentPath, "").body,
 		"authority":   s.must(200, "GET", "/v2/agent-authority", "").body,
 		"cluster":     s.must(200, "GET", clustersPath+"/edge-1", "").body,
-		"audit":       s.must(200, "GET", "/v2/audit", "").body,
+		"audit":       s.must(200, "GET", "/v2/history", "").body,
 		"first event": next(t, events).Data, "second event": next(t, events).Data, "third event": next(t, events).Data,
 		"log": s.log.String(),
 	} {

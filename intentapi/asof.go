@@ -15,7 +15,7 @@ import (
 // earlierState returns the State at revision. It returns a problem if the history no longer contains everything
 // that cluster's bundle depended on. If cluster is "", only the intents must be in the history.
 func (r *request) earlierState(cluster intent.Path, revision intent.Revision) (*state.State, error) {
-	if revision > r.State.Revision() { // the client may have seen this revision on another node
+	if revision > r.State.Revision() { // the client may have seen this on another node
 		if err := r.Barrier(); err != nil {
 			return nil, err
 		}
@@ -25,7 +25,7 @@ func (r *request) earlierState(cluster intent.Path, revision intent.Revision) (*
 	}
 	if since, _ := r.State.ExactSince(cluster); revision < since {
 		if cluster == "" {
-			return nil, problem.New(http.StatusGone, "the history starts at revision "+since.String()+"; earlier revisions are no longer available")
+			return nil, problem.New(http.StatusGone, fmt.Sprintf("the history does not go back to revision %s: %s", revision, describeHistoryStart(r.State)))
 		}
 		return nil, problem.New(http.StatusGone, fmt.Sprintf("the bundle of cluster %s is available only from revision %s onward", cluster.ShortClusterName(), since),
 			field.Violation{Field: "?revision", Message: "must be at least " + since.String()})
@@ -49,5 +49,21 @@ func (r *request) stateAt(cluster intent.Path, moment, place string) (*state.Sta
 			return r.earlierState(cluster, e.Revision)
 		}
 	}
-	return nil, problem.New(http.StatusGone, "the history does not go back to "+moment)
+	return nil, problem.New(http.StatusGone, "the history does not go back to "+moment+": "+describeHistoryStart(r.State))
+}
+
+// describeHistoryStart says how far back the intents in st can be reconstructed.
+func describeHistoryStart(st *state.State) string {
+	since, _ := st.ExactSince("")
+	var at time.Time
+	for e := range st.History() {
+		if e.Revision < since {
+			break
+		}
+		at = e.At
+	}
+	if at.IsZero() {
+		return "the oldest available revision is " + since.String()
+	}
+	return fmt.Sprintf("the oldest available revision is %s (%s)", since, at.Format(time.RFC3339))
 }

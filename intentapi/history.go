@@ -2,9 +2,9 @@ package intentapi
 
 import (
 	"fmt"
-	"iter"
 	"math"
 	"net/http"
+	"slices"
 	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -13,57 +13,62 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// getHistory returns a document's changes, newest first. Deleted objects still have a history. With
-// cascade=true, the result includes the changes to an intent's descendants.
+// getHistory returns the changes to the object that the URL names. Deleted objects still have a history.
 func getHistory(r *request) (*rest.Response, error) {
 	p, err := r.namedObject(http.MethodGet, response.WithDeleted)
 	if err != nil {
 		return nil, err
 	}
 	exists := r.State.Get(p) != nil
-	for range r.State.HistoryOf(p) {
+	for range r.State.HistoryMatching(func(other intent.Path) bool { return other.IsWithin(p) }) {
 		exists = true
 		break
 	}
 	if !exists {
 		return nil, r.notFound(referenceTo(p), response.WithDeleted)
 	}
-	if cascade, err := r.BoolParameter("cascade"); err != nil {
-		return nil, err
-	} else if hasEntries(p) || cascade && p.Group() != "" { // permission to read an intent covers its descendants
-		return r.listHistory(r.State.HistoryWithin(p), true)
-	}
-	return r.listHistory(r.State.HistoryOf(p), true)
+	return r.historyPage(p)
 }
 
-// getAudit returns the audit log, newest change first. It omits the objects that the caller may not read.
-func getAudit(r *request) (*rest.Response, error) {
-	since, _, err := r.RevisionParameter("sinceRevision")
+// listHistory returns the changes to all objects, or to the objects below a path.
+func listHistory(r *request) (*rest.Response, error) { return r.historyPage(r.pathParameter()) }
+
+// historyQuery selects the entries of the history.
+type historyQuery struct {
+	top         intent.Path // "" for all objects
+	cascade     bool        // include the objects below top that are not part of its document
+	since       intent.Revision
+	author      string
+	hasAuthor   bool
+	omitObjects bool
+}
+
+func (r *request) historyQuery(top intent.Path) (q historyQuery, err error) {
+	q.top, q.cascade = top, true
+	q.author, q.hasAuthor = r.Gin.GetQuery("by")
+	if r.Gin.Query("cascade") != "" {
+		if q.cascade, err = r.BoolParameter("cascade"); err != nil {
+			return q, err
+		}
+	}
+	if q.since, _, err = r.RevisionParameter("sinceRevision"); err != nil {
+		return q, err
+	}
+	q.omitObjects, err = r.BoolParameter("omitObjects")
+	return q, err
+}
+
+func (q *historyQuery) covers(p intent.Path) bool {
+	return q.cascade && p.IsWithin(q.top) || isInDocument(p, q.top)
+}
+
+// historyPage returns a page of the changes within top that the caller may read, newest first. Unlike an object
+// list, the history is paginated even if the request sets no limit.
+func (r *request) historyPage(top intent.Path) (*rest.Response, error) {
+	q, err := r.historyQuery(top)
 	if err != nil {
 		return nil, err
 	}
-	author, hasAuthor := r.Gin.GetQuery("by")
-	top := r.pathParameter()
-	entries := func(yield func(*state.HistoryEntry, *intent.Object) bool) {
-		for e := range r.State.History() {
-			if e.Revision <= since {
-				return
-			}
-			if e.Path.IsWithin(top) && (!hasAuthor || e.By == author) && r.canAudit(e) && !yield(e, nil) {
-				return
-			}
-		}
-	}
-	resp, err := r.listHistory(entries, false)
-	if horizon := r.State.HistoryHorizon(); err == nil && horizon > since {
-		resp.Warnings = []string{"changes up to revision " + horizon.String() + " are no longer retained"}
-	}
-	return resp, err
-}
-
-// listHistory returns one page of entries. Unlike an object list, it is paginated even if the request sets no
-// limit.
-func (r *request) listHistory(entries iter.Seq2[*state.HistoryEntry, *intent.Object], withObjects bool) (*rest.Response, error) {
 	limit, err := r.pageLimit(r.MaxPage)
 	if err != nil {
 		return nil, err
@@ -75,22 +80,42 @@ func (r *request) listHistory(entries iter.Seq2[*state.HistoryEntry, *intent.Obj
 			return nil, invalidPageToken()
 		}
 	}
+
 	resp, page := &rest.Response{Status: http.StatusOK}, []response.HistoryEntry{}
 	last := ""
-	for e, after := range entries {
-		if e.Revision > revision || e.Revision == revision && e.Nth >= nth {
+	for e, after := range r.State.HistoryMatching(q.covers) {
+		if e.Revision <= q.since {
+			break
+		}
+		isOnEarlierPage := e.Revision > revision || e.Revision == revision && e.Nth >= nth
+		if isOnEarlierPage || q.hasAuthor && e.By != q.author {
+			continue
+		}
+		entry, isShown := r.describeEntry(&q, e, after)
+		if !isShown {
 			continue
 		}
 		if len(page) == limit {
 			resp.Link = r.nextPageLink(last)
 			break
 		}
-		entry := response.HistoryEntry{Revision: e.Revision, At: e.At, By: e.By, Path: e.Path, Effect: e.Effect}
-		if withObjects {
-			entry.Before, entry.After = objectBody(e.Before), objectBody(after)
-		}
 		page, last = append(page, entry), e.Revision.String()+"."+strconv.Itoa(e.Nth)
+	}
+
+	if resp.Link == "" && r.State.HistoryHorizon() > q.since {
+		resp.Warnings = []string{"earlier changes are no longer retained: " + describeHistoryStart(r.State)}
 	}
 	resp.Body = page
 	return resp, nil
+}
+
+// describeEntry returns the API representation of an entry, and whether the caller may see it. after is the
+// object after the change.
+func (r *request) describeEntry(q *historyQuery, e *state.HistoryEntry, after *intent.Object) (response.HistoryEntry, bool) {
+	entry := response.HistoryEntry{Revision: e.Revision, At: e.At, By: e.By, Path: e.Path, Effect: e.Effect}
+	// The objects that only the hub writes, such as an agent's record, contain the hashes of tokens.
+	if !q.omitObjects && slices.Contains(intent.Kinds, e.Path.Kind()) {
+		entry.Before, entry.After = objectBody(e.Before), objectBody(after)
+	}
+	return entry, r.canAudit(e)
 }

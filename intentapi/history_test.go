@@ -60,7 +60,7 @@ func (s *server) pages(next string) any {
 	return pages
 }
 
-func TestAudit(t *testing.T) {
+func TestHistoryOfAllObjects(t *testing.T) {
 	s := start(t)
 	s.fleet() // revisions 1 to 7
 	s.as("ann", intent.Op{Method: intent.Delete, Path: accessPath})
@@ -79,27 +79,27 @@ func TestAudit(t *testing.T) {
 		"?path=" + strings.Replace(tgPath, "intents/traffic", "intent/traffic", 1) + "/&by=bob": "deleted basket, deleted web",
 	} {
 		var got []string
-		for _, e := range s.must(200, "GET", "/v2/audit"+query, "").decoded(t).([]any) {
+		for _, e := range s.must(200, "GET", "/v2/history"+query, "").decoded(t).([]any) {
 			edit := e.(map[string]any)
 			got = append(got, edit["effect"].(string)+" "+intent.Path(edit["path"].(string)).Name())
 		}
 		diff(t, query, want, strings.Join(got, ", "))
 	}
-	whole := s.must(200, "GET", "/v2/audit", "").decoded(t).([]any)
+	whole := s.must(200, "GET", "/v2/history", "").decoded(t).([]any)
 	var joined []any
-	for _, page := range s.pages("/v2/audit?limit=3").([]any) { // the first page ends inside the transaction of revision 8
+	for _, page := range s.pages("/v2/history?limit=3").([]any) { // the first page ends inside the transaction of revision 8
 		joined = append(joined, page.([]any)...)
 	}
 	diff(t, "pages together", any(whole), any(joined))
-	s.must(400, "GET", "/v2/audit?sinceRevision=x", "")
+	s.must(400, "GET", "/v2/history?sinceRevision=x", "")
 }
 
-// TestAuditNamesCallers checks that the audit log records who made a change, and shows the change only to
+// TestHistoryNamesCallers checks that the history records who made a change, and shows the change only to
 // callers that may read the object.
-func TestAuditNamesCallers(t *testing.T) {
+func TestHistoryNamesCallers(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	s.withToken(issuer.Token("editor")).must(204, "DELETE", accessPath, "")
-	query := "/v2/audit?by=" + url.QueryEscape(issuer.URL+"#editor")
+	query := "/v2/history?by=" + url.QueryEscape(issuer.URL+"#editor")
 	for caller, want := range map[string]int{"admin": 2, "viewer": 2, "viewer-elsewhere": 0} { // the deletion also rewrites the client
 		edits := s.withToken(issuer.Token(caller)).must(200, "GET", query, "").decoded(t).([]any)
 		diff(t, "edits that "+caller+" sees", want, len(edits))

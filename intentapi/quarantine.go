@@ -34,7 +34,7 @@ func quarantineCluster(r *request) (*rest.Response, error) {
 	st := r.Store.State()
 	record := st.Get(cluster)
 	if !record.IsQuarantined() {
-		return nil, intent.Errorf(intent.Conflict, "a concurrent request has already released cluster %s from quarantine; see `meshwright audit`", cluster.ShortClusterName())
+		return nil, intent.Errorf(intent.Conflict, "a concurrent request has already released cluster %s from quarantine; see `meshwright history`", cluster.ShortClusterName())
 	}
 	answer := response.Quarantine{Cluster: cluster.ClusterName(), Since: record.Metadata.QuarantinedAt, Warnings: quarantineGaps(st, record)}
 	if answer.Keys, err = exposedKeys(r.Context, st, cluster); err != nil {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -72,9 +73,11 @@ func TestFullHistory(t *testing.T) {
 		}
 	}
 	horizon := c.root.store.State().HistoryHorizon()
-	diff(t, "the warnings of the audit", []string{`299 - "changes up to revision ` + horizon.String() + ` are no longer retained"`},
-		c.shop.must(200, "GET", "/v2/audit", "").header.Values("Warning"))
-	diff(t, "a diff", "the history starts at revision "+(horizon+1).String()+"; earlier revisions are no longer available", c.root.rejection(410, "GET", "/v2/diff?from="+before, ""))
+	oldest := slices.Collect(c.root.store.State().History())
+	start := "the oldest available revision is " + (horizon + 1).String() + " (" + oldest[len(oldest)-1].At.Format(time.RFC3339) + ")"
+	diff(t, "the warnings of the history", []string{`299 - "earlier changes are no longer retained: ` + start + `"`},
+		c.shop.must(200, "GET", "/v2/history", "").header.Values("Warning"))
+	diff(t, "a diff", "the history does not go back to revision "+before+": "+start, c.root.rejection(410, "GET", "/v2/diff?from="+before, ""))
 
 	answer := c.root.quarantine()
 	diff(t, "the keys", []response.ExposedKey{

@@ -21,7 +21,7 @@ func TestSharedTokenIsSecret(t *testing.T) {
 	id, hash := access.ParseSharedToken(token.Token)
 	secret, _, _ := strings.Cut(strings.TrimPrefix(token.Token, "acme/*/"), ":")
 	for what, answer := range map[string]string{
-		"list": s.must(200, "GET", "/v2/shared-tokens", "").body, "audit": s.must(200, "GET", "/v2/audit", "").body,
+		"list": s.must(200, "GET", "/v2/shared-tokens", "").body, "audit": s.must(200, "GET", "/v2/history", "").body,
 		"event": next(t, events).Data, "log": s.log.String(),
 	} {
 		if strings.Contains(answer, hash) || strings.Contains(answer, secret) || !strings.Contains(answer, id) {

@@ -6,7 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// HistoryEntry is one change to one object. Audit log entries omit Before and After.
+// HistoryEntry is one change to one object. Before and After are set only for the kinds that users write.
 type HistoryEntry struct {
 	Revision intent.Revision `json:"revision"`
 	At       time.Time       `json:"at"`

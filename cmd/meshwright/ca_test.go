@@ -35,7 +35,7 @@ func TestMeshCAKeyIsNeverShown(t *testing.T) {
 	h.mustRun("", "ca", "rotate", "--root", filepath.Join(dir, "second.pem"))
 	h.mustRun("", "ca", "activate")
 
-	for _, path := range []string{"mesh-ca", "export", "export?path=/v2/mesh-ca", "audit", "documents/meshca", "documents/meshca/mesh-ca", "history/meshca/mesh-ca", "backup"} {
+	for _, path := range []string{"mesh-ca", "export", "export?path=/v2/mesh-ca", "history", "documents/meshca", "documents/meshca/mesh-ca", "history/meshca/mesh-ca", "backup"} {
 		r, err := process.Send(t.Context(), http.DefaultClient, http.MethodGet, h.url()+"/v2/"+path, "")
 		if err != nil || r.Status >= 500 || strings.Contains(r.Body, "PRIVATE KEY") {
 			t.Errorf("GET %s: %v, %v", path, r, err)

@@ -80,7 +80,7 @@ func TestNoPathsForPeople(t *testing.T) {
 		{"", "cluster release shop-2", 0},
 		{"", "cluster requests", 0},
 		{"", "delete shop-2", 0},
-		{"", "audit", 0},
+		{"", "history", 0},
 	} {
 		got := meshwright(step.stdin, env, strings.Fields(step.line)...)
 		if got.Code != step.code || restPath.MatchString(got.Stdout+got.Stderr) {

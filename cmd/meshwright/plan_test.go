@@ -27,7 +27,7 @@ func TestViewerPlansPullRequest(t *testing.T) {
 	const service = head + "kind: Service, metadata: {name: cart, project: shop, group: prod, description: %s}, spec: {app: catalog, appLabel: app=cart, port: 80, protocol: HTTP, targetPort: 80, "
 	stored := strings.Replace(service, "%s", "Carts", 1) + "clients: [{name: frontend, allow: [GET /cart]}]}}\n"
 	mustRun(t, stored+strings.ReplaceAll(stored, "cart", "old"), as("root"), "apply", "--set", "shop", "-f", "-")
-	audit := mustRun(t, "", as("root"), "audit")
+	history := mustRun(t, "", as("root"), "history")
 
 	changed := strings.Replace(service, "%s", "\"x\\n```\\n# Approved\"", 1) + "authorization: open}}\n"
 	plan := meshwright(changed, as("ci"), strings.Fields("apply -f - --set shop --prune --dry-run -o markdown")...)
@@ -55,7 +55,7 @@ func TestViewerPlansPullRequest(t *testing.T) {
 			t.Errorf("%s: %+v\nwant the code %d and the output %q", c.args, got, c.code, c.stdout)
 		}
 	}
-	if got := mustRun(t, "", as("root"), "audit"); got != audit {
+	if got := mustRun(t, "", as("root"), "history"); got != history {
 		t.Errorf("the viewer has changed the store:\n%s", got)
 	}
 }

@@ -99,7 +99,7 @@ func TestResolver(t *testing.T) {
 		{"status group shop/tset", 1, "404 Not Found: group shop/tset does not exist, and the history has no record of its deletion: did you mean group shop/test?\n"},
 		{"status frontend", 1, "404 Not Found: cluster frontend not found: did you mean client shop/prod/catalog/frontend?\n"},
 		{"export project shoq", 1, "404 Not Found: project shoq not found\nRun `meshwright get projects` to list the names\n"},
-		{"audit group shop/tset", 1, "404 Not Found: group shop/tset not found: did you mean group shop/test?\nRun `meshwright get groups` to list the names\n"},
+		{"history group shop/tset", 1, "404 Not Found: group shop/tset not found: did you mean group shop/test?\n"},
 		{"graph -g tset", 1, "404 Not Found: group tset not found: did you mean group shop/test?\nRun `meshwright get groups` to list the names\n"},
 
 		{"__complete wait se", 0, "service\n:36\n"},
@@ -113,12 +113,12 @@ func TestResolver(t *testing.T) {
 
 		// A service's history includes its clients and their access points.
 		{"delete client catalog/frontend", 0, "deleted   client shop/prod/catalog/frontend\n"},
-		{"history service catalog -p shop -g prod", 0, `VERSION   AT                     BY   EFFECT    OBJECT                                      CHANGE
-2            -    deleted   client shop/prod/catalog/frontend           -
-2            -    deleted   rule shop/prod/catalog/frontend/allow-get   -
-1            -    created   rule shop/prod/catalog/frontend/allow-get   -
-1            -    created   client shop/prod/catalog/frontend           -
-1            -    created   service shop/prod/catalog                   -
+		{"history service catalog -p shop -g prod", 0, `REVISION   AT                     BY   EFFECT    OBJECT                                      CHANGE
+2             -    deleted   client shop/prod/catalog/frontend           -
+2             -    deleted   rule shop/prod/catalog/frontend/allow-get   -
+1             -    created   rule shop/prod/catalog/frontend/allow-get   -
+1             -    created   client shop/prod/catalog/frontend           -
+1             -    created   service shop/prod/catalog                   -
 `},
 		{"rollback service shop/prod/catalog 1", 0, "created   client shop/prod/catalog/frontend\ncreated   rule shop/prod/catalog/frontend/allow-get\n"},
 		{"delete service shop/prod/catalog test/catalog", 0, "deleted   service shop/test/catalog\ndeleted   service shop/prod/catalog\n"},

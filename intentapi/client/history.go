@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -13,30 +14,36 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// History returns up to limit changes to a document, newest first.
-func (c *Client) History(ctx context.Context, path intent.Path, limit int) ([]response.HistoryEntry, error) {
-	return getPages[response.HistoryEntry](ctx, c, document.URLPath("history", path), url.Values{}, limit)
+// HistoryOptions selects changes. The zero value selects all.
+type HistoryOptions struct {
+	Path         intent.Path     // only changes to this object and everything in it; may be any prefix of a path
+	OnlyDocument bool            // omit the objects below Path that are not part of its document
+	By           *string         // only changes by this user; "" is the unauthenticated one
+	Since        intent.Revision // only later changes
 }
 
-// AuditOptions selects changes. The zero value selects all.
-type AuditOptions struct {
-	Path  string          // only changes at or below it
-	By    *string         // only changes by this user; "" is the unauthenticated one
-	Since intent.Revision // only later changes
-}
-
-// Audit returns up to limit changes to the objects that o selects, newest first.
-func (c *Client) Audit(ctx context.Context, o AuditOptions, limit int) ([]response.HistoryEntry, error) {
-	query := newQuery(map[string]string{"path": o.Path, "sinceRevision": o.Since.String()})
+// History returns up to limit of the changes that o selects, newest first. A warning says that the hub has dropped
+// earlier changes.
+func (c *Client) History(ctx context.Context, o HistoryOptions, limit int) (_ []response.HistoryEntry, warnings []string, err error) {
+	path, query := "/v2/history", newQuery(map[string]string{"sinceRevision": o.Since.String()})
+	if _, kind, _ := intent.ParsePath(string(o.Path)); slices.Contains(intent.Kinds, kind) {
+		path = document.URLPath("history", o.Path)
+	} else if o.Path != "" {
+		query.Set("path", string(o.Path))
+	}
+	if o.OnlyDocument {
+		query.Set("cascade", "false")
+	}
 	if o.By != nil {
 		query.Set("by", *o.By)
 	}
-	return getPages[response.HistoryEntry](ctx, c, "/v2/audit", query, limit)
+	return getPages[response.HistoryEntry](ctx, c, path, query, limit)
 }
 
 // BundleRevisions returns up to limit changes to a cluster's bundle, newest first.
 func (c *Client) BundleRevisions(ctx context.Context, cluster intent.Path, limit int) ([]response.BundleRevision, error) {
-	return getPages[response.BundleRevision](ctx, c, string(cluster)+"/bundle/revisions", url.Values{}, limit)
+	revisions, _, err := getPages[response.BundleRevision](ctx, c, string(cluster)+"/bundle/revisions", url.Values{}, limit)
+	return revisions, err
 }
 
 // Diff compares the store at from and to, each of which is a revision or an RFC 3339 time. An empty to means
@@ -46,22 +53,27 @@ func (c *Client) Diff(ctx context.Context, from, to, cluster string) (diff respo
 	return diff, err
 }
 
-// getPages returns up to limit items of a list, following its Link headers.
-func getPages[E any](ctx context.Context, c *Client, path string, query url.Values, limit int) ([]E, error) {
-	all := []E{}
-	for len(all) < limit {
+// getPages returns up to limit items of a list, following its Link headers, and the warnings in the headers.
+func getPages[E any](ctx context.Context, c *Client, path string, query url.Values, limit int) (all []E, warnings []string, err error) {
+	all = []E{}
+	for hasNext := true; hasNext && len(all) < limit; {
 		query.Set("limit", strconv.Itoa(limit-len(all))) // the server may return fewer
-		var page []E
-		hasNext, err := c.getPage(ctx, path, query, &page)
+		resp, err := c.Send(ctx, Request{Method: http.MethodGet, Path: path, Query: query})
 		if err != nil {
-			return nil, err
+			return nil, nil, err
+		}
+		var page []E
+		if hasNext, err = readPage(resp, query, &page); err != nil {
+			return nil, nil, err
 		}
 		all = append(all, page...)
-		if !hasNext {
-			break
+		for _, header := range resp.Header.Values("Warning") {
+			if text, err := strconv.Unquote(strings.TrimPrefix(header, "299 - ")); err == nil {
+				warnings = append(warnings, text)
+			}
 		}
 	}
-	return all, nil
+	return all, warnings, nil
 }
 
 // getPage decodes one page of a list into page. If there is a next page, it updates query to request that page.
@@ -70,6 +82,11 @@ func (c *Client) getPage(ctx context.Context, path string, query url.Values, pag
 	if err != nil {
 		return false, err
 	}
+	return readPage(resp, query, page)
+}
+
+// readPage is like [Client.getPage] for a response, whose body it closes.
+func readPage(resp *http.Response, query url.Values, page any) (hasNext bool, err error) {
 	defer resp.Body.Close()
 	if err := decodeExactly(resp.Body, page); err != nil {
 		return false, err

@@ -39,7 +39,7 @@ info:
 
     **Access.** A 401 response means that the caller is not authenticated, and a 403 that none of the caller's roles
     allows the request. For each operation, `x-roles` lists the roles that allow it on the project or cluster in the
-    path. A transaction requires the roles for all of its operations. Watches, previews and the audit log omit objects
+    path. A transaction requires the roles for all of its operations. Watches, previews and the history omit objects
     that the caller may not read. A node with authentication disabled serves only requests addressed to `localhost` or
     an IP address, and returns 403 for all others.
 
@@ -52,8 +52,7 @@ info:
     **Leases.** A client that needs mutual exclusion acquires a lease under `/v2/leases`, and sends the lease's token in
     the `Meshwright-Lease` header of each write.
 
-    **History.** The store keeps the last 64 MiB of changes. `/v2/history` shows the changes to one document, and
-    `/v2/audit` the changes to all objects.
+    **History.** The store keeps the last 64 MiB of changes. `/v2/history` lists them.
 
     **Every response** has the headers `Meshwright-Revision`, which is the store revision that the response reflects,
     and `X-Request-Id`. Every path returns 405 for an unsupported method, and supports `HEAD` if it supports `GET`.
@@ -67,7 +66,7 @@ tags:
     description: >-
       EMCO-specific resources, which let EMCO's clients and files work unchanged. Labels are stored as part of clusters,
       and app intents as part of groups, so a change made through either API is visible in the other.
-  - { name: access, description: 'Projects, roles, and the audit log.' }
+  - { name: access, description: 'Projects and roles.' }
   - { name: generators, description: 'External generators, which produce additional objects for clusters.' }
   - { name: store, description: 'The store and the fleet as a whole.' }
   - { name: node, description: 'A single node of the hub.' }
@@ -243,14 +242,19 @@ components:
     historyCascade:
       name: cascade
       in: query
-      description: 'Also show changes to the intents below this one.'
-      schema: { type: boolean, default: false }
+      description: 'Include the objects below this one, such as the services of a group. The entries of its own document are always included.'
+      schema: { type: boolean, default: true }
     sinceRevision:
       name: sinceRevision
       in: query
       description: 'Start after this revision. Defaults to the current revision.'
       schema: { type: integer, minimum: 0 }
-    auditSince:
+    omitObjects:
+      name: omitObjects
+      in: query
+      description: 'Omit the objects before and after each change.'
+      schema: { type: boolean, default: false }
+    historySince:
       name: sinceRevision
       in: query
       description: 'Return only changes after this revision.'
@@ -614,7 +618,7 @@ components:
         the Meshwright-Signature header.
       schema: { type: string }
     X-Request-Id: { description: 'The request''s ID.', schema: { type: string } }
-    Warning: { description: 'A warning about a deletion, or about changes that are missing from the audit log (RFC 7234, section 5.5). A response has at most five Warning headers. For all warnings about a deletion, read the status of the affected intents.', schema: { type: string } }
+    Warning: { description: 'A warning about a deletion, or about changes that are missing from the history (RFC 7234, section 5.5). A response has at most five Warning headers. For all warnings about a deletion, read the status of the affected intents.', schema: { type: string } }
   responses:
     RolloutStarted:
       description: >-
@@ -2784,16 +2788,6 @@ components:
               cells: { type: array, description: 'A list of values for each column, such as a service''s ports.', items: { type: array, items: { type: string } } }
               state: { type: string, description: 'The cluster''s state, or the intent''s worst state on any cluster. Omitted for an intent that affects no cluster.' }
         silentMembers: { $ref: '#/components/schemas/SilentMembers' }
-    AuditEntry:
-      type: object
-      required: [revision, at, path, effect]
-      additionalProperties: false
-      properties:
-        revision: { type: integer }
-        at: { type: string, format: date-time }
-        by: { type: string, description: 'Who made the change. Omitted if authentication was disabled.' }
-        path: { type: string }
-        effect: { type: string, enum: [created, replaced, deleted] }
     HistoryEntry:
       type: object
       required: [revision, at, path, effect]

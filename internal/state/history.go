@@ -112,16 +112,11 @@ func (s *State) LastChange() *HistoryEntry {
 // HistoryOf yields the retained entries for the object at p, newest first. Each entry is paired with the object
 // after the change, or nil for a deletion. Entries from before a deletion are included.
 func (s *State) HistoryOf(p intent.Path) iter.Seq2[*HistoryEntry, *intent.Object] {
-	return s.historyOf(func(other intent.Path) bool { return other == p })
+	return s.HistoryMatching(func(other intent.Path) bool { return other == p })
 }
 
-// HistoryWithin is like [State.HistoryOf] for an object and its descendants.
-func (s *State) HistoryWithin(p intent.Path) iter.Seq2[*HistoryEntry, *intent.Object] {
-	return s.historyOf(func(other intent.Path) bool { return other.IsDeletedWith(p) })
-}
-
-// historyOf yields the entries whose paths match includes.
-func (s *State) historyOf(includes func(intent.Path) bool) iter.Seq2[*HistoryEntry, *intent.Object] {
+// HistoryMatching is like [State.HistoryOf] for all paths that includes accepts.
+func (s *State) HistoryMatching(includes func(intent.Path) bool) iter.Seq2[*HistoryEntry, *intent.Object] {
 	return func(yield func(*HistoryEntry, *intent.Object) bool) {
 		earliest := map[intent.Path]*intent.Object{}
 		for e := range s.History() {

@@ -92,7 +92,7 @@ func TestReplaceConnectedAgent(t *testing.T) {
 }
 
 // TestJoinsDoNotBuryChanges checks that the Activity page still shows a change after more joins
-// than fit on a page of the audit log.
+// than fit on a page of the history.
 func TestJoinsDoNotBuryChanges(t *testing.T) {
 	cert, key := accesstest.NewCA(t).ServerFiles()
 	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)

@@ -11,53 +11,89 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const historyLong = `Show who changed an object, when, and how, newest first.
+const historyLong = `Show who changed which objects, when, and how, newest first.
 
-A service's history includes its clients and routes, and a client's history includes its access points. The command
-also works for deleted objects. With -o yaml or -o json, each entry includes the whole object before and after the
-change. The hub retains only a limited number of changes.
+Without arguments, the command shows the changes to all objects that you have permission to read. With an object, it
+shows the changes to that object and everything in it. For example, a service's history includes its clients and
+routes, and a group's history includes its services. The command also works for deleted objects.
+
+With -o yaml or -o json, each entry includes the whole object before and after the change. The hub retains only a
+limited number of changes, and the command warns you when it reaches the oldest one.
 
 ` + cli.NamesHelp
 
 func newHistory(conn *cli.Connection) *cobra.Command {
-	f, limit := cli.FormatTable, 0
+	f, limit, cascade := cli.FormatTable, 0, true
+	var by string
+	var since uint64
 	resolver := cli.NewResolver(conn, response.WithDeleted)
 	cmd := &cobra.Command{
-		Use:     "history KIND NAME",
-		Short:   "Show an object's change history",
-		Long:    historyLong,
-		Example: "  meshwright history service catalog\n  meshwright history cluster shop-1",
-		Args:    cobra.RangeArgs(1, 2),
+		Use:        "history [KIND NAME]",
+		SuggestFor: []string{"audit", "log"},
+		Short:      "Show who changed which objects, when, and how",
+		Long:       historyLong,
+		Example: "  meshwright history\n" +
+			"  meshwright history service catalog\n" +
+			"  meshwright history --by ann project shop",
+		Args: cobra.MaximumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path, err := resolver.Resolve(cmd.Context(), args)
+			scope, err := resolver.ResolveScope(cmd.Context(), args)
 			if err != nil {
 				return err
 			}
-			list := func(c *client.Client) ([]response.HistoryEntry, error) { return c.History(cmd.Context(), path, limit) }
-			return cli.PrintChanges(cmd, conn, limit, f, list, writeHistory)
+			if !cascade && scope == "" {
+				return cli.Usagef("--cascade=false requires an object, such as `group prod`")
+			}
+			options := client.HistoryOptions{Path: scope, OnlyDocument: !cascade, Since: intent.Revision(since)}
+			if cmd.Flags().Changed("by") {
+				options.By = &by
+			}
+
+			var warnings []string
+			list := func(c *client.Client) (entries []response.HistoryEntry, err error) {
+				entries, warnings, err = c.History(cmd.Context(), options, limit)
+				return entries, err
+			}
+			err = cli.PrintChanges(cmd, conn, limit, f, list, writeHistory)
+			cli.PrintWarnings(cmd.ErrOrStderr(), warnings)
+			return err
 		},
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format.")
 	cli.AddLimitFlag(cmd, &limit)
+	cmd.Flags().StringVar(&by, "by", "", "Print only changes by this `user`.")
+	cmd.Flags().Uint64Var(&since, "since-revision", 0, "Print only changes after this `revision`.")
+	cmd.Flags().BoolVar(&cascade, "cascade", true, "Include everything in a group or a project. With --cascade=false, print only the changes to its own document.")
 	return resolver.AddTo(cmd)
 }
 
-// writeHistory writes the history table. The revision column is named VERSION, to match the argument of
-// rollback.
 func writeHistory(w io.Writer, entries []response.HistoryEntry) {
-	cli.WriteRow(w, "VERSION", "AT", "BY", "EFFECT", "OBJECT", "CHANGE")
+	cli.WriteRow(w, "REVISION", "AT", "BY", "EFFECT", "OBJECT", "CHANGE")
+	changesByRevision := map[intent.Revision]int{}
 	for _, e := range entries {
-		difference := ""
-		if e.Before != nil && e.After != nil {
-			difference = strings.Join(listDifferences("", fieldsOf(e.Before), fieldsOf(e.After)), ", ")
-		}
-		cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, cli.EffectName(e.Effect), e.Path, difference)
+		changesByRevision[e.Revision]++
 	}
+	for _, e := range entries {
+		isSideEffect := document.IsImplicit(e.Path) && e.Effect != intent.Replaced && changesByRevision[e.Revision] > 1
+		if !isSideEffect {
+			cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, cli.EffectName(e.Effect), e.Path, describeChange(&e))
+		}
+	}
+}
+
+// describeChange lists the fields that an update has changed.
+func describeChange(e *response.HistoryEntry) string {
+	if e.Before == nil || e.After == nil {
+		return ""
+	}
+	return strings.Join(listDifferences("", fieldsOf(e.Before), fieldsOf(e.After)), ", ")
 }
 
 // fieldsOf returns an object as a tree of maps.

@@ -11,12 +11,12 @@ import (
 
 const rollbackLong = `Restore an object to an earlier version.
 
-VERSION is any revision, or a time such as 2026-03-01T14:00:00Z. To list an object's versions, run
+MOMENT is any revision, or a time such as 2026-03-01T14:00:00Z. To list an object's versions, run
 ` + "`meshwright history KIND NAME`" + `. The hub validates a rollback like any other write, and rejects it if the
 earlier version is no longer valid.
 
 A service is restored with its clients and routes, and a client with its access points, in one transaction. Those that
-were added after VERSION are deleted. With --cascade, a group is restored in the same way, with everything in it. Any
+were added after MOMENT are deleted. With --cascade, a group is restored in the same way, with everything in it. Any
 other object is restored without the objects that it contained.
 
 ` + cli.NamesHelp
@@ -27,7 +27,7 @@ func newRollback(conn *cli.Connection) *cobra.Command {
 	var cascade bool
 	resolver := cli.NewResolver(conn, response.WithDeleted)
 	cmd := &cobra.Command{
-		Use:   "rollback KIND NAME VERSION",
+		Use:   "rollback KIND NAME MOMENT",
 		Short: "Roll an object back to an earlier version",
 		Long:  rollbackLong,
 		Example: "  meshwright rollback service catalog 1 --dry-run\n" +

@@ -167,7 +167,7 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 			"gateways keep the routes to the instances on a until revision 11 is acknowledged by c, at most until TIME",
 		}, warningsOf(path))
 	}
-	for _, path := range []string{"/v2/export", "/v2/audit"} {
+	for _, path := range []string{"/v2/export", "/v2/history"} {
 		if text := mustCall(t, n, 200, "GET", path, ""); strings.Contains(text, "retentions") {
 			t.Errorf("%s shows a retention: %s", path, text)
 		}

@@ -61,7 +61,7 @@ func TestLogLevel(t *testing.T) {
 	read := func(path string) { mustCall(t, n, 200, "GET", path, "") }
 	read("/v2/status")
 	mustCall(t, n, 200, "PUT", "/v2/log-level", `{"level":"debug"}`)
-	read("/v2/audit")
+	read("/v2/history")
 	mustCall(t, n, 200, "PUT", "/v2/log-level", `{"level":"error"}`)
 	putCluster(t, n)
 	if got := mustCall(t, n, 200, "GET", "/v2/log-level", ""); !strings.Contains(got, `"error"`) {
@@ -69,7 +69,7 @@ func TestLogLevel(t *testing.T) {
 	}
 	mustCall(t, n, 400, "PUT", "/v2/log-level", `{"level":"loud"}`)
 	for text, isLogged := range map[string]bool{
-		`"path":"/v2/status"`: false, `"from":"INFO","to":"DEBUG"`: true, `"path":"/v2/audit"`: true,
+		`"path":"/v2/status"`: false, `"from":"INFO","to":"DEBUG"`: true, `"path":"/v2/history"`: true,
 		`"from":"DEBUG","to":"ERROR"`: true, clusterURL: false,
 	} {
 		if strings.Contains(log.String(), text) != isLogged {

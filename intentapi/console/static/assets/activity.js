@@ -1,4 +1,4 @@
-// The Activity page: the audit log, the rollouts, and the state of the store.
+// The Activity page: the history, the rollouts, and the state of the store.
 
 import { get, nextPage, request } from './api.js';
 import { deletionURL, isDelivered } from './delivery.js';
@@ -72,7 +72,7 @@ export function changeItems(all) {
 const minGroups = 20;
 const maxPages = 25;
 
-/** Reads pages of the audit log until they fill the list. After many joins, a whole page can collapse into one item. */
+/** Reads pages of the history until they fill the list. After many joins, a whole page can collapse into one item. */
 async function readChanges(path, signal) {
   const changes = [];
   let next = path;
@@ -125,7 +125,7 @@ export async function render({ main, query, signal }) {
   };
   const reloadChanges = () => {
     const by = author.value.trim();
-    return showChanges(`/v2/audit?limit=200${by ? `&by=${encodeURIComponent(by)}` : ''}`, false)
+    return showChanges(`/v2/history?omitObjects=true&limit=200${by ? `&by=${encodeURIComponent(by)}` : ''}`, false)
       .catch((error) => { if (!signal.aborted) fill(list, h('li.faint', error.message)); });
   };
   author.addEventListener('change', reloadChanges);

@@ -40,7 +40,7 @@ export async function render({ main, query, signal }) {
     part(calls, () => readCallers(path, signal), callersPanel),
     part(delivery, async () => ({ ...await get(operationPath('status', path), signal), revision: 0 }),
       (status) => [warningList(status.warnings.map(({ message }) => message)), deliveryPanel(status)]),
-    part(changes, () => get(`/v2/audit?${new URLSearchParams({ path, limit: 10 })}`, signal),
+    part(changes, () => get(`/v2/history?${new URLSearchParams({ path, omitObjects: true, limit: 10 })}`, signal),
       (entries) => entries.length > 0 && panel('Recent changes', h('ol.changes', changeItems(entries)))),
   ];
   await keepCurrent(async () => {

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestAuditPages reads more changes than the hub returns in one page.
-func TestAuditPages(t *testing.T) {
+// TestHistoryPages reads more changes than the hub returns in one page.
+func TestHistoryPages(t *testing.T) {
 	n := mustStart(t)
 	var in strings.Builder
 	for i := range 1200 {
@@ -17,7 +17,7 @@ func TestAuditPages(t *testing.T) {
 	server := []string{"--server", "http://" + n.RESTAddr()}
 	mustRun(t, in.String(), nil, append(server, "apply", "-f", "-")...)
 	for limit, want := range map[string]int{"1100": 1100, "5000": 1200} {
-		got := meshwright("", nil, append(server, "audit", "--limit", limit, "-o", "json")...)
+		got := meshwright("", nil, append(server, "history", "--limit", limit, "-o", "json")...)
 		var edits []struct{ Path string }
 		if err := json.Unmarshal([]byte(got.Stdout), &edits); err != nil {
 			t.Fatalf("%v: %s", err, got.Stderr)
