@@ -112,7 +112,7 @@ func (r *request) historyPage(top intent.Path) (*rest.Response, error) {
 // describeEntry returns the API representation of an entry, and whether the caller may see it. after is the
 // object after the change.
 func (r *request) describeEntry(q *historyQuery, e *state.HistoryEntry, after *intent.Object) (response.HistoryEntry, bool) {
-	entry := response.HistoryEntry{Revision: e.Revision, At: e.At, By: e.By, Path: e.Path, Effect: e.Effect}
+	entry := response.HistoryEntry{Revision: e.Revision, At: e.At, By: e.By, Message: e.Message, Path: e.Path, Effect: e.Effect}
 	// The objects that only the hub writes, such as an agent's record, contain the hashes of tokens.
 	if !q.omitObjects && slices.Contains(intent.Kinds, e.Path.Kind()) {
 		entry.Before, entry.After = objectBody(e.Before), objectBody(after)

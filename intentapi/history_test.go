@@ -1,6 +1,7 @@
 package intentapi_test
 
 import (
+	"fmt"
 	"net/url"
 	"strings"
 	"testing"
@@ -106,4 +107,36 @@ func TestHistoryNamesCallers(t *testing.T) {
 	}
 	past := s.withToken(issuer.Token("viewer")).must(200, "GET", shortPath("history", accessPath), "").decoded(t).([]any)
 	diff(t, "who deleted it", any(issuer.URL+"#editor"), past[0].(map[string]any)["by"])
+}
+
+// TestMessage checks that a write's message is recorded as one printable line, next to the authenticated author,
+// and that only the readers of the changed object receive it.
+func TestMessage(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	editor, viewer := s.withToken(issuer.Token("editor")), s.withToken(issuer.Token("viewer"))
+	type entry struct{ By, Message string }
+	for i, c := range []struct{ given, want string }{
+		{"a1b2c3d by root: allow the till", "a1b2c3d by root: allow the till"},
+		{" subject\r\n\n\tbody\u2028# heading\n", "subject body # heading"},
+		{"\x1b[2Ka\u009b1Ab\u202ec\x00d\xff", "[2Ka 1Ab c d\ufffd"},
+		{strings.Repeat("é", 256), strings.Repeat("é", 256)},
+		{strings.Repeat("é", 257), strings.Repeat("é", 255) + "…"},
+		{"", ""},
+	} {
+		patch := fmt.Sprintf(`{"metadata":{"description":"%d"}}`, i)
+		editor.must(200, "PATCH", shortPath("documents", servicePath)+"?message="+url.QueryEscape(c.given), patch, "Content-Type: application/merge-patch+json")
+		var got []entry
+		parseInto(t, viewer.must(200, "GET", shortPath("history", servicePath)+"?limit=1", "").body, &got)
+		diff(t, "the entry", []entry{{issuer.URL + "#editor", c.want}}, got)
+	}
+	diff(t, "the audit events with the message", 1, strings.Count(s.log.String(), `"change_message":"subject body # heading"`))
+
+	rollout := editor.must(202, "PUT", canaryPath+serverFirst+"&message=secret+plan", canary).header.Get("Location")
+	diff(t, "the rollout's message", "secret plan", viewer.must(200, "GET", rollout, "").member(t, "changeMessage"))
+	for _, path := range []string{"/v2/history", "/v2/rollouts"} {
+		for caller, want := range map[string]bool{"viewer": true, "viewer-elsewhere": false} {
+			body := s.withToken(issuer.Token(caller)).must(200, "GET", path, "").body
+			diff(t, "whether "+caller+" sees the message in "+path, want, strings.Contains(body, "secret plan"))
+		}
+	}
 }

@@ -85,6 +85,7 @@ func countSteps(steps []waves.Step) []waves.Step {
 func outlineRollout(st *state.State, o *intent.Object) *response.Rollout {
 	spec := o.RolloutSpec()
 	out := &response.Rollout{Name: o.Path.Name(), By: spec.By, CreatedAt: o.Metadata.CreatedAt, Strategy: spec.Strategy, Progress: spec.Progress}
+	out.ChangeMessage = spec.Message
 	out.ContinuedBy, out.BlocksRepetition = spec.ContinuedBy.Name(), spec.Aborted != nil
 	for _, c := range spec.Changes {
 		change := response.RolloutChange{Method: c.Method, Path: c.Path}

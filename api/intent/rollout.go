@@ -18,6 +18,7 @@ type RolloutSpec struct {
 	Strategy waves.Strategy `json:"strategy"`
 	Progress waves.Progress `json:"progress"`
 	By       string         `json:"by,omitempty"`
+	Message  string         `json:"message,omitempty"`  // the message of the write that started the rollout
 	Confined bool           `json:"confined,omitempty"` // the author may write only to certain projects
 
 	// Changes lists the objects that the rollout started with, in path order. It determines who may read and control

@@ -11,6 +11,7 @@ type HistoryEntry struct {
 	Revision intent.Revision `json:"revision"`
 	At       time.Time       `json:"at"`
 	By       string          `json:"by,omitempty"`
+	Message  string          `json:"message,omitempty"` // free text from the author, which the hub does not verify
 	Path     intent.Path     `json:"path"`
 	Effect   intent.Effect   `json:"effect"`
 	Before   *Object         `json:"before,omitempty"`

@@ -17,6 +17,8 @@ type Rollout struct {
 	Strategy  waves.Strategy  `json:"strategy"`
 	waves.Progress
 
+	ChangeMessage string `json:"changeMessage,omitempty"` // the message of the write that started the rollout
+
 	ContinuedBy      string `json:"continuedBy,omitempty"`      // the newer rollout that delivers the changes of a Superseded rollout
 	BlocksRepetition bool   `json:"blocksRepetition,omitempty"` // the change was aborted, and a write that repeats it is rejected
 

@@ -113,12 +113,12 @@ func TestResolver(t *testing.T) {
 
 		// A service's history includes its clients and their access points.
 		{"delete client catalog/frontend", 0, "deleted   client shop/prod/catalog/frontend\n"},
-		{"history service catalog -p shop -g prod", 0, `REVISION   AT                     BY   EFFECT    OBJECT                                      CHANGE
-2             -    deleted   client shop/prod/catalog/frontend           -
-2             -    deleted   rule shop/prod/catalog/frontend/allow-get   -
-1             -    created   rule shop/prod/catalog/frontend/allow-get   -
-1             -    created   client shop/prod/catalog/frontend           -
-1             -    created   service shop/prod/catalog                   -
+		{"history service catalog -p shop -g prod", 0, `REVISION   AT                     BY   EFFECT    OBJECT                                      CHANGE   MESSAGE
+2             -    deleted   client shop/prod/catalog/frontend           -        -
+2             -    deleted   rule shop/prod/catalog/frontend/allow-get   -        -
+1             -    created   rule shop/prod/catalog/frontend/allow-get   -        -
+1             -    created   client shop/prod/catalog/frontend           -        -
+1             -    created   service shop/prod/catalog                   -        -
 `},
 		{"rollback service shop/prod/catalog 1", 0, "created   client shop/prod/catalog/frontend\ncreated   rule shop/prod/catalog/frontend/allow-get\n"},
 		{"delete service shop/prod/catalog test/catalog", 0, "deleted   service shop/test/catalog\ndeleted   service shop/prod/catalog\n"},

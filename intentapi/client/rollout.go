@@ -23,8 +23,10 @@ func (c *Client) Rollout(ctx context.Context, name string) (r response.Rollout, 
 	return r, err
 }
 
-// ControlRollout pauses, resumes, promotes or aborts a rollout, and returns it.
-func (c *Client) ControlRollout(ctx context.Context, name string, action waves.Action) (r response.Rollout, err error) {
-	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: path.Join(rolloutsPath, name, string(action))}, &r)
+// ControlRollout pauses, resumes, promotes or aborts a rollout, and returns it. message is as in
+// [WriteOptions].
+func (c *Client) ControlRollout(ctx context.Context, name string, action waves.Action, message string) (r response.Rollout, err error) {
+	query := newQuery(map[string]string{"message": message})
+	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: path.Join(rolloutsPath, name, string(action)), Query: query}, &r)
 	return r, err
 }

@@ -23,6 +23,7 @@ type WriteOptions struct {
 	DryRun  bool
 	Confirm string // confirms the removal of policies or routes: "true" for all objects, or a comma-separated list of objects
 	Rollout string // the rollout strategy in YAML or JSON, to deliver the change in waves
+	Message string // free text for the history, such as a Git commit and its author
 }
 
 // WriteResult is the outcome of a write.
@@ -110,7 +111,7 @@ func newForm(files []document.File) *Upload {
 }
 
 func (c *Client) write(ctx context.Context, r Request, o WriteOptions) (result WriteResult, err error) {
-	query := newQuery(map[string]string{"rollout": o.Rollout, "confirm": o.Confirm})
+	query := newQuery(map[string]string{"rollout": o.Rollout, "confirm": o.Confirm, "message": o.Message})
 	maps.Copy(query, r.Query)
 	r.Query = query
 	var answer any = &result

@@ -203,6 +203,14 @@ components:
       in: query
       description: 'Show only the objects and calls of this cluster, specified as provider/cluster.'
       schema: { type: string }
+    message:
+      name: message
+      in: query
+      description: >-
+        Free text to record in the history, such as a Git commit and its author. Everyone who may read one of the changed
+        objects can read it. Line breaks and invisible characters are replaced with spaces, and the text is shortened to
+        256 characters.
+      schema: { type: string }
     dryRun:
       name: dryRun
       in: query
@@ -2698,6 +2706,7 @@ components:
       properties:
         name: { type: string }
         by: { type: string, description: 'Who started the rollout.' }
+        changeMessage: { type: string, description: 'The `message` parameter of the write that started the rollout.' }
         createdAt: { type: string, format: date-time }
         changes:
           type: array
@@ -2796,6 +2805,7 @@ components:
         revision: { type: integer }
         at: { type: string, format: date-time }
         by: { type: string, description: 'Who made the change. Omitted if authentication was disabled.' }
+        message: { type: string, description: 'The `message` parameter of the write. Unlike `by`, it is not verified.' }
         path: { type: string }
         effect: { type: string, enum: [created, replaced, deleted] }
         before: { type: object, description: 'The object before the change, if it existed. To roll back to this version, specify its resourceVersion.' }

@@ -60,6 +60,7 @@ type Options struct {
 	IsUrgent bool // don't wait for other writes, as for a quarantine
 	SkipLint bool // omit the warnings about intents
 	Consent  Consent
+	Message  string          // see [rules.Command.Message]
 	Strategy *waves.Strategy // deliver the change in waves; it must be valid
 
 	// Confirmations add to Consent. If the list is not nil, a rejection shows the confirmation that the write lacks.
@@ -117,6 +118,7 @@ func (w *write) newCommand(operations Operations) error {
 	}
 	c.At, c.Lease = w.Now().UTC().Truncate(time.Millisecond), cmp.Or(c.Lease, w.Lease)
 	c.By, c.Authorization, c.Tenant = author.By, author.Authorization, w.caller.Tenant
+	c.Message = w.Message
 	if w.RoleFor != nil {
 		required := slices.Clone(w.caller.Required)
 		for _, op := range c.Ops {

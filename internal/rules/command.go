@@ -27,6 +27,7 @@ type Command struct {
 	At   time.Time
 
 	By       string // the author; empty if the hub does not authenticate callers
+	Message  string // free text from the author, such as a Git commit; a single printable line
 	Confined bool   // the author may write only to certain projects
 	IsDryRun bool   // the command will not be committed, so a viewer counts as a writer
 

@@ -69,6 +69,7 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 	tx.putReceipt(c, d.Result)
 	d.Changes, d.Next, d.Outcome = tx.Changes(), tx.Snapshot(), tx.Outcome()
 	d.Revision, d.Outcome.By = max(st.Revision(), d.Outcome.Revision), c.By
+	d.Outcome.Message = c.Message
 	return d, nil
 }
 

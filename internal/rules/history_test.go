@@ -156,3 +156,15 @@ func TestHistoryIsBounded(t *testing.T) {
 		t.Errorf("the history is exact since revision %d, at which it has version %d", since, earlier.Get(cluster).Revision())
 	}
 }
+
+// TestMessageIsKept checks that a write's message survives a restart and a restore.
+func TestMessageIsKept(t *testing.T) {
+	c := transaction(putOp(intent.ClusterPath("acme", "a"), &intent.ClusterSpec{}, nil))
+	c.By, c.Message = "pipeline", "a1b2c3d Ann"
+	s := mustApply(t, state.New(), c)
+	for name, st := range map[string]*state.State{"the store": s, "a restarted node": restore(t, s), "a new store with the backup": mustRestore(t, newStore("new"), s)} {
+		if e := oldestFirst(st)[0]; e.By != c.By || e.Message != c.Message {
+			t.Errorf("%s has the author %q and the message %q, want %q and %q", name, e.By, e.Message, c.By, c.Message)
+		}
+	}
+}

@@ -51,7 +51,7 @@ func (tx *txn) startRollout(c Command, d *Decision) error {
 		return err
 	}
 
-	r := intent.RolloutSpec{Strategy: c.Rollout.Strategy, Progress: waves.Progress{Steps: c.Rollout.Steps}, By: c.By, Confined: c.Confined}
+	r := intent.RolloutSpec{Strategy: c.Rollout.Strategy, Progress: waves.Progress{Steps: c.Rollout.Steps}, By: c.By, Message: c.Message, Confined: c.Confined}
 	r.KnownFailures = reportedFailures(tx.base, r.Progress.Steps)
 	held, vips, losses := versions{}, tx.previousVIPs(), slices.Clone(c.Rollout.ConfirmedLosses)
 	for _, change := range changes {

@@ -29,7 +29,7 @@ func (h *history) isEmpty() bool { return h.last == 0 }
 // append adds an entry, and drops the oldest entries that no longer fit. The tree must be writable.
 func (h *history) append(e HistoryEntry) {
 	h.last++
-	e.number, e.size = h.last, historyEntryBytes+sizeOfObject(e.Before)
+	e.number, e.size = h.last, historyEntryBytes+len(e.Message)+sizeOfObject(e.Before)
 	e.size += releasedVIPBytes * len(e.sideEffects.ReleasedVIPs)
 	entries := open(h.entries)
 	entries.Set(e.number, &e)
@@ -56,6 +56,7 @@ type HistoryEntry struct {
 	Nth      int             `json:"-"` // index among the entries of the revision
 	At       time.Time       `json:"at"`
 	By       string          `json:"by,omitempty"`
+	Message  string          `json:"message,omitempty"`
 	Path     intent.Path     `json:"path"`
 	Effect   intent.Effect   `json:"effect"`
 	Before   *intent.Object  `json:"-"` // nil for a new object
@@ -79,7 +80,7 @@ type HistoryGap struct {
 }
 
 // recordHistory adds the changes of a command to the history.
-func (tx *Txn) recordHistory(author string, changes []Change) {
+func (tx *Txn) recordHistory(o *Outcome, changes []Change) {
 	sideEffects := SideEffects{ReleasedVIPs: tx.releasedVIPs}
 	for i, c := range changes {
 		if c.Path.Kind() == intent.KindGeneratorResult { // users don't edit these, and they would crowd user edits out of the history
@@ -92,7 +93,7 @@ func (tx *Txn) recordHistory(author string, changes []Change) {
 			writable(tx, &tx.next.gaps).Delete(c.Path)
 		}
 		writable(tx, &tx.next.history.entries)
-		tx.next.history.append(HistoryEntry{Revision: tx.next.revision, Nth: i, At: tx.next.at, By: author, Path: c.Path, Effect: c.Effect(), Before: c.Old, sideEffects: sideEffects})
+		tx.next.history.append(HistoryEntry{Revision: tx.next.revision, Nth: i, At: tx.next.at, By: o.By, Message: o.Message, Path: c.Path, Effect: c.Effect(), Before: c.Old, sideEffects: sideEffects})
 		sideEffects = SideEffects{}
 	}
 }

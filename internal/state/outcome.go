@@ -29,7 +29,8 @@ type Outcome struct {
 	// Revision is 0 if the outcome creates no revision.
 	Revision intent.Revision `json:"revision,omitempty"`
 	At       time.Time       `json:"at"`
-	By       string          `json:"by,omitempty"` // the author, for the history
+	By       string          `json:"by,omitempty"`      // the author, for the history
+	Message  string          `json:"message,omitempty"` // the author's description of the write, for the history
 
 	Objects []StoredObject `json:"objects,omitempty"` // an object without a body is deleted
 	VIPs    []StoredVIP    `json:"vips,omitempty"`    // a zero VIP releases the host's addresses
@@ -164,7 +165,7 @@ func (tx *Txn) apply(o *Outcome) ([]Change, error) {
 
 	changes := tx.Changes()
 	tx.recordUsage(changes)
-	tx.recordHistory(o.By, changes)
+	tx.recordHistory(o, changes)
 	if o.Fork != nil {
 		if err := tx.applyFork(o.Fork); err != nil {
 			return nil, err

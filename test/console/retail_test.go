@@ -126,7 +126,7 @@ func startRetail(t *testing.T) (*meshwright.Node, []view) {
 	meshwright.NewAgent(t, "--hub", node.TLSAddr(), "--join-token", token).Launch(t)
 
 	prices, deleted := fmt.Sprintf(retailServices, "sales", "prices"), fmt.Sprintf(retailServices, "shop", "scanner")+"/clients/till"
-	node.Run(t, "", "delete", deleted, "--cascade")
+	node.Run(t, "", "delete", deleted, "--cascade", "--message", "4f2a9c1 Ann <ann@example.com>: Retire the scanners")
 	rollout := node.StartRollout(t, http.MethodPut, path.Join(prices, "../../istio-resources/logs"), `{metadata: {name: logs}, spec: {clusters: {selector: {matchLabels: {tier: shop}}},
   resource: {apiVersion: telemetry.istio.io/v1, kind: Telemetry, metadata: {name: logs}, spec: {accessLogging: [{providers: [{name: envoy}]}]}}}}`,
 		`{"description":"Access logs in all shops","waves":[{"clusters":["edge/shop-0001","edge/shop-0002"]},{"clusters":["edge/shop-0003","edge/shop-0004","edge/shop-0005","edge/shop-0006","edge/shop-0007"]},{"percent":9}]}`)
@@ -143,7 +143,7 @@ func startRetail(t *testing.T) (*meshwright.Node, []view) {
 		{"join", "/ui/join", []string{"Approve an agent only if"}},
 		{"deletion", "/ui/deletion?path=" + deleted, []string{"Status"}},
 		{"rollout", "/ui/rollouts/" + path.Base(rollout), []string{"4 in sync"}},
-		{"activity", "/ui/activity", []string{"Leader", "Created 300 clusters", "Access logs"}},
+		{"activity", "/ui/activity", []string{"Leader", "Created 300 clusters", "Access logs", "4f2a9c1 Ann <ann@example.com>"}},
 	}
 }
 

@@ -52,7 +52,8 @@ func newEdit(conn *cli.Connection) *cobra.Command {
 			return e.edit(cmd.Context())
 		},
 	}
-	cli.AddConfirmFlag(cmd.Flags(), &e.confirm)
+	cli.AddConfirmFlag(cmd.Flags(), &e.options.Confirm)
+	addMessageFlag(cmd, &e.options.Message)
 	return resolver.AddTo(cmd)
 }
 
@@ -61,7 +62,7 @@ type editor struct {
 	client  *client.Client
 	path    intent.Path
 	command string
-	confirm string
+	options client.WriteOptions
 	cmd     *cobra.Command
 
 	current, etag string // the version of the document that the user last saw
@@ -140,7 +141,7 @@ func (e *editor) open(ctx context.Context, file, header, text string) (string, e
 
 // write saves the edited document. It fails if someone else has changed the document since it was read.
 func (e *editor) write(ctx context.Context, text string) error {
-	result, err := e.client.Replace(ctx, e.path, []byte(text), e.etag, client.WriteOptions{Confirm: e.confirm})
+	result, err := e.client.Replace(ctx, e.path, []byte(text), e.etag, e.options)
 	if p, ok := errors.AsType[*client.Problem](err); ok {
 		p.DropPositions() // line numbers shift when the error is inserted at the top
 	}

@@ -24,6 +24,8 @@ Without arguments, the command shows the changes to all objects that you have pe
 shows the changes to that object and everything in it. For example, a service's history includes its clients and
 routes, and a group's history includes its services. The command also works for deleted objects.
 
+BY is the authenticated author of a write. MESSAGE is the text that the author passed to --message.
+
 With -o yaml or -o json, each entry includes the whole object before and after the change. The hub retains only a
 limited number of changes, and the command warns you when it reaches the oldest one.
 
@@ -75,7 +77,7 @@ func newHistory(conn *cli.Connection) *cobra.Command {
 }
 
 func writeHistory(w io.Writer, entries []response.HistoryEntry) {
-	cli.WriteRow(w, "REVISION", "AT", "BY", "EFFECT", "OBJECT", "CHANGE")
+	cli.WriteRow(w, "REVISION", "AT", "BY", "EFFECT", "OBJECT", "CHANGE", "MESSAGE")
 	changesByRevision := map[intent.Revision]int{}
 	for _, e := range entries {
 		changesByRevision[e.Revision]++
@@ -83,7 +85,7 @@ func writeHistory(w io.Writer, entries []response.HistoryEntry) {
 	for _, e := range entries {
 		isSideEffect := document.IsImplicit(e.Path) && e.Effect != intent.Replaced && changesByRevision[e.Revision] > 1
 		if !isSideEffect {
-			cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, cli.EffectName(e.Effect), e.Path, describeChange(&e))
+			cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, cli.EffectName(e.Effect), e.Path, describeChange(&e), e.Message)
 		}
 	}
 }

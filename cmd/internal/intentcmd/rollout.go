@@ -63,9 +63,9 @@ func newRolloutList(conn *cli.Connection) *cobra.Command {
 }
 
 func writeRollouts(w io.Writer, all []response.Rollout) {
-	cli.WriteRow(w, "NAME", "PHASE", "STEP", "STARTED", "BY", "DESCRIPTION")
+	cli.WriteRow(w, "NAME", "PHASE", "STEP", "STARTED", "BY", "DESCRIPTION", "MESSAGE")
 	for _, r := range all {
-		cli.WriteRow(w, r.Name, r.Phase, fmt.Sprintf("%d/%d", r.Reached, len(r.Steps)), cli.FormatTime(r.CreatedAt), r.By, r.Strategy.Description)
+		cli.WriteRow(w, r.Name, r.Phase, fmt.Sprintf("%d/%d", r.Reached, len(r.Steps)), cli.FormatTime(r.CreatedAt), r.By, r.Strategy.Description, r.ChangeMessage)
 	}
 }
 
@@ -121,17 +121,20 @@ func followRollout(cmd *cobra.Command, c *client.Client, name string, wait bool)
 }
 
 func newRolloutAction(conn *cli.Connection, action waves.Action, short string) *cobra.Command {
-	return conn.AddTo(cli.AllowKind(&cobra.Command{
+	var message string
+	cmd := &cobra.Command{
 		Use: string(action) + " NAME", Short: short, Example: "  meshwright rollout " + string(action) + " 42", Args: cobra.ExactArgs(1),
 		Long: short + ".\n\nThis requires the same roles as making the rollout's change.",
 		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
-			r, err := c.ControlRollout(cmd.Context(), path.Base(args[0]), action)
+			r, err := c.ControlRollout(cmd.Context(), path.Base(args[0]), action, message)
 			if err == nil {
 				fmt.Fprintln(cmd.OutOrStdout(), rolloutHeadline(&r))
 			}
 			return err
 		}),
-	}, intent.KindRollout))
+	}
+	addMessageFlag(cmd, &message)
+	return conn.AddTo(cli.AllowKind(cmd, intent.KindRollout))
 }
 
 func rolloutHeadline(r *response.Rollout) string {
@@ -148,6 +151,9 @@ func rolloutVerb(m intent.Method) string {
 
 func writeRollout(w io.Writer, r *response.Rollout) {
 	fmt.Fprintln(w, rolloutHeadline(r))
+	if r.ChangeMessage != "" {
+		writeLine(w, "  message: %s", r.ChangeMessage)
+	}
 	for _, c := range r.Changes {
 		if !c.IsReleased {
 			fmt.Fprintf(w, "  %s %s\n", rolloutVerb(c.Method), document.Name(c.Path))

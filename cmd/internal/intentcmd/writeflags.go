@@ -10,11 +10,12 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-// addWriteFlags adds the --output, --dry-run and --rollout flags to cmd.
+// addWriteFlags adds the --output, --dry-run, --message and --rollout flags to cmd.
 func addWriteFlags(cmd *cobra.Command, options *client.WriteOptions, format *cli.Format, moreFormats ...cli.Format) {
 	*format = cli.FormatTable
 	cli.AddOutputFlag(cmd, format, "The output format of the changes.", moreFormats...)
 	cmd.Flags().BoolVar(&options.DryRun, "dry-run", false, "Show how each cluster's objects would change, without changing anything.")
+	addMessageFlag(cmd, &options.Message)
 	cmd.Flags().Func("rollout", "YAML `file` with a strategy for delivering the change in waves. See meshwright rollout --help.", func(name string) error {
 		text, err := os.ReadFile(name)
 		if err == nil {
@@ -23,4 +24,8 @@ func addWriteFlags(cmd *cobra.Command, options *client.WriteOptions, format *cli
 		options.Rollout = string(text)
 		return err
 	})
+}
+
+func addMessageFlag(cmd *cobra.Command, message *string) {
+	cmd.Flags().StringVarP(message, "message", "m", "", "The `text` to record in the history, such as a Git commit and its author. It is shortened to one line of 256 characters.")
 }

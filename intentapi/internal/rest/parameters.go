@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -103,6 +104,20 @@ func (r *Request) RevisionParameter(name string) (rev intent.Revision, ok bool, 
 		return 0, true, InvalidParameter(name, "must be a revision, which is a non-negative integer")
 	}
 	return intent.Revision(n), true, nil
+}
+
+// maxMessageLength limits a write's message, in characters.
+const maxMessageLength = 256
+
+// message returns the message query parameter as one line of visible characters, shortened to maxMessageLength.
+// It rejects nothing, because a pipeline can't reword a commit that has been merged.
+func (r *Request) message() string {
+	words := strings.FieldsFunc(r.query.Get("message"), func(c rune) bool { return unicode.IsSpace(c) || !unicode.IsGraphic(c) })
+	message := []rune(strings.Join(words, " ")) // the conversion replaces invalid UTF-8
+	if len(message) > maxMessageLength {
+		message = append(message[:maxMessageLength-1], '…')
+	}
+	return string(message)
 }
 
 // InvalidParameter returns the problem for an invalid query parameter.

@@ -134,6 +134,9 @@ func (r *Request) auditAttributes(status int) ([]slog.Attr, bool) {
 		}
 		attrs = append(attrs, slog.Any("changes", changes), slog.Int("operations", len(r.written)))
 	}
+	if message := r.message(); message != "" {
+		attrs = append(attrs, slog.String("change_message", message))
+	}
 	if r.writtenRevision != 0 {
 		attrs = append(attrs, slog.Uint64("revision", uint64(r.writtenRevision)))
 	}

@@ -14,6 +14,7 @@ import (
 // Submit sends the caller's write through p, and records it for the audit log.
 func (r *Request) Submit(p *pipeline.Pipeline, operations pipeline.Operations, options pipeline.Options) (*pipeline.Result, error) {
 	options.DryRun = r.IsDryRun() // override the handler's options, because the caller may be a viewer
+	options.Message = r.message()
 	caller := pipeline.Caller{Identity: r.Caller, Required: r.required, Tenant: r.tenant, CanRead: r.CanRead, CanSee: r.CanSee}
 	if r.isAdminPlan && options.DryRun {
 		caller.Identity = access.Unrestricted // CanRead and CanSee still limit the response

@@ -10,9 +10,12 @@ import { keepCurrent } from './table.js';
 
 const effects = { created: 'created', replaced: 'changed', deleted: 'deleted' };
 
-function changeItem({ revision, at, by, path, effect }) {
+/** Quotes the message of a write. Its author can write anything, so it must not look like the console's own text. */
+const quoted = (message) => message && h('p.faint', h('q', message));
+
+function changeItem({ revision, at, by, message, path, effect }) {
   const link = effect === 'deleted' && isDelivered(path) ? intentLink(path, deletionURL(path)) : intentLink(path);
-  return h('li', ago(at), h('div', h('span', `${authored(by, effects[effect])} the `, link), h('small', [describePath(path).place, `revision ${revision}`].filter(Boolean).join(' · '))));
+  return h('li', ago(at), h('div', h('span', `${authored(by, effects[effect])} the `, link), quoted(message), h('small', [describePath(path).place, `revision ${revision}`].filter(Boolean).join(' · '))));
 }
 
 /** Returns one item that expands to a list of changes. */
@@ -21,7 +24,7 @@ function collapsedItem(summary, changes) {
   const inside = h('ul');
   const details = h('details', h('summary', summary), inside);
   details.addEventListener('toggle', () => { if (!inside.firstChild) fill(inside, changes.map(changeItem)); });
-  return h('li', ago(newest.at), h('div', details,
+  return h('li', ago(newest.at), h('div', details, newest.revision === oldest.revision && quoted(newest.message),
     h('small', newest.revision === oldest.revision ? `revision ${newest.revision}` : `revisions ${oldest.revision} to ${newest.revision}`)));
 }
 

@@ -55,8 +55,8 @@ export const runningRollouts = (all) => all.some(isActive) && h('ul.running', { 
     h('span', [strategy.description, reached > 0 && `wave ${steps[reached - 1].wave} of ${steps.at(-1).wave}`, reason].filter(Boolean).join(' · ')))));
 
 /** Lists the latest rollouts, and any older ones that are still in progress. */
-export const rolloutList = (all) => h('ul.delivery', all.filter((rollout, i) => i < 8 || isActive(rollout)).map(({ name, phase, strategy, createdAt, by }) => h('li',
-  rolloutLink(name), badge(phases[phase].look), h('p.faint', strategy.description && `${strategy.description} · `, by && `${by} · `, ago(createdAt)))),
+export const rolloutList = (all) => h('ul.delivery', all.filter((rollout, i) => i < 8 || isActive(rollout)).map(({ name, phase, strategy, changeMessage, createdAt, by }) => h('li',
+  rolloutLink(name), badge(phases[phase].look), h('p.faint', strategy.description && `${strategy.description} · `, changeMessage && [h('q', changeMessage), ' · '], by && `${by} · `, ago(createdAt)))),
 !all.length && h('li.faint', 'There are no rollouts. Start one with ', h('code', 'meshwright apply --rollout'), '.'));
 
 export async function render({ main, rest, signal }) {
@@ -83,7 +83,8 @@ export async function render({ main, rest, signal }) {
     const { look, actions: possible } = phases[r.phase];
     etag = headers.get('ETag');
     update(head, [r.phase, r.message], () => h('header.page-head', h('h1', `Rollout ${r.name}`, badge(look)),
-      h('p.summary', [r.strategy.description, r.message].filter(Boolean).join(' · ')), r.reason && h('p.notice.refused', icon('warning'), h('span', r.reason))));
+      h('p.summary', [r.strategy.description, r.message].filter(Boolean).join(' · ')), r.changeMessage && h('p.faint', h('q', r.changeMessage)),
+      r.reason && h('p.notice.refused', icon('warning'), h('span', r.reason))));
     update(actions, possible, () => possible.map((action) => h(action === 'abort' ? 'button.quiet.danger' : 'button', { type: 'button', onclick: () => act(action) }, buttons[action])));
     update(steps, [r.steps, r.clusters], () => stepList(r));
     update(events, r.events, () => r.events.toReversed().map(({ at, by, action, reason, revision }) => h('li', ago(at), h('div', reason ?? `${authored(by, verbs[action])} the rollout`, h('small', `revision ${revision}`)))));
