@@ -27,8 +27,13 @@ func getAppCalls(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 
-	// Only the callee's proxy knows that it refused a call, so the other clusters' records matter too.
 	out.FailedCalls = []response.FailedCall{}
+	if r.Present != nil {
+		out.Clusters, out.Verdict, out.Notes = []response.ClusterEvidence{}, r.verdictOfApp(out), r.pastNotes()
+		return &rest.Response{Status: http.StatusOK, Body: out}, nil
+	}
+
+	// Only the callee's proxy knows that it refused a call, so the other clusters' records matter too.
 	for i, c := range out.Clusters {
 		reporter := intent.ParseClusterName(c.Cluster)
 		report := examiner.Report(reporter)

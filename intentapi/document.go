@@ -54,6 +54,8 @@ func listDocuments(r *request) (*rest.Response, error) {
 	}
 	if watch, err := r.BoolParameter("watch"); err != nil {
 		return nil, err
+	} else if watch && r.Present != nil {
+		return nil, rest.InvalidParameter("at", "cannot be used with watch; use sinceRevision")
 	} else if watch && r.Gin.Request.Method != http.MethodHead {
 		return r.watch(func(transactions []state.Transaction) eventSeq { return r.documentEvents(&q, transactions) })
 	}

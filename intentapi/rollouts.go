@@ -139,6 +139,11 @@ func (r *request) canReadRollout(o *intent.Object) bool {
 	return !slices.ContainsFunc(o.RolloutSpec().Paths(), func(p intent.Path) bool { return !r.CanRead(p) })
 }
 
+// isAffectedBy reports whether the caller may read any of the objects that a rollout changes.
+func (r *request) isAffectedBy(rollout *intent.Object) bool {
+	return slices.ContainsFunc(rollout.RolloutSpec().Paths(), r.CanRead)
+}
+
 // canAudit reports whether the caller may see e in the audit log. For rollouts, only user actions are shown,
 // not the controller's.
 func (r *request) canAudit(e *state.HistoryEntry) bool {

@@ -94,7 +94,7 @@ func (b *rowBuilder) build(o *intent.Object) ([]response.Column, response.Row) {
 		b.addProject(o)
 	}
 	isIntent := o.Path.Project() != "" && o.Kind() != intent.KindLogicalCloud
-	if isIntent || o.Kind() == intent.KindGenerator {
+	if b.Present == nil && (isIntent || o.Kind() == intent.KindGenerator) {
 		b.addIntentState(o.Path)
 	}
 	b.addMetadata(o)
@@ -272,22 +272,28 @@ func (b *rowBuilder) addProject(o *intent.Object) {
 }
 
 func (b *rowBuilder) addCluster(o *intent.Object, spec *intent.ClusterSpec) {
-	status := b.deliveryStates().Cluster(o.Path)
 	var gateways []string
 	for _, g := range spec.Gateways {
 		gateways = append(gateways, strings.Join(append([]string{string(g.Role)}, g.Addresses...), " "))
 	}
-	b.row.State = status.Sync.State
-	b.add("Sync", string(status.Sync.State))
-	b.add("Health", string(status.Health.State))
+	var message string
+	if b.Present == nil { // reports have no history
+		status := b.deliveryStates().Cluster(o.Path)
+		b.row.State = status.Sync.State
+		b.add("Sync", string(status.Sync.State))
+		b.add("Health", string(status.Health.State))
+		message = status.Sync.Message
+	}
 	b.add("Region", spec.Region)
 	b.add("Labels", describeLabels(o.Metadata.Labels)...)
 	b.addWide("Zone", spec.Zone)
 	b.addWide("Network", spec.Network)
 	b.addWide("Gateways", gateways...)
 	b.addWide("Authorities", spec.Authorities...)
-	b.addVersions(o.Path)
-	b.addWide("Message", status.Sync.Message)
+	if b.Present == nil {
+		b.addVersions(o.Path)
+		b.addWide("Message", message)
+	}
 }
 
 // addVersions adds the agent version, Istio versions and CA expiry that the cluster's agent last reported.

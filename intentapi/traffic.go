@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/natural"
@@ -29,6 +31,13 @@ func getTraffic(r *request) (*rest.Response, error) {
 	}
 	q := traffic.Query{Path: r.pathParameter(), Cluster: cluster, CanSee: r.CanSee}
 	st, note := r.trafficSource(cluster)
+	if r.Present != nil { // the two ends of a call may have been in different waves
+		held := r.State
+		for _, o := range r.State.ActiveRollouts() {
+			held = held.WithHold(o)
+		}
+		q.Alternatives = []*state.State{r.State, held}
+	}
 	graph, err := traffic.NewGraph(r.Context, st, q)
 	if err == nil {
 		in, _ := r.queryContext()
@@ -46,6 +55,9 @@ func getTraffic(r *request) (*rest.Response, error) {
 // trafficSource returns the State for cluster's call graph, or for the fleet's if cluster is "". If any of
 // these clusters is behind, note explains which revision the graph shows.
 func (r *request) trafficSource(cluster intent.Path) (st *state.State, note string) {
+	if r.Present != nil {
+		return r.pastTrafficSource(cluster)
+	}
 	if cluster == "" {
 		if behind := r.Delivery.Behind(r.Context, r.State); len(behind) > 0 {
 			note = "this graph shows the calls that the stored intents allow, but they have not been acknowledged by " + nameSome(behind) + "; specify a cluster to see the calls that are in effect there"
@@ -61,6 +73,18 @@ func (r *request) trafficSource(cluster intent.Path) (st *state.State, note stri
 	}
 	st, _ = r.State.AsOf(confirmed)
 	return st.ForCluster(cluster), fmt.Sprintf("this graph shows the calls at revision %s, the last revision that %s acknowledged; the cluster's status lists the pending changes", confirmed, name)
+}
+
+// pastTrafficSource is like [request.trafficSource] for an earlier revision.
+func (r *request) pastTrafficSource(cluster intent.Path) (st *state.State, note string) {
+	notes := r.pastNotes()
+	if slices.ContainsFunc(r.State.ActiveRollouts(), r.isAffectedBy) {
+		notes = append(notes, "A rollout was in progress, so an arrow's rules may not have applied on every cluster. Run `meshwright why` for the rules that did.")
+	}
+	if st = r.State; cluster != "" {
+		st = st.ForCluster(cluster)
+	}
+	return st, strings.Join(notes, " ")
 }
 
 // nameSome lists the names of the first few clusters, followed by the number of remaining clusters.

@@ -51,6 +51,7 @@ func getExplanation(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	e.Notes = append(e.Notes, r.pastNotes()...)
 	for i, c := range e.Clusters {
 		e.Clusters[i].Health = examiner.Report(intent.ParseClusterName(c.Cluster)).Condition("")
 	}
@@ -68,8 +69,11 @@ func getCallers(r *request) (*rest.Response, error) {
 	callers, err := traffic.ListCallers(r.Context, in, q)
 	if errors.Is(err, traffic.ErrTooLarge) {
 		return nil, problem.New(http.StatusUnprocessableEntity, "the service has too many callers to list; specify a client, a cluster and a port")
+	} else if err != nil {
+		return nil, err
 	}
-	return &rest.Response{Status: http.StatusOK, Body: callers}, err
+	callers.Notes = r.pastNotes()
+	return &rest.Response{Status: http.StatusOK, Body: callers}, nil
 }
 
 // serviceQuestion reads the service, the port and the callers' cluster from the query. If the service is a
@@ -118,7 +122,11 @@ func parseAddress(address string, q *traffic.Question) bool {
 }
 
 // queryContext returns the sources for explaining calls, and the examiner that applies the clusters' facts to them.
+// The past has no facts, and therefore no examiner.
 func (r *request) queryContext() (traffic.QueryContext, *health.CallExaminer) {
+	if r.Present != nil {
+		return r.pastQueryContext(), nil
+	}
 	examiner := r.Delivery.NewCallExaminer(r.Context, r.State, r.CanSee)
 	return traffic.QueryContext{
 		State: r.State, CanSee: r.CanSee, Examine: examiner.Examine, FactKeys: examiner.Keys,

@@ -14,9 +14,10 @@ type AppCalls struct {
 	// FailedCalls are the calls from and to the app that proxies have reported, the worst first. An empty list
 	// does not prove that no call fails.
 	FailedCalls []FailedCall `json:"failedCalls"`
-	Reporting   Reporting    `json:"reporting"` // whether Cluster reports failed calls
+	Reporting   Reporting    `json:"reporting,omitempty"` // whether Cluster reports failed calls; empty for an earlier revision
 
-	Clusters []ClusterEvidence `json:"clusters"` // the evaluated clusters, starting with Cluster
+	Clusters []ClusterEvidence `json:"clusters"`        // the evaluated clusters, starting with Cluster
+	Notes    []string          `json:"notes,omitempty"` // set for an earlier revision
 }
 
 // A DeclaredCall is the outcome of an [Explanation] without a method or path, for a call that an intent declares.

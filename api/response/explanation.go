@@ -103,6 +103,7 @@ type Callers struct {
 	Host          string         `json:"host"`
 	Callers       []CallerAccess `json:"callers"`
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
+	Notes         []string       `json:"notes,omitempty"` // set for an earlier revision
 }
 
 // CallerAccess is the outcome of one app's calls from a set of clusters to one port.

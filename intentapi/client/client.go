@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"strings"
@@ -20,6 +21,7 @@ type Client struct {
 	base  *url.URL
 	http  *http.Client
 	token string // "" for none
+	at    string // see [Config.At]
 
 	tokenSource func(context.Context) (string, error) // if nil, token is sent
 	onWrite     func()                                // may be nil
@@ -47,7 +49,7 @@ func New(c Config) (*Client, error) {
 	// A redirect could carry the token to another server.
 	refuseRedirect := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return &Client{
-		base: base, token: token, tokenSource: c.TokenSource, onWrite: c.OnWrite,
+		base: base, token: token, at: c.At, tokenSource: c.TokenSource, onWrite: c.OnWrite,
 		http: &http.Client{Transport: transport, Timeout: c.Timeout, CheckRedirect: refuseRedirect},
 	}, nil
 }
@@ -100,7 +102,9 @@ func (c *Client) Do(ctx context.Context, r Request) ([]byte, error) {
 func (c *Client) Send(ctx context.Context, r Request) (*http.Response, error) {
 	target := *c.base
 	target.Path += r.Path
-	target.RawQuery = r.Query.Encode()
+	query := newQuery(map[string]string{"at": c.at})
+	maps.Copy(query, r.Query)
+	target.RawQuery = query.Encode()
 	req, err := http.NewRequestWithContext(ctx, r.Method, target.String(), bytes.NewReader(r.Body))
 	if err != nil {
 		return nil, fmt.Errorf("make request: %w", err)

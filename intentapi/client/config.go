@@ -21,6 +21,7 @@ type Config struct {
 	Token     string
 	TokenFile string
 	Timeout   time.Duration // per request
+	At        string        // if set, reads answer for this earlier moment: a revision, a date, a time or a duration
 
 	// TokenSource, if it is set, replaces Token and TokenFile. It is called for each request, so
 	// it can renew the token.

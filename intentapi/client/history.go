@@ -46,7 +46,7 @@ func (c *Client) BundleRevisions(ctx context.Context, cluster intent.Path, limit
 	return revisions, err
 }
 
-// Diff compares the store at from and to, each of which is a revision or an RFC 3339 time. An empty to means
+// Diff compares the store at from and to, each of which is a moment as in [Config.At]. An empty to means
 // now. If cluster (provider/cluster) is not empty, the comparison is limited to that cluster.
 func (c *Client) Diff(ctx context.Context, from, to, cluster string) (diff response.Preview, err error) {
 	err = c.Get(ctx, "/v2/diff", newQuery(map[string]string{"from": from, "to": to, "cluster": cluster}), &diff)

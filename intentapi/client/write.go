@@ -90,7 +90,7 @@ func (c *Client) Replace(ctx context.Context, p intent.Path, text []byte, etag s
 	return c.write(ctx, Request{Method: http.MethodPut, Path: document.URLPath("documents", p), IfMatch: etag, Upload: upload}, o)
 }
 
-// Rollback restores an object's document to its version at moment, which is a revision or an RFC 3339 time.
+// Rollback restores an object's document to its version at moment, which has the format of [Config.At].
 // With cascade, it also restores everything in a group.
 func (c *Client) Rollback(ctx context.Context, p intent.Path, moment string, cascade bool, o WriteOptions) (WriteResult, error) {
 	body, _ := json.Marshal(map[string]string{"to": moment}) // strings always encode

@@ -187,16 +187,26 @@ components:
       required: true
       description: 'The rollout''s name, which is the revision at which it started.'
       schema: { type: string }
+    at:
+      name: at
+      in: query
+      description: >-
+        Answer for an earlier moment: a revision, a date such as 2026-03-01 (the start of that day), a time such as
+        2026-03-01T14:00:00Z, or a duration before now such as 36h or 7d. The default time zone is UTC. The caller's
+        current roles apply. The response contains nothing that clusters report, such as acknowledgments or health, and
+        calls are evaluated against the configuration that each cluster was assigned. If the history does not go back
+        that far, the status is 410.
+      schema: { type: string }
     diffFrom:
       name: from
       in: query
       required: true
-      description: 'The starting point: a revision, or a time in RFC 3339 format.'
+      description: 'The starting point: a revision or a time, in the format of the `at` parameter.'
       schema: { type: string }
     diffTo:
       name: to
       in: query
-      description: 'The end point: a revision, or a time in RFC 3339 format. Defaults to now.'
+      description: 'The end point: a revision or a time, in the format of the `at` parameter. Defaults to now.'
       schema: { type: string }
     diffCluster:
       name: cluster
@@ -2643,7 +2653,7 @@ components:
       required: [to]
       additionalProperties: false
       properties:
-        to: { type: [integer, string], description: 'The point to roll back to: a revision, or a time in RFC 3339 format.' }
+        to: { type: [integer, string], description: 'The point to roll back to: a revision or a time, in the format of the `at` parameter.' }
     RolloutStrategy:
       type: object
       required: [waves]
@@ -3201,9 +3211,10 @@ components:
         health: { $ref: '#/components/schemas/HealthCondition' }
     AppCalls:
       type: object
-      required: [app, cluster, verdict, calls, failedCalls, reporting, clusters]
+      required: [app, cluster, verdict, calls, failedCalls, clusters]
       additionalProperties: false
       properties:
+        notes: { $ref: '#/components/schemas/Strings', description: 'With `at`, what the answer is based on.' }
         app: { type: string, description: 'The app, as PROJECT/GROUP/APP.' }
         cluster: { type: string, description: 'The app''s cluster.' }
         verdict: { $ref: '#/components/schemas/Verdict', description: 'The worst verdict of the app''s declared calls and recently failed calls. A call that is limited to some requests counts as allowed. Unknown if there are no such calls.' }
@@ -3254,6 +3265,7 @@ components:
       required: [service, host, callers]
       additionalProperties: false
       properties:
+        notes: { $ref: '#/components/schemas/Strings', description: 'With `at`, what the answer is based on.' }
         service: { type: string, description: 'The path of the service or external service.' }
         host: { type: string, description: 'The host name in the query, or else the global name of the service.' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }

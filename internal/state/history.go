@@ -171,14 +171,18 @@ func (tx *Txn) breakHistory() {
 	}
 }
 
+// LastGap returns the revision of the cluster's [HistoryGap], or 0 if there is none.
+func (s *State) LastGap(cluster intent.Path) intent.Revision {
+	revision, _ := open(s.gaps).Get(cluster)
+	return revision
+}
+
 // ExactSince returns the earliest revision for which [State.AsOf] exactly reproduces everything that the
 // cluster's objects depend on or, if cluster is "", all intents. isBeginning is true if the cluster was
 // registered at that revision.
 func (s *State) ExactSince(cluster intent.Path) (since intent.Revision, isBeginning bool) {
-	forAll, _ := open(s.gaps).Get("")
-	own, _ := open(s.gaps).Get(cluster)
 	horizon := s.history.horizon
-	gap, oldest := max(forAll, own, horizon), s.revision
+	gap, oldest := max(s.LastGap(""), s.LastGap(cluster), horizon), s.revision
 	for e := range s.History() {
 		if e.Path == cluster && e.Before == nil && e.Revision >= gap && e.Revision > horizon {
 			return e.Revision, true

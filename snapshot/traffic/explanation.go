@@ -37,6 +37,9 @@ func Explain(ctx context.Context, sources QueryContext, q Question) (*response.E
 		e.Notes = append(e.Notes, "The "+in.name(s.service.Path)+" was deleted.")
 		return e, nil
 	}
+	if in.IsPast { // applying a document that is derived from the past would undo later changes
+		return e, nil
+	}
 	return e, in.suggest(ctx, e, intended)
 }
 
@@ -63,6 +66,16 @@ func (in *callQuery) explain(s *subject) (e *response.Explanation, intended *tra
 		Service: s.servicePath(), Host: s.host, Port: s.port.Port, Protocol: s.port.Protocol, Method: s.request.method, Path: s.request.path,
 		Outcome: actual.result.Outcome, Destinations: actual.destinations, Omitted: actual.omitted, Notes: actual.notes,
 	}
+	if in.IsPast {
+		e.Clusters, e.Fix = []response.ClusterEvidence{}, ""
+		for _, d := range e.Destinations {
+			for i := range d.Hops {
+				d.Hops[i].Fix = ""
+			}
+		}
+		return e, actual
+	}
+
 	var behind []string
 	for _, cluster := range actual.judged {
 		c := in.evidenceOf(cluster)

@@ -101,6 +101,8 @@ type Query struct {
 	// Cluster limits the graph to the calls that a cluster makes, and the calls that it serves when no instance
 	// has failed.
 	Cluster intent.Path
+	// Alternatives are other States that some clusters use. The graph also contains the calls that only these allow.
+	Alternatives []*state.State
 	// CanSee reports whether the user may see the effect of intents on cluster. If nil, the user sees
 	// everything.
 	CanSee func(cluster intent.Path, intents ...intent.Path) bool
@@ -108,24 +110,34 @@ type Query struct {
 
 // NewGraph returns who may call whom.
 func NewGraph(ctx context.Context, st *state.State, q Query) (*response.Traffic, error) {
-	return newGraph(ctx, newFleet(q.CanSee, st), q)
+	q.Alternatives = slices.DeleteFunc(slices.Compact(slices.Clone(q.Alternatives)), func(other *state.State) bool { return other == st })
+	return newGraph(ctx, newFleet(q.CanSee, append([]*state.State{st}, q.Alternatives...)...), q)
 }
 
 func newGraph(ctx context.Context, f *fleet, q Query) (*response.Traffic, error) {
-	st := f.states[0]
 	var units []intent.Path
 	var clusters clusterLists
-	if q.Cluster != "" {
-		units, f.apart[q.Cluster] = plan.ClusterUnits(st, q.Cluster), true
-		clusters.addCallers(st, servicesOf(st, units), q.Cluster)
-	} else {
-		units = unitsWithin(st, q.Path)
-		clusters.addUnits(st, units)
+	for _, st := range slices.Concat(f.states[:1], q.Alternatives) {
+		if q.Cluster != "" {
+			units, f.apart[q.Cluster] = append(units, plan.ClusterUnits(st, q.Cluster)...), true
+			clusters.addCallers(st, servicesOf(st, units), q.Cluster)
+		} else {
+			units = append(units, unitsWithin(st, q.Path)...)
+			clusters.addUnits(st, units)
+		}
 	}
 	f.choose(units, clusters.Union())
-	s := newGraphBuilder(st, f)
+
+	s := newGraphBuilder(f.states[0], f)
 	if err := s.addUnits(ctx, units); err != nil {
 		return nil, err
+	}
+	for _, st := range q.Alternatives {
+		other := newGraphBuilder(st, f)
+		other.nodes, other.calls = s.nodes, s.calls // a way that is already possible is kept
+		if err := other.addUnits(ctx, units); err != nil {
+			return nil, err
+		}
 	}
 	isWithin := func(id string) bool { return q.Path == "" || isNodeWithin(s.nodes[id], q.Path) }
 	return s.graph(func(key callKey, cluster string, way *response.Way) bool {

@@ -12,7 +12,10 @@ import (
 
 // A QueryContext provides the data that is needed to explain calls.
 type QueryContext struct {
-	State *state.State // the current State
+	State *state.State // the current State, unless IsPast is set
+	// IsPast is true if State is from the history. Confirmed then returns what clusters were assigned, and answers
+	// contain no evidence about clusters, no pending changes and no fixes.
+	IsPast bool
 	// Confirmed returns what each of clusters has acknowledged.
 	Confirmed func(clusters ...intent.Path) map[intent.Path]Confirmation
 	// ExplainUnknown returns the reason why cluster's configuration at its acknowledged revision is unknown, or
@@ -97,7 +100,7 @@ func (in *callQuery) loadRevisions(clusters ...intent.Path) {
 	confirmed := in.Confirmed(missing...)
 	for _, cluster := range missing {
 		in.confirmations[cluster] = confirmed[cluster]
-		if in.State.IsShutOut(cluster) { // a quarantined or retired cluster never receives its empty configuration
+		if in.State.IsShutOut(cluster) && !in.IsPast { // a quarantined or retired cluster never receives its empty configuration
 			in.confirmations[cluster] = Confirmation{Revision: max(in.State.AcknowledgedSnapshot(cluster).Revision, in.State.InstallerStatus(cluster).Revision)}
 		}
 	}
@@ -121,7 +124,7 @@ func (in *callQuery) evidenceOf(cluster intent.Path) response.ClusterEvidence {
 	in.loadRevisions(cluster)
 	confirmed := in.confirmations[cluster]
 	c = response.ClusterEvidence{Cluster: cluster.ClusterName(), Revision: confirmed.Revision, IsCurrent: confirmed.Revision == in.State.Revision()}
-	if !c.IsCurrent {
+	if !c.IsCurrent || in.IsPast {
 		c.Message = in.ExplainUnknown(cluster, c.Revision)
 	}
 	if c.Message == "" && in.stateAt(c.Revision).ForCluster(cluster).Get(cluster) == nil { // an installer may report any revision

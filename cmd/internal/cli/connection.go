@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"net/url"
@@ -54,6 +55,20 @@ func (c *Connection) AddTo(cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().AddFlagSet(c.flags)
 	_ = cmd.RegisterFlagCompletionFunc("context", c.CompleteContext) // Commands share the flag, so only the first call succeeds.
 	return cmd
+}
+
+// MomentHelp is the help paragraph that explains how to specify a point in the history.
+const MomentHelp = `A MOMENT is a revision, a date such as 2026-03-01 (the start of that day), a time such as 2026-03-01T14:00:00Z, or a
+duration before now such as 36h or 7d. The default time zone is UTC.`
+
+// AddAtFlag adds the --at flag, which makes all of cmd's requests read from the history.
+func (c *Connection) AddAtFlag(cmd *cobra.Command) {
+	cmd.Flags().Func("at", "Answer for this earlier `moment`: a revision, a date, a time or a duration.", func(moment string) error {
+		if c.config.At = moment; moment == "" { // an unset shell variable must not silently select the present
+			return errors.New("must not be empty")
+		}
+		return nil
+	})
 }
 
 // ReadVariables sets each flag that was not specified on the command line from its environment variable.

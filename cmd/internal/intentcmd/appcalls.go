@@ -38,7 +38,12 @@ func writeAppCalls(w io.Writer, app *response.AppCalls) {
 	for _, c := range app.Clusters {
 		writeLine(w, "%s", describeEvidence(c))
 	}
-	writeLine(w, "%s %s", cluster, reportingNotes[app.Reporting])
+	for _, note := range app.Notes {
+		writeLine(w, "%s", note)
+	}
+	if app.Reporting != "" {
+		writeLine(w, "%s %s", cluster, reportingNotes[app.Reporting])
+	}
 }
 
 var reportingNotes = map[response.Reporting]string{

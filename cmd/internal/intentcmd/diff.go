@@ -19,7 +19,8 @@ The hub performs the comparison, so default values and equivalent notations don'
 changed, and the viewer role is sufficient. To see the changes on each cluster, run ` + "`meshwright apply --dry-run`" + `.
 
 With --from, the command instead compares the store at two points in its history, and shows the differences in
-intents, calls and each cluster's objects. A MOMENT is a revision or a time, such as 2026-03-01T14:00:00Z.
+intents, calls and each cluster's objects.
+` + cli.MomentHelp + `
 
 The exit code is 0 if there are no differences, 1 if there are differences, and greater than 1 if the command failed.`
 

@@ -26,6 +26,9 @@ shown for an intent is its worst state on any cluster. For details, use ` + "`de
 With -o yaml or -o json, the command prints documents that can be applied again. A service's document includes its
 clients and routes. To print an object as it is stored, with the metadata that the hub sets, specify its REST path.
 
+With --at MOMENT, the command prints the objects as they were stored at that moment, without their sync and health.
+` + cli.MomentHelp + `
+
 ` + cli.NamesHelp
 
 // Output formats that only get supports.
@@ -63,6 +66,7 @@ func newGet(conn *cli.Connection) *cobra.Command {
 	}
 	cli.AddOutputFlag(cmd, &g.format.Format, "The output format. Defaults to table.", formatWide, formatName)
 	cmd.Flags().StringVarP(&g.selector, "selector", "l", "", "List only the objects with these `labels` (key=value,...).")
+	conn.AddAtFlag(cmd)
 	return g.resolver.AddTo(cmd)
 }
 
@@ -249,8 +253,8 @@ func printName(w io.Writer, p intent.Path) {
 
 // printRollouts prints the rollouts at paths, or the latest rollouts if paths is nil.
 func (g *getter) printRollouts(cmd *cobra.Command, c *client.Client, paths []intent.Path) error {
-	if g.selector != "" || g.resolver.Project != "" || g.resolver.Group != "" {
-		return cli.Usagef("--selector, --project and --group cannot be used with rollouts")
+	if g.selector != "" || g.resolver.Project != "" || g.resolver.Group != "" || cmd.Flags().Changed("at") {
+		return cli.Usagef("--selector, --project, --group and --at cannot be used with rollouts")
 	}
 	all, err := readRollouts(cmd.Context(), c, paths)
 	switch {

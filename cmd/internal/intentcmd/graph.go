@@ -21,6 +21,9 @@ only some of them fail or the verdict is unknown.
 The calls come from the stored intents. With --cluster, they come from the last revision that the cluster
 acknowledged, and a note on standard error tells you if the cluster is behind.
 
+With --at MOMENT, they come from the configuration that the clusters were assigned at that moment.
+` + cli.MomentHelp + `
+
 The default format is SVG. Use -o mermaid for Markdown, or -o dot for Graphviz. The REST API provides the same graph
 as JSON, with more details.
 
@@ -89,5 +92,6 @@ func newGraph(conn *cli.Connection) *cobra.Command {
 	}
 	cmd.Flags().VarP(&format, "output", "o", "The output format.")
 	cli.AddClusterFlag(cmd, conn, &cluster, "Draw only the calls that this `cluster` makes or serves.")
+	conn.AddAtFlag(cmd)
 	return resolver.AddTo(cmd)
 }

@@ -11,9 +11,10 @@ import (
 
 const rollbackLong = `Restore an object to an earlier version.
 
-MOMENT is any revision, or a time such as 2026-03-01T14:00:00Z. To list an object's versions, run
-` + "`meshwright history KIND NAME`" + `. The hub validates a rollback like any other write, and rejects it if the
-earlier version is no longer valid.
+` + cli.MomentHelp + `
+
+To list an object's versions, run ` + "`meshwright history KIND NAME`" + `. The hub validates a rollback like any other
+write, and rejects it if the earlier version is no longer valid.
 
 A service is restored with its clients and routes, and a client with its access points, in one transaction. Those that
 were added after MOMENT are deleted. With --cascade, a group is restored in the same way, with everything in it. Any

@@ -36,6 +36,10 @@ depends on a token, a header, or an object that Meshwright can't evaluate, such 
 If your app is a declared client of another project's service, specify that service's host name or full name. The answer
 shows the verdict and the cause at each hop, but hides the service's rules and its other clients.
 
+With --at MOMENT, the answer is based on the configuration that each cluster was assigned at that moment, including the
+rollouts that had reached it. Whether the cluster had acknowledged that configuration is not recorded.
+` + cli.MomentHelp + `
+
 Exit codes, in addition to the common ones:
   0  The call is allowed, or --callers printed its table.
   80 The call is refused.
@@ -53,7 +57,8 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 			"  meshwright why frontend catalog --on shop-2 GET /items/7\n" +
 			"  meshwright why frontend http://catalog.shop:8080/items/7 DELETE\n" +
 			"  meshwright why frontend api.example.com:443\n" +
-			"  meshwright why --callers catalog",
+			"  meshwright why --callers catalog\n" +
+			"  meshwright why --callers catalog --at 1",
 		Args: func(_ *cobra.Command, args []string) error {
 			isURLWithMethod := len(args) == 3 && strings.Contains(args[1], "://")
 			switch {
@@ -120,6 +125,7 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 	cmd.Flags().StringVar(&q.Cluster, "on", "", "The `cluster` that the client calls from. Required if the client runs on several clusters.")
 	cmd.Flags().IntVar(&q.Port, "port", 0, "The `port` of the service. Defaults to its main port.")
 	cmd.Flags().BoolVar(&listsCallers, "callers", false, "List who may call the service.")
+	conn.AddAtFlag(cmd)
 	cli.AddOutputFlag(cmd, &format, "The output format.")
 	// This fails only if the flag does not exist.
 	_ = cmd.RegisterFlagCompletionFunc("on", resolver.CompleteNames(intent.KindCluster))
@@ -190,16 +196,19 @@ func writeExplanation(w io.Writer, e *response.Explanation) {
 			notes = append(notes, describeEvidence(c))
 		}
 	}
-	notes = append(notes, e.Notes...)
+	writeNotes(w, append(notes, e.Notes...))
+
+	if !isUnverified && e.Pending != nil {
+		writePendingCall(w, e.Pending)
+	}
+}
+
+func writeNotes(w io.Writer, notes []string) {
 	if len(notes) > 0 {
 		fmt.Fprintln(w)
 	}
 	for _, note := range notes {
 		writeLine(w, "%s", note)
-	}
-
-	if !isUnverified && e.Pending != nil {
-		writePendingCall(w, e.Pending)
 	}
 }
 
@@ -269,6 +278,7 @@ func writeCallers(w io.Writer, callers *response.Callers) {
 		verdict, detail := describeOutcome(&c.Outcome, c.Pending)
 		cli.WriteRow(w, name, c.Identity, intent.FormatClusters(c.Clusters...), c.Port, verdict, detail)
 	}
+	writeNotes(w, callers.Notes)
 }
 
 // describeOutcome returns the table cells for a call without a method and a path. pending may be nil.

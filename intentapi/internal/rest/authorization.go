@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strconv"
@@ -20,6 +21,9 @@ func (r *Request) Authorize(st *state.State) error {
 	return r.require(st, r.routeRequirement())
 }
 
+// roleState returns the State whose role bindings apply. A role that the caller had in the past grants nothing.
+func (r *Request) roleState() *state.State { return cmp.Or(r.Present, r.State) }
+
 func (r *Request) require(st *state.State, needed intent.RoleRequirement) error {
 	r.required = []intent.RoleRequirement{needed}
 	if r.Caller.HasRole(st, needed) {
@@ -34,7 +38,7 @@ func (r *Request) require(st *state.State, needed intent.RoleRequirement) error 
 
 // RequireAdmin returns an error unless the caller is an admin, regardless of what the route allows.
 func (r *Request) RequireAdmin() error {
-	return r.require(r.State, intent.RoleRequirement{Roles: []intent.Role{intent.Admin}})
+	return r.require(r.roleState(), intent.RoleRequirement{Roles: []intent.Role{intent.Admin}})
 }
 
 // routeRequirement returns the roles that allow the request, for the project or cluster
@@ -130,7 +134,7 @@ func (r *Request) AuthorizeObject(method string, p intent.Path) error {
 	if method != http.MethodGet {
 		needed = r.RoleFor(intent.Op{Method: intent.Method(method), Path: p})
 	}
-	return r.require(r.State, needed)
+	return r.require(r.roleState(), needed)
 }
 
 // AuthorizeOps rejects a transaction unless the caller would be allowed to send each operation as a separate
@@ -141,7 +145,7 @@ func (r *Request) AuthorizeOps(ops []intent.Op) error {
 	for i, op := range ops {
 		needed := r.RoleFor(op)
 		r.required = append(r.required, needed)
-		if !r.Caller.HasRole(r.State, needed) {
+		if !r.Caller.HasRole(r.roleState(), needed) {
 			violations = append(violations, field.Violation{Field: "/operations/" + strconv.Itoa(i) + "/path", Message: r.Caller.Name + " is not allowed to " + string(op.Method) + " " + document.Name(op.Path)})
 		}
 	}
@@ -159,13 +163,13 @@ func (r *Request) CanRead(p intent.Path) bool {
 	case intent.KindRollout, intent.KindKeySet, intent.KindDrainingRoute, intent.KindFormerDomain:
 		return false
 	}
-	return r.Caller.HasRole(r.State, r.roleRequirement(http.MethodGet, p))
+	return r.Caller.HasRole(r.roleState(), r.roleRequirement(http.MethodGet, p))
 }
 
 // CanSee reports whether the caller may see the objects that intents generate for cluster. That requires
 // permission to read either all of the intents or the cluster's whole bundle.
 func (r *Request) CanSee(cluster intent.Path, intents ...intent.Path) bool {
 	bundle := r.server.document.Operation("GET", intent.KindCluster.Template()+"/bundle").Roles
-	return r.Caller.HasRole(r.State, intent.RequireRole(bundle, cluster)) ||
+	return r.Caller.HasRole(r.roleState(), intent.RequireRole(bundle, cluster)) ||
 		!slices.ContainsFunc(intents, func(p intent.Path) bool { return !r.CanRead(p) })
 }

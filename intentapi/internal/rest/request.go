@@ -26,6 +26,7 @@ type Request struct {
 	ID          string
 	Caller      *access.Identity // nil before the caller is authenticated
 	State       *state.State     // the State that the request is served from
+	Present     *state.State     // if State is from the history: the current State, which determines the roles; otherwise nil
 	IsLongLived bool             // a watch or similar request, which is excluded from the latency histogram
 
 	admission
