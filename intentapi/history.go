@@ -1,6 +1,7 @@
 package intentapi
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"net/http"
@@ -8,7 +9,10 @@ import (
 	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/rollout"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -83,7 +87,7 @@ func (r *request) historyPage(top intent.Path) (*rest.Response, error) {
 
 	resp, page := &rest.Response{Status: http.StatusOK}, []response.HistoryEntry{}
 	last := ""
-	for e, after := range r.State.HistoryMatching(q.covers) {
+	for e, after := range r.State.HistoryMatching(func(p intent.Path) bool { return q.covers(p) || p.Kind() == intent.KindRollout }) {
 		if e.Revision <= q.since {
 			break
 		}
@@ -113,9 +117,55 @@ func (r *request) historyPage(top intent.Path) (*rest.Response, error) {
 // object after the change.
 func (r *request) describeEntry(q *historyQuery, e *state.HistoryEntry, after *intent.Object) (response.HistoryEntry, bool) {
 	entry := response.HistoryEntry{Revision: e.Revision, At: e.At, By: e.By, Message: e.Message, Path: e.Path, Effect: e.Effect}
+	if e.Path.Kind() == intent.KindRollout {
+		return r.describeRolloutEntry(q, entry, e.Before, after)
+	}
 	// The objects that only the hub writes, such as an agent's record, contain the hashes of tokens.
 	if !q.omitObjects && slices.Contains(intent.Kinds, e.Path.Kind()) {
 		entry.Before, entry.After = objectBody(e.Before), objectBody(after)
 	}
-	return entry, r.canAudit(e)
+	return entry, r.CanRead(e.Path)
+}
+
+// describeRolloutEntry is like [request.describeEntry] for a change to a rollout. An object's history includes the
+// steps that delivered it, because a stored change may reach a cluster much later, or never. The history of all objects
+// includes only the actions of users.
+func (r *request) describeRolloutEntry(q *historyQuery, entry response.HistoryEntry, before, after *intent.Object) (response.HistoryEntry, bool) {
+	if after == nil { // the store has dropped an old rollout
+		return entry, false
+	}
+	was, now := &intent.RolloutSpec{}, after.RolloutSpec()
+	if before != nil {
+		was = before.RolloutSpec()
+	}
+	update := describeUpdate(entry.Revision, &was.Progress, &now.Progress)
+	entry.Rollout = update
+
+	isRequested := func(p intent.Path) bool { return q.covers(p) && r.CanRead(p) }
+	hasProgressed := update.Wave > 0 || update.Phase != was.Progress.Phase && update.Phase != waves.Soaking
+	switch {
+	case q.covers(entry.Path):
+		return entry, (q.top != "" || entry.By != rollout.Author) && r.canReadRollout(after)
+	case !hasProgressed || !slices.ContainsFunc(cmp.Or(was.Hold, now.Hold).Paths(), isRequested):
+		return entry, false
+	case !r.canReadRollout(after):
+		entry.By, entry.Message, update.Reason, update.Clusters = "", "", "", nil
+	}
+	return entry, true
+}
+
+// describeUpdate returns what a rollout did at revision, given its progress before and after that revision.
+func describeUpdate(revision intent.Revision, was, now *waves.Progress) *response.RolloutUpdate {
+	update := &response.RolloutUpdate{Phase: now.Phase}
+	if now.Reason != was.Reason {
+		update.Reason = now.Reason
+	}
+	for _, step := range now.Steps {
+		if isRollback := step.RollbackRevision == uint64(revision); isRollback || step.StartRevision == uint64(revision) {
+			update.Wave, update.IsRollback = cmp.Or(update.Wave, step.Wave), isRollback
+			update.Clusters = append(update.Clusters, step.Clusters...)
+		}
+	}
+	slices.SortFunc(update.Clusters, natural.Compare)
+	return update
 }

@@ -3,11 +3,14 @@ package intentapi_test
 import (
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/rules"
 )
 
@@ -139,4 +142,38 @@ func TestMessage(t *testing.T) {
 			diff(t, "whether "+caller+" sees the message in "+path, want, strings.Contains(body, "secret plan"))
 		}
 	}
+}
+
+// TestHistoryListsSteps checks which steps of a rollout each reader finds in the history of a document.
+func TestHistoryListsSteps(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, viewer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer"))
+	steps := func(reader *server, path string) (out []response.RolloutUpdate) {
+		var entries []struct{ Rollout *response.RolloutUpdate }
+		parseInto(t, reader.must(200, "GET", path, "").body, &entries)
+		for _, e := range slices.Backward(entries) {
+			if e.Rollout != nil {
+				out = append(out, *e.Rollout)
+			}
+		}
+		return out
+	}
+	relabeled := strings.Replace(root.must(200, "GET", edge1, "").body, `"network":"n1"`, `"network":"n1","region":"north"`, 1)
+	documents := documentAt(canaryPath, canary) + documentAt(edge1, relabeled) + documentAt(bankGroups+"/production", group("production", "bank"))
+	rollout := root.must(202, "POST", "/v2/apply"+serverFirst, documents).header.Get("Location")
+	root.must(200, "POST", rollout+"/pause", "")
+	root.must(200, "PUT", canaryPath, otherCanary) // the rollout no longer delivers the route
+	root.must(200, "POST", rollout+"/abort", "")
+
+	reached := response.RolloutUpdate{Phase: waves.Progressing, Wave: 1, Clusters: []string{"acme/edge-1"}}
+	paused := response.RolloutUpdate{Phase: waves.Paused}
+	reverted := response.RolloutUpdate{Phase: waves.RollingBack, Reason: issuer.URL + "#root aborted it", Wave: 1, Clusters: reached.Clusters, IsRollback: true}
+	diff(t, "the cluster's steps", []response.RolloutUpdate{reached, paused, reverted}, steps(root, shortPath("history", edge1)))
+	diff(t, "the service's steps", []response.RolloutUpdate{reached, paused}, steps(root, shortPath("history", servicePath)))
+	diff(t, "another document's steps", []response.RolloutUpdate(nil), steps(root, shortPath("history", clientPath)))
+
+	// A tenant may not read the other project's group, and therefore not the rollout.
+	reached.Clusters = nil
+	diff(t, "the steps for a tenant", []response.RolloutUpdate{reached, paused}, steps(viewer, "/v2/history/projects/shop"))
+	diff(t, "the steps for another tenant", []response.RolloutUpdate(nil), steps(s.withToken(issuer.Token("viewer-elsewhere")), "/v2/history?path=/v2/projects/shop"))
 }

@@ -1,7 +1,6 @@
 package intentapi
 
 import (
-	"cmp"
 	"maps"
 	"net/http"
 	"slices"
@@ -142,19 +141,6 @@ func (r *request) canReadRollout(o *intent.Object) bool {
 // isAffectedBy reports whether the caller may read any of the objects that a rollout changes.
 func (r *request) isAffectedBy(rollout *intent.Object) bool {
 	return slices.ContainsFunc(rollout.RolloutSpec().Paths(), r.CanRead)
-}
-
-// canAudit reports whether the caller may see e in the audit log. For rollouts, only user actions are shown,
-// not the controller's.
-func (r *request) canAudit(e *state.HistoryEntry) bool {
-	if e.Path.Kind() != intent.KindRollout {
-		return r.CanRead(e.Path)
-	}
-	if e.By == rollout.Author || e.Effect == intent.Deleted {
-		return false
-	}
-	o := cmp.Or(e.Before, r.State.Get(e.Path))
-	return o != nil && r.canReadRollout(o) || r.Caller.HasRole(r.State, intent.EditAllProjects)
 }
 
 // listRollouts returns the rollouts that the caller may read, the newest first.

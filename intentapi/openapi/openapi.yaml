@@ -2820,6 +2820,17 @@ components:
         effect: { type: string, enum: [created, replaced, deleted] }
         before: { type: object, description: 'The object before the change, if it existed. To roll back to this version, specify its resourceVersion.' }
         after: { type: object, description: 'The object after the change, if it still exists.' }
+        rollout:
+          type: object
+          required: [phase]
+          additionalProperties: false
+          description: 'What the rollout at `path` did. An object''s history includes the steps of the rollouts that delivered it.'
+          properties:
+            phase: { type: string, enum: [Progressing, Soaking, Paused, RollingBack, Succeeded, RolledBack, Superseded] }
+            reason: { type: string, description: 'Why the rollout was paused, rolled back or superseded at this revision.' }
+            wave: { type: integer, description: 'The wave that the rollout reached or reverted, if any.' }
+            clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters that the rollout reached or reverted. Omitted if the caller may read only some of the rollout''s objects.' }
+            rollback: { type: boolean, description: 'Whether the change was reverted on these clusters.' }
     ObjectRef:
       type: object
       required: [kind, namespace, name]

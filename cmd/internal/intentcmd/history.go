@@ -1,6 +1,7 @@
 package intentcmd
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -24,7 +25,10 @@ Without arguments, the command shows the changes to all objects that you have pe
 shows the changes to that object and everything in it. For example, a service's history includes its clients and
 routes, and a group's history includes its services. The command also works for deleted objects.
 
-BY is the authenticated author of a write. MESSAGE is the text that the author passed to --message.
+A change that is delivered in waves is stored at once, but reaches each cluster later. An object's history therefore
+also lists the steps of its rollouts.
+
+BY is the authenticated author of a write. MESSAGE is free text from that author, such as a Git commit.
 
 With -o yaml or -o json, each entry includes the whole object before and after the change. The hub retains only a
 limited number of changes, and the command warns you when it reaches the oldest one.
@@ -90,12 +94,34 @@ func writeHistory(w io.Writer, entries []response.HistoryEntry) {
 	}
 }
 
-// describeChange lists the fields that an update has changed.
+// describeChange lists the fields that an update has changed, or says what a rollout did.
 func describeChange(e *response.HistoryEntry) string {
+	if e.Rollout != nil {
+		return describeRolloutUpdate(e.Rollout)
+	}
 	if e.Before == nil || e.After == nil {
 		return ""
 	}
 	return strings.Join(listDifferences("", fieldsOf(e.Before), fieldsOf(e.After)), ", ")
+}
+
+func describeRolloutUpdate(u *response.RolloutUpdate) string {
+	text := string(u.Phase)
+	if u.Wave > 0 {
+		clusters := cmp.Or(intent.FormatClusters(u.Clusters[:min(len(u.Clusters), response.MaxNamedClusters)]...), "some clusters")
+		if more := len(u.Clusters) - response.MaxNamedClusters; more > 0 {
+			clusters += fmt.Sprintf(" and %d more", more)
+		}
+		verb := "reaches"
+		if u.IsRollback {
+			verb = "is reverted on"
+		}
+		text += fmt.Sprintf(": wave %d %s %s", u.Wave, verb, clusters)
+	}
+	if u.Reason != "" {
+		text += "; " + u.Reason
+	}
+	return text
 }
 
 // fieldsOf returns an object as a tree of maps.

@@ -13,9 +13,11 @@ const effects = { created: 'created', replaced: 'changed', deleted: 'deleted' };
 /** Quotes the message of a write. Its author can write anything, so it must not look like the console's own text. */
 const quoted = (message) => message && h('p.faint', h('q', message));
 
-function changeItem({ revision, at, by, message, path, effect }) {
+const describeUpdate = ({ phase, wave, rollback }) => (wave ? `wave ${wave} ${rollback ? 'rolled back' : 'started'}` : phase.replace(/\B[A-Z]/g, ' $&').toLowerCase());
+
+function changeItem({ revision, at, by, message, path, effect, rollout }) {
   const link = effect === 'deleted' && isDelivered(path) ? intentLink(path, deletionURL(path)) : intentLink(path);
-  return h('li', ago(at), h('div', h('span', `${authored(by, effects[effect])} the `, link), quoted(message), h('small', [describePath(path).place, `revision ${revision}`].filter(Boolean).join(' · '))));
+  return h('li', ago(at), h('div', h('span', `${authored(by, effects[effect])} the `, link), quoted(message), h('small', [describePath(path).place, rollout && describeUpdate(rollout), `revision ${revision}`].filter(Boolean).join(' · '))));
 }
 
 /** Returns one item that expands to a list of changes. */
