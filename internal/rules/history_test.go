@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -166,5 +167,39 @@ func TestMessageIsKept(t *testing.T) {
 		if e := oldestFirst(st)[0]; e.By != c.By || e.Message != c.Message {
 			t.Errorf("%s has the author %q and the message %q, want %q and %q", name, e.By, e.Message, c.By, c.Message)
 		}
+	}
+}
+
+// TestHistoryOutlastsRollouts rolls out 100 changes to 10,000 clusters, in four waves each. The history must still
+// say which clusters the first rollout had reached.
+func TestHistoryOutlastsRollouts(t *testing.T) {
+	steps := make([]waves.Step, 4)
+	for i := range 10_000 {
+		step := &steps[i/2500]
+		step.Wave, step.Clusters = i/2500+1, append(step.Clusters, fmt.Sprintf("acme/shop-%05d", i))
+	}
+	s := seededState(t)
+	first := intent.RolloutPath(s.Revision() + 1)
+	var want waves.Progress
+	for i := range 100 {
+		start := transaction(putOp(lengthen("C/acme/a"), &intent.ClusterSpec{Region: fmt.Sprint("r", i)}, nil))
+		start.Rollout = &RolloutPlan{Strategy: waves.Strategy{Soak: "1m"}, Steps: steps}
+		s = mustApply(t, s, start)
+		rollout := intent.RolloutPath(s.Revision())
+		if rollout == first {
+			want = s.Get(first).RolloutSpec().Progress
+		}
+		for state.IsActiveRollout(s.Get(rollout)) {
+			s = mustApply(t, s, Command{Kind: ControlRollout, Control: &RolloutControl{Rollout: rollout, Action: waves.Promote}})
+		}
+	}
+
+	s = restore(t, s)
+	if horizon := s.HistoryHorizon(); horizon != 0 {
+		t.Fatalf("the history has dropped %d of %d revisions", horizon, s.Revision())
+	}
+	earlier, _ := s.AsOf(intent.RolloutStart(first))
+	if diff := cmp.Diff(want, earlier.Get(first).RolloutSpec().Progress); diff != "" {
+		t.Errorf("the first rollout at its start (-want +got):\n%.2000s", diff)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
 )
 
 // The history drops its oldest entries when it exceeds maxHistoryBytes.
@@ -59,7 +60,7 @@ type HistoryEntry struct {
 	Message  string          `json:"message,omitempty"`
 	Path     intent.Path     `json:"path"`
 	Effect   intent.Effect   `json:"effect"`
-	Before   *intent.Object  `json:"-"` // nil for a new object
+	Before   *intent.Object  `json:"-"` // nil for a new object; a rollout is incomplete, see compactVersion
 
 	sideEffects SideEffects // the command's side effects; set only on its first entry
 	number      uint64      // position in this node's history
@@ -93,9 +94,47 @@ func (tx *Txn) recordHistory(o *Outcome, changes []Change) {
 			writable(tx, &tx.next.gaps).Delete(c.Path)
 		}
 		writable(tx, &tx.next.history.entries)
-		tx.next.history.append(HistoryEntry{Revision: tx.next.revision, Nth: i, At: tx.next.at, By: o.By, Message: o.Message, Path: c.Path, Effect: c.Effect(), Before: c.Old, sideEffects: sideEffects})
+		tx.next.history.append(HistoryEntry{Revision: tx.next.revision, Nth: i, At: tx.next.at, By: o.By, Message: o.Message, Path: c.Path, Effect: c.Effect(), Before: compactVersion(c), sideEffects: sideEffects})
 		sideEffects = SideEffects{}
 	}
+}
+
+// compactVersion returns the version of an object that the history keeps for a change. Each step of a rollout
+// replaces the rollout, whose size depends on the fleet, so a few rollouts would otherwise fill the history. The
+// result lacks the clusters of the steps that the change keeps, and the data for judging the next wave.
+func compactVersion(c Change) *intent.Object {
+	if c.Path.Kind() != intent.KindRollout || c.Old == nil {
+		return c.Old
+	}
+	o, r := *c.Old, *c.Old.RolloutSpec()
+	o.Spec, r.KnownFailures, r.KnownProblems, r.Exposed = &r, nil, nil, nil
+	if c.New != nil && slices.EqualFunc(r.Progress.Steps, c.New.RolloutSpec().Progress.Steps, haveSameClusters) {
+		r.Progress.Steps = slices.Clone(r.Progress.Steps)
+		for i := range r.Progress.Steps {
+			r.Progress.Steps[i].Clusters, r.Progress.Steps[i].Required = nil, nil
+		}
+	}
+	return &o
+}
+
+func haveSameClusters(a, b waves.Step) bool {
+	return slices.Equal(a.Clusters, b.Clusters) && maps.EqualFunc(a.Required, b.Required, slices.Equal)
+}
+
+// before returns the object before the change, given the object after it. It restores the clusters that
+// compactVersion has omitted.
+func (e *HistoryEntry) before(after *intent.Object) *intent.Object {
+	if e.Path.Kind() != intent.KindRollout || e.Before == nil || after == nil {
+		return e.Before
+	}
+	o, r, later := *e.Before, *e.Before.RolloutSpec(), after.RolloutSpec().Progress.Steps
+	o.Spec, r.Progress.Steps = &r, slices.Clone(r.Progress.Steps)
+	for i := range min(len(r.Progress.Steps), len(later)) {
+		if step := &r.Progress.Steps[i]; len(step.Clusters) == 0 {
+			step.Clusters, step.Required = later[i].Clusters, later[i].Required
+		}
+	}
+	return &o
 }
 
 // History yields the retained entries for all objects, newest first. Entries at or before
@@ -131,7 +170,7 @@ func (s *State) HistoryMatching(includes func(intent.Path) bool) iter.Seq2[*Hist
 			if !yield(e, after) {
 				return
 			}
-			earliest[e.Path] = e.Before
+			earliest[e.Path] = e.before(after)
 		}
 	}
 }
@@ -206,7 +245,11 @@ func (s *State) AsOf(r intent.Revision) (*State, []Change) {
 			break
 		}
 		tx.next.history.last = e.number - 1
-		objects[e.Path] = e.Before
+		after, hasLater := objects[e.Path]
+		if !hasLater {
+			after = tx.base.Stored(e.Path)
+		}
+		objects[e.Path] = e.before(after)
 		for _, v := range e.sideEffects.ReleasedVIPs {
 			writable(tx, &tx.next.vips).Set(v.Host, v.VIP)
 		}
