@@ -48,7 +48,7 @@ func exampleFleets(t *testing.T) map[string]*state.State {
 	}
 	states := map[string]*state.State{}
 	for i, file := range files {
-		if i%4 == 0 || !testing.Short() {
+		if i%4 == 0 || !testing.Short() || strings.Contains(file, "two-clients") {
 			states[file] = fleettest.ReadFleet(t, file)
 		}
 	}

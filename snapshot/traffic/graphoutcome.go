@@ -120,8 +120,10 @@ func (x *graphExplainer) subjectOf(call *response.Call) *subject {
 	if namespace, account, hasIdentity := strings.Cut(call.Identity, "/"); hasIdentity {
 		app.namespace = namespace
 		for client := range s.known.List(intent.KindClient, s.service.Path) {
-			if app.isAppOf(client) && cmp.Or(plan.NewClient(s.known, client).ServiceAccount, plan.AnyAccount) == account {
+			isInNamespace := slices.Contains(s.known.ClientNamespaces(client), namespace)
+			if app.isAppOf(client) && isInNamespace && cmp.Or(plan.NewClient(s.known, client).ServiceAccount, plan.AnyAccount) == account {
 				app.client = client.Path
+				break // as in [workload.clientIn]
 			}
 		}
 	}
