@@ -160,6 +160,7 @@ func fleet(t *testing.T) []rules.Command {
 	text := []byte(testfile.Read(t, "testdata/fleet.yaml"))
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	var out []rules.Command
+	var changed intent.Op // the change that a rollout delivers
 	add := func(c rules.Command) {
 		at = at.Add(time.Second)
 		c.At, c.By = at, "ann"
@@ -184,6 +185,11 @@ func fleet(t *testing.T) []rules.Command {
 			t.Fatal(err)
 		}
 		add(rules.Command{Kind: rules.Transact, ID: fmt.Sprint("key-", i), Ops: []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}}})
+		if o.Kind() == intent.KindExternalService {
+			spec := *o.ExternalServiceSpec()
+			spec.Port++
+			changed = intent.PutOp(o.Path, &spec)
+		}
 		if o.Kind() == intent.KindCluster {
 			add(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: o.Path, Types: map[string]intent.Acknowledgment{"networking.istio.io/v1/Gateway": {Version: "v1", Revision: 3, At: at}}}}})
 		}
@@ -192,7 +198,7 @@ func fleet(t *testing.T) []rules.Command {
 	add(rules.Command{Kind: rules.Acquire, Lease: &intent.Lease{Name: "deploy", Holder: "pipeline", Duration: "1m"}})
 	add(rules.Command{
 		Kind: rules.Transact,
-		Ops:  []intent.Op{{Method: intent.Delete, Path: "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay"}},
+		Ops:  []intent.Op{changed},
 		Rollout: &rules.RolloutPlan{
 			Strategy: waves.Strategy{Waves: []waves.Wave{{Percent: 50}}, Soak: "1m"},
 			Steps:    []waves.Step{{Wave: 1, Clusters: []string{"edge/a"}}, {Wave: 2, Clusters: []string{"edge/b"}}},
