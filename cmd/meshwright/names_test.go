@@ -32,7 +32,7 @@ func TestNoPathsForPeople(t *testing.T) {
 		{changed, "apply -f - --dry-run", 0},
 		{changed, "diff -f -", 1},
 		{changed, "apply -f - --set shop --prune", 0},
-		{shopClusters(), "apply -f - --set shop --prune --dry-run", 0},
+		{shopClusters(), "apply -f - --set shop --prune --dry-run", 1},
 		{service + "prod, name: twin}, spec: {app: frontend, serviceName: catalog, port: 81}}", "apply -f -", 1},
 		{service + "prdo, name: cart}, spec: {port: 80}}", "apply -f -", 1},
 		{service + "prod, name: cart}, spec: {port: 0}}", "apply -f -", 1},
