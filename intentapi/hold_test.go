@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/rollout"
 )
 
 const (
@@ -631,4 +632,20 @@ func TestQuotaDoesNotStopRevocation(t *testing.T) {
 	shop.must(422, "PUT", accessPath+serverFirst, widerRead)
 	shop.must(201, "PUT", guestPath+"/access-points/admin"+serverFirst, `{"metadata":{"name":"admin"},"spec":{"action":"DENY","url":["/admin"],"access":["*"]}}`)
 	shop.must(204, "DELETE", accessPath+serverFirst, "")
+}
+
+// TestAdditionAfterRemoval commits a new client while a rollout removes another. The first change needs the shops
+// before the data center, and the second needs the reverse.
+func TestAdditionAfterRemoval(t *testing.T) {
+	const pay = "globalName: pay.example.com, "
+	r := newRepository(t)
+	r.service("pay", pay+"clients: [till, kiosk]")
+	r.apply(200)
+	r.service("pay", pay+"clients: [till], "+slowRoute)
+	r.startRollout()
+	r.service("pay", pay+"clients: [till, web], "+slowRoute)
+	second := r.startRollout()
+	diff(t, "the first step", []string{"edge/dc-1"}, r.rollout(second).Steps[0].Clusters)
+	st := r.store.State()
+	diff(t, "the controller's check", nil, rollout.Verify(t.Context(), st, st.ActiveRollouts()[0]))
 }

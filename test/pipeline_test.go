@@ -132,6 +132,7 @@ func TestPipeline(t *testing.T) {
 	for _, name := range shops {
 		p.shop(name, "")
 	}
+	p.document("platform", "Project", "shop", "", "clusters: ['*'], namespaces: [shop-prod]")
 	p.merge("register the clusters", "platform")
 	for _, name := range append(shops, "dc-1") {
 		p.join(name)

@@ -22,6 +22,7 @@ type impact struct {
 	units        []intent.Path
 	clusters     []intent.Path        // the clusters whose objects change, in path order
 	dependencies []traffic.Dependency // the dependencies between those clusters
+	renameError  error                // replaces the error if there is no order that keeps all calls working
 }
 
 // isOfOtherTenant reports whether the intent p is in a project that has tenants and is not one of the rollout's
@@ -76,16 +77,14 @@ func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.S
 	if err != nil || len(change.clusters) == 0 {
 		return nil, nil, err
 	}
+	change.renameError = renameError(d)
 	chosen, err := change.chooseWaves(old, s.Waves)
 	if err != nil {
 		return nil, nil, err
 	}
 	steps, warnings, err = change.order(old, chosen)
-	if err != nil {
-		return nil, nil, cmp.Or(renameError(d), err)
-	}
-	if steps[0].Wave == 1 {
-		return steps, warnings, nil
+	if err != nil || steps[0].Wave == 1 {
+		return steps, warnings, err
 	}
 	// Without a first wave, many clusters would receive an untested change at once.
 	canary := steps[0].Clusters[0]
@@ -100,18 +99,21 @@ func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.S
 // order returns the steps for the chosen waves, and warnings about where they differ from these waves.
 func (i *impact) order(st *state.State, chosen map[intent.Path]int) (steps []waves.Step, warnings []string, err error) {
 	o, err := newOrder(st, i.clusters, chosen, i.dependencies)
-	if err != nil { // clusters that fail over to each other can't all come first
-		o, err = newOrder(st, i.clusters, chosen, withoutFailover(i.dependencies))
+	if err != nil && i.renameError == nil { // a withdrawn call may as well fail early
+		o, err = newOrder(st, i.clusters, chosen, i.neededAtLeast(traffic.OnFailover))
+	}
+	if err != nil && i.renameError == nil { // clusters that fail over to each other can't all come first
+		o, err = newOrder(st, i.clusters, chosen, i.neededAtLeast(traffic.Always))
 		warnings = append(warnings, "clusters in different waves fail over to each other: until all of them have the change, a call that fails over may be refused")
 	}
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, cmp.Or(i.renameError, err)
 	}
 	return o.steps(), append(warnings, o.warnings(st)...), nil
 }
 
-func withoutFailover(all []traffic.Dependency) []traffic.Dependency {
-	return slices.DeleteFunc(slices.Clone(all), func(d traffic.Dependency) bool { return d.IsFailover })
+func (i *impact) neededAtLeast(need traffic.Need) []traffic.Dependency {
+	return slices.DeleteFunc(slices.Clone(i.dependencies), func(d traffic.Dependency) bool { return d.Need < need })
 }
 
 // FindOverlapping returns the rollouts in others that affect any of the services in units, where units and
@@ -240,7 +242,7 @@ func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error 
 		}
 		return spans[group[0]]
 	}
-	for _, d := range withoutFailover(change.dependencies) {
+	for _, d := range change.neededAtLeast(traffic.Always) {
 		firsts, seconds := inOrder(&d, d.Clients, d.Servers)
 		if first, second := spanOf(firsts)[1], spanOf(seconds)[0]; stepOf(first) > stepOf(second) {
 			return fmt.Errorf("%s must now receive the change before %s, because of calls to %s", first.ShortClusterName(), second.ShortClusterName(), d.Host)

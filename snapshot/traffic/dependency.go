@@ -26,10 +26,19 @@ type Dependency struct {
 	// the server clusters, so the server clusters must be updated first. It is false if the change removes a route
 	// or permission that the client clusters used, so the client clusters must be updated first.
 	IsAdded bool
-	// IsFailover is true if the client clusters call the server clusters only when nearer instances of the service
-	// fail.
-	IsFailover bool
+	// Need is the strongest need of the calls that cause the dependency.
+	Need Need
 }
+
+// Need says how much a call depends on the order of clusters.
+type Need int
+
+// Valid values of [Need], weakest first.
+const (
+	UntilWithdrawn Need = iota + 1 // the call is no longer declared, so it will fail in any order
+	OnFailover                     // the call reaches the server clusters only when nearer instances of the service fail
+	Always
+)
 
 // An entrance is a piece of configuration that a server cluster needs in order to accept calls from other
 // clusters. It is either a route (an Envoy filter chain) on the cluster's east-west gateway, or an authorization
@@ -42,15 +51,14 @@ type entrance struct {
 }
 
 // entrances maps each entrance to the names of the client clusters that use it. A set of equivalent clusters is
-// listed only by its representative (see [fleet]). The boolean is true if the client cluster uses the entrance in
-// normal operation, and false if it does so only on failover.
-type entrances map[entrance]map[string]bool
+// listed only by its representative (see [fleet]).
+type entrances map[entrance]map[string]Need
 
-func (all entrances) add(e entrance, client string, isFirstChoice bool) {
+func (all entrances) add(e entrance, client string, need Need) {
 	if all[e] == nil {
-		all[e] = map[string]bool{}
+		all[e] = map[string]Need{}
 	}
-	all[e][client] = all[e][client] || isFirstChoice
+	all[e][client] = max(all[e][client], need)
 }
 
 // Dependencies returns the constraints on the order in which clusters receive the changes between old and next,
@@ -66,11 +74,11 @@ func findDependencies(ctx context.Context, f *fleet, units []intent.Path) ([]Dep
 		clusters.addUnits(st, units)
 	}
 	f.choose(units, clusters.Union())
-	before, err := findEntrances(ctx, newGraphBuilder(f.states[0], f), units)
+	before, err := findEntrances(ctx, newGraphBuilder(f.states[0], f), f.states[1], units)
 	if err != nil {
 		return nil, err
 	}
-	after, err := findEntrances(ctx, newGraphBuilder(f.states[1], f), units)
+	after, err := findEntrances(ctx, newGraphBuilder(f.states[1], f), f.states[1], units)
 	if err != nil {
 		return nil, err
 	}
@@ -89,13 +97,10 @@ func (all entrances) missingIn(others entrances, f *fleet, isAdded bool) []Depen
 		if others[e] != nil {
 			continue
 		}
-		for client, isFirstChoice := range clients {
-			d := Dependency{Clients: f.members[client], Servers: f.members[e.server], Host: e.host, IsAdded: isAdded, IsFailover: !isFirstChoice}
+		for client, need := range clients {
+			d := Dependency{Clients: f.members[client], Servers: f.members[e.server], Host: e.host, IsAdded: isAdded, Need: need}
 			pair := [2]string{client, e.server}
-			known, ok := byPair[pair]
-			isStronger := known.IsFailover && isFirstChoice
-			winsTie := known.IsFailover == d.IsFailover && d.Host < known.Host
-			if !ok || isStronger || winsTie {
+			if known := byPair[pair]; need > known.Need || need == known.Need && d.Host < known.Host {
 				byPair[pair] = d
 			}
 		}
@@ -104,23 +109,31 @@ func (all entrances) missingIn(others entrances, f *fleet, isAdded bool) []Depen
 }
 
 // findEntrances returns the gateway routes and authorization policies (see [entrance]) that clients need in other
-// clusters in order to call the services whose paths are in units.
-func findEntrances(ctx context.Context, s *graphBuilder, units []intent.Path) (entrances, error) {
+// clusters in order to call the services whose paths are in units. next is the State after the change.
+func findEntrances(ctx context.Context, s *graphBuilder, next *state.State, units []intent.Path) (entrances, error) {
 	out := entrances{}
 	for _, service := range servicesOf(s.state, units) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		c := s.newServiceCalls(service)
+		c, remaining := s.newServiceCalls(service), map[string]bool{}
+		if successor := next.Successor(s.state, service); successor != nil {
+			for _, client := range clientsOfService(next, successor) {
+				remaining[client.ClientSpec().App] = true
+			}
+		}
 		for client := range s.state.List(intent.KindClient, service.Path) {
-			callers := c.callersOf(client)
+			callers, need := c.callersOf(client), UntilWithdrawn
+			if remaining[client.ClientSpec().App] {
+				need = Always
+			}
 			for _, cluster := range s.among(s.state.ClientClusters(client)) {
 				if s.work > maxWork {
 					return nil, ErrTooLarge
 				}
 				for _, from := range callers {
 					for _, port := range service.ServiceSpec().AllPorts() {
-						c.addEntrances(out, from, cluster, port)
+						c.addEntrances(out, from, cluster, port, need)
 					}
 				}
 			}
@@ -131,7 +144,7 @@ func findEntrances(ctx context.Context, s *graphBuilder, units []intent.Path) (e
 
 // addEntrances adds to out the gateway routes and authorization policies that other clusters need in order to
 // accept the calls that the caller from, running in cluster, makes to port.
-func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.Path, port intent.ServicePort) {
+func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.Path, port intent.ServicePort, need Need) {
 	r := c.from(cluster)
 	gatewayPorts := r.GatewayPorts()
 	id := from.identityOn(c.state, cluster)
@@ -139,7 +152,10 @@ func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.P
 	for _, route := range append(r.OfCaller(from.Caller, port), byName...) {
 		for _, share := range route.Shares {
 			for priority, servers := range share.Clusters {
-				isAdded := map[string]bool{}
+				isAdded, need := map[string]bool{}, need
+				if priority > 0 {
+					need = min(need, OnFailover)
+				}
 				for _, server := range servers {
 					kind := c.representative[server.ClusterName()]
 					if server == cluster || isAdded[kind] {
@@ -148,7 +164,7 @@ func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.P
 					isAdded[kind] = true
 					add := func(e entrance) {
 						e.server, e.host, e.port = kind, r.Host, port.Port
-						out.add(e, cluster.ClusterName(), priority == 0)
+						out.add(e, cluster.ClusterName(), need)
 					}
 					add(entrance{gatewayPort: gatewayPorts[server]})
 					add(entrance{}) // a gateway with a route for any subset also has a route for the whole host

@@ -289,7 +289,7 @@ func expandDependencies(all []Dependency) (out []string) {
 		for _, client := range d.Clients {
 			for _, server := range d.Servers {
 				if client != server {
-					out = append(out, fmt.Sprintln(client.Name(), server.Name(), d.Host, d.IsAdded, d.IsFailover))
+					out = append(out, fmt.Sprintln(client.Name(), server.Name(), d.Host, d.IsAdded, d.Need))
 				}
 			}
 		}
