@@ -133,7 +133,7 @@ func (e *checks) trustDomainsOf(clusters []intent.Path) []string {
 	if _, isKnown := e.cache.trustDomains[key]; !isKnown {
 		domains := map[string]bool{}
 		for _, o := range e.state.RecordsOf(clusters) {
-			if o != nil { // the cluster may exist only in a rollout
+			if o != nil { // a held placement may name a deleted cluster
 				domains[o.ClusterSpec().TrustDomain] = true
 			}
 		}
