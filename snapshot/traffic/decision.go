@@ -82,7 +82,7 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 
 // acceptConnection compares the TLS mode of the client's proxy with that of the pods.
 func (a *arrival) acceptConnection(d *departure, clientMode string) response.Outcome {
-	service, isMutual, root := a.service.Path, clientMode == intent.TLSMutual, plan.RootNamespace(a.eval.cluster)
+	service, isMutual, root := a.trace.service.Path, clientMode == intent.TLSMutual, plan.RootNamespace(a.eval.cluster)
 	if clientMode == intent.TLSSimple && a.eval.isHTTP && a.service != nil && plan.ServedPlane(a.server.state, a.service, a.server.state.Get(a.pods.cluster)).HasSidecars() {
 		return refused(response.CauseTLSMode, service, a.editFix("Change management.tlsType", service), "the service's sidecar doesn't pass TLS through to the app on an HTTP port")
 	}

@@ -356,3 +356,23 @@ func TestExplanationAfterMove(t *testing.T) {
 		t.Errorf("without the history, the answer is %+v: %v", e, err)
 	}
 }
+
+// TestCallersBehindAtEachRevision lists the callers of each service while all clusters are at an earlier revision, which
+// may lack the service, its group or its clients.
+func TestCallersBehindAtEachRevision(t *testing.T) {
+	for _, seed := range fleettest.FleetSeeds() {
+		size := fleettest.FleetSize{Clusters: 3, Groups: 2, PerGroup: 2, Namespaces: 2}
+		st := fleettest.RandomFleet(t, fleettest.SeededDice(seed), size, fleettest.NewTally()).Store.State()
+		for revision := intent.Revision(1); revision < st.Revision(); revision += 3 {
+			behind := map[intent.Path]intent.Revision{}
+			for cluster := range st.List(intent.KindCluster, "") {
+				behind[cluster.Path] = revision
+			}
+			for service := range st.List(intent.KindService, "") {
+				if _, err := ListCallers(t.Context(), callQueryOf(st, behind), Question{Service: service.Path}); err != nil {
+					t.Errorf("-fleet-seed %d: the callers of %s at revision %d: %v", seed, service.Path, revision, err)
+				}
+			}
+		}
+	}
+}
