@@ -106,7 +106,7 @@ func New(config Config) (*API, error) {
 	}
 	a := &API{Config: config, server: rest.New(config.Config, doc), decoder: codec.Decoder{Document: doc}, repositories: repositories}
 	warnUnencrypted := func() bool { return config.WarnUnencryptedKeys && !config.IsStoreEncrypted() }
-	a.writes = &pipeline.Pipeline{Store: config.Store, Now: config.Now, HasSuccessor: config.HasSuccessor, HasActiveAgent: a.hasActiveAgent, WarnUnencryptedKeys: warnUnencrypted}
+	a.writes = &pipeline.Pipeline{Store: config.Store, Now: config.Now, HasSuccessor: config.HasSuccessor, IsInUse: a.isClusterInUse, WarnUnencryptedKeys: warnUnencrypted}
 	a.engine = a.newEngine()
 	return a, nil
 }

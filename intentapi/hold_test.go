@@ -192,7 +192,8 @@ func TestAbortedChangeStaysOut(t *testing.T) {
 	r.service("stock", "clients: [till, kiosk], "+slowRoute)
 	rollout := r.startRollout()
 	r.must(200, "POST", rollout+"/abort", "")
-	want := "this write repeats the change that rollout " + path.Base(rollout) + " has rolled back: revert or correct the change, or allow it with `meshwright rollout forget " + path.Base(rollout) + "`"
+	want := fmt.Sprintf("this write repeats the change that rollout %s has rolled back, including route retail/prod/stock/slow: see why with `meshwright rollout status %[1]s`, "+
+		"and revert or correct the change; if it was not at fault, run `meshwright rollout forget %[1]s`", path.Base(rollout))
 	diff(t, "the same commit during the rollback", want, r.commit(409).member(t, "detail"))
 	r.finish(rollout)
 
@@ -648,4 +649,24 @@ func TestAdditionAfterRemoval(t *testing.T) {
 	diff(t, "the first step", []string{"edge/dc-1"}, r.rollout(second).Steps[0].Clusters)
 	st := r.store.State()
 	diff(t, "the controller's check", nil, rollout.Verify(t.Context(), st, st.ActiveRollouts()[0]))
+}
+
+func TestAbortNamesRestoredAccess(t *testing.T) {
+	r := newRepository(t)
+	r.service("stock", "clients: [till, web], "+slowRoute)
+	diff(t, "the warnings", []any{"the abort restores the access of client retail/prod/stock/kiosk, which the rollout had revoked; to revoke it again, commit that revocation on its own"},
+		r.must(200, "POST", r.startRollout()+"/abort", "").member(t, "warnings"))
+}
+
+// TestRetirementWithDirectIstiod retires a cluster that has no agent while its istiod is connected.
+func TestRetirementWithDirectIstiod(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.waitForSnapshots()
+	s.connect("edge-2", "sotw")
+	const retired = `{"metadata":{"name":"edge-2"},"spec":{"retired":true}}`
+	diff(t, "the losses", " on acme/edge-2: the cluster that would be retired is connected, so it may still be in use\n to confirm by name: --confirm=cluster/acme/edge-2",
+		s.must(409, "PUT", clustersPath+"/edge-2", retired).violations(t))
+	s.must(409, "PUT", clustersPath+"/edge-2/retirement", "")
+	s.must(200, "PUT", clustersPath+"/edge-2/retirement?force=true", "")
 }

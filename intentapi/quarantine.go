@@ -64,8 +64,8 @@ func retireCluster(r *request) (*rest.Response, error) {
 	if options.Consent.ToAll, options.Consent.ToObjects, err = parseConfirm(r.Gin.Query("confirm")); err != nil {
 		return nil, err
 	}
-	if !isForced && r.hasActiveAgent(r.Context, cluster) {
-		return nil, intent.Errorf(intent.Conflict, "the agent of cluster %s is connected, so the cluster may still be in use: check `meshwright outage %[1]s`, and then use `meshwright cluster retire --force`, or force=true", cluster.ShortClusterName())
+	if !isForced && r.isClusterInUse(r.Context, cluster) {
+		return nil, intent.Errorf(intent.Conflict, "cluster %s is connected, so it may still be in use: check `meshwright outage %[1]s`, and then use `meshwright cluster retire --force`, or force=true", cluster.ShortClusterName())
 	}
 	command := rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: cluster, IsRetirement: true}}
 	done, err := r.Submit(r.writes, pipeline.Fixed(command), options)
@@ -79,10 +79,16 @@ func retireCluster(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
 }
 
-// hasActiveAgent implements [pipeline.Pipeline.HasActiveAgent].
-func (a *API) hasActiveAgent(ctx context.Context, cluster intent.Path) bool {
+// isClusterInUse implements [pipeline.Pipeline.IsInUse].
+func (a *API) isClusterInUse(ctx context.Context, cluster intent.Path) bool {
 	st := a.Store.State()
-	return st.HasJoinedAgent(cluster) && !st.IsShutOut(cluster) && a.Delivery.IsAgentConnected(ctx, st, cluster)
+	if st.Get(cluster) == nil || st.IsShutOut(cluster) {
+		return false
+	}
+	if st.HasJoinedAgent(cluster) {
+		return a.Delivery.IsAgentConnected(ctx, st, cluster)
+	}
+	return a.Delivery.IsConnected(ctx, st, cluster)
 }
 
 // retirementWarnings returns the [sharedDomainWarnings] of the clusters that d retires, once for each trust domain.

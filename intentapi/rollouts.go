@@ -221,7 +221,7 @@ func controlRollout(action waves.Action) handler {
 		if err != nil {
 			return nil, err
 		}
-		resp.Warnings = done.Warnings
+		resp.Body.(*response.Rollout).Warnings = done.Warnings
 		return resp, nil
 	}
 }

@@ -28,7 +28,7 @@ type Rollout struct {
 
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"` // the groups named in Steps and Clusters; omitted from list responses
 
-	// The following fields are set only in the response to a write.
+	// The following fields are set only in the response to a write or an action.
 	Warnings []string `json:"warnings,omitempty"`
 	Running  []string `json:"running,omitempty"` // as in a Transaction
 }

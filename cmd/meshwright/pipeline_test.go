@@ -311,7 +311,7 @@ func TestRetiredFieldWithConnectedAgent(t *testing.T) {
 	h.mustRun(fmt.Sprintf(record, false), "apply", "-f", "-")
 	h.startAgent(t.TempDir(), nil, "--join-token", h.newToken("idle")).waitUntilConnected("edge/idle")
 
-	const want = "on idle: the agent is connected, so the cluster that would be retired may still be in use"
+	const want = "on idle: the cluster that would be retired is connected, so it may still be in use"
 	for _, flag := range []string{"--dry-run", "--confirm=cluster/shop-1"} {
 		got := h.run(fmt.Sprintf(record, true), "apply", "-f", "-", flag)
 		if output := got.Stdout + got.Stderr; got.Code != cli.ExitRefused || !strings.Contains(output, want) || !strings.Contains(output, "--confirm=cluster/idle") {

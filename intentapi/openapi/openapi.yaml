@@ -96,7 +96,7 @@ components:
     ForceRetirement:
       name: force
       in: query
-      description: 'Retire the cluster even if its agent is connected.'
+      description: 'Retire the cluster even if its agent or istiod is connected.'
       schema: { type: boolean }
     NewTrustDomain:
       name: newTrustDomain
@@ -2768,7 +2768,7 @@ components:
                   How thoroughly delivery was verified. `proxies`: the agent checked the proxies. `istiod`: the agent
                   read the objects back from istiod. `acknowledgment`: istiod or an installer only acknowledged the
                   objects.
-        warnings: { $ref: '#/components/schemas/Strings', description: 'The warnings from the write that started the rollout.' }
+        warnings: { $ref: '#/components/schemas/Strings', description: 'The warnings from the write that started the rollout, or from an action.' }
         running: { $ref: '#/components/schemas/RunningRollouts' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
     FoundObject:

@@ -22,12 +22,17 @@ type Confirmation struct {
 }
 
 // applyConfirmations adds the confirmations that were given for this change to the write's consent.
-func applyConfirmations(_ context.Context, w *write) (err error) {
+func applyConfirmations(ctx context.Context, w *write) (err error) {
 	if w.Confirmations == nil || w.decision.Repeated {
 		return nil
 	}
 	if w.changeID, err = w.identifyChange(); err != nil {
 		return err
+	}
+	if slices.ContainsFunc(w.Confirmations, func(c Confirmation) bool { return c.ChangeID == w.changeID }) {
+		if err := w.warnOfConfirmedLosses(ctx); err != nil {
+			return err
+		}
 	}
 	for _, c := range w.Confirmations {
 		if c.ChangeID == w.changeID {
@@ -36,6 +41,16 @@ func applyConfirmations(_ context.Context, w *write) (err error) {
 		}
 	}
 	return nil
+}
+
+// warnOfConfirmedLosses keeps the losses in the plan, because a reviewer can't tell them from the confirmation.
+func (w *write) warnOfConfirmedLosses(ctx context.Context) error {
+	report, err := traffic.Losses(ctx, w.diff, nil, w.caller.CanSee)
+	w.addLiveRetirements(ctx, &report)
+	for _, effect := range report.Effects {
+		w.warnings = append(w.warnings, "this change has a confirmation, and "+effect)
+	}
+	return err
 }
 
 // identifyChange returns a digest of the objects that the write changes: of their new content, and of the revision at

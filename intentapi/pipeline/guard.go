@@ -53,6 +53,10 @@ func guardLosses(ctx context.Context, w *write) error {
 		p := problem.Unconfirmed(losses)
 		p.Detail = "the restore would undo later changes: confirm it with --confirm or ?confirm=true"
 		return p
+	case w.changeID != "":
+		p := problem.Unconfirmed(losses)
+		p.Detail = "this change would remove protection or routes from a cluster: correct the change, or commit its confirmation"
+		return p
 	default:
 		return problem.Unconfirmed(losses)
 	}

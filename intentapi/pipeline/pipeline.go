@@ -51,6 +51,7 @@ var warners = []func(context.Context, *write) ([]string, error){
 	warnOfUnencryptedKeys,
 	warnOfAmendedRollouts,
 	warnOfHeldRevocations,
+	warnOfRestoredAccess,
 }
 
 // Submit runs a write through the stages and commits it, unless it is a dry run.
@@ -103,8 +104,8 @@ type Pipeline struct {
 	// store. It may be nil.
 	HasSuccessor func() bool
 
-	// HasActiveAgent reports whether a cluster is in service, and its agent is connected. It may be nil.
-	HasActiveAgent func(ctx context.Context, cluster intent.Path) bool
+	// IsInUse reports whether a cluster is in service, and its agent or istiod is connected. It may be nil.
+	IsInUse func(ctx context.Context, cluster intent.Path) bool
 
 	// WarnUnencryptedKeys reports whether a member may store private keys unencrypted. It may be nil.
 	WarnUnencryptedKeys func() bool

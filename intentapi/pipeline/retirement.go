@@ -8,12 +8,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// addLiveRetirements adds a loss to report for each cluster record that retires a cluster whose agent is connected.
+// addLiveRetirements adds a loss to report for each cluster record that retires a connected cluster.
 // Confirming that loss corresponds to the force parameter of a request to retire a cluster.
 func (w *write) addLiveRetirements(ctx context.Context, report *traffic.LossReport) {
 	var clusters []intent.Path
 	for _, op := range w.command.Ops {
-		if op.Retires() && w.HasActiveAgent != nil && !slices.Contains(w.Consent.ToObjects, op.Path) && w.HasActiveAgent(ctx, op.Path) {
+		if op.Retires() && w.IsInUse != nil && !slices.Contains(w.Consent.ToObjects, op.Path) && w.IsInUse(ctx, op.Path) {
 			clusters = append(clusters, op.Path)
 		}
 	}
@@ -21,7 +21,7 @@ func (w *write) addLiveRetirements(ctx context.Context, report *traffic.LossRepo
 		return
 	}
 	slices.Sort(clusters)
-	report.Effects = append(report.Effects, "on "+w.describeClusters(clusters)+": the agent is connected, so the cluster that would be retired may still be in use")
+	report.Effects = append(report.Effects, "on "+w.describeClusters(clusters)+": the cluster that would be retired is connected, so it may still be in use")
 	report.Objects = slices.Compact(slices.Sorted(slices.Values(append(report.Objects, clusters...))))
 }
 

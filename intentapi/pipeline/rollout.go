@@ -56,7 +56,7 @@ func planRollout(ctx context.Context, w *write) (err error) {
 		}
 		return nil
 	}
-	if rules.RevokesAccess(w.diff.Old, w.diff.New, changes) {
+	if len(rules.RevokedClients(w.diff.Old, w.diff.New, changes)) > 0 {
 		w.warnings = append(w.warnings, "this change revokes access in waves, because it also contains other changes; to remove a client from all clusters at once, run `meshwright delete client`")
 	}
 	w.warnings, plan.Steps = append(w.warnings, warnings...), steps
@@ -187,6 +187,19 @@ func warnOfAmendedRollouts(_ context.Context, w *write) (out []string, _ error) 
 		}
 	}
 	return out, nil
+}
+
+// warnOfRestoredAccess returns a warning if an abort reverts a change that has also revoked access.
+func warnOfRestoredAccess(_ context.Context, w *write) ([]string, error) {
+	if w.command.Kind != rules.ControlRollout {
+		return nil, nil
+	}
+	aborted, restored := w.diff.Old, w.diff.New
+	clients := rules.RevokedClients(restored, aborted, restored.ChangesTo(aborted, state.ChangedPaths(w.diff.Changes)))
+	if len(clients) == 0 {
+		return nil, nil
+	}
+	return []string{"the abort restores the access of " + nameObjects(clients) + ", which the rollout had revoked; to revoke it again, commit that revocation on its own"}, nil
 }
 
 // warnOfHeldRevocations returns a warning if a revocation has no effect on some clusters, because a rollout has not yet

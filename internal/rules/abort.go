@@ -7,6 +7,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -93,9 +94,16 @@ func withoutHashes(hashes, others []uint64) (out []uint64) {
 // checkNotAborted rejects a transaction that completes a repetition of an aborted change. A pipeline applies all of
 // its documents for each commit, so the next commit would otherwise deliver the change again.
 func (tx *txn) checkNotAborted() error {
-	for _, o := range tx.base.AbortedAt(state.ChangedPaths(tx.Changes())...) {
-		if aborted := o.RolloutSpec().Aborted; containsChange(tx.next, aborted) && !containsChange(tx.base, aborted) {
-			return intent.Errorf(intent.Conflict, "this write repeats the change that rollout %s has rolled back: revert or correct the change, or allow it with `meshwright rollout forget %[1]s`", o.Path.Name())
+	changed := state.ChangedPaths(tx.Changes())
+	for _, o := range tx.base.AbortedAt(changed...) {
+		aborted := o.RolloutSpec().Aborted
+		i := slices.IndexFunc(changed, func(p intent.Path) bool {
+			_, isAborted := aborted[p]
+			return isAborted
+		})
+		if i >= 0 && containsChange(tx.next, aborted) && !containsChange(tx.base, aborted) {
+			return intent.Errorf(intent.Conflict, "this write repeats the change that rollout %s has rolled back, including %s: see why with `meshwright rollout status %[1]s`, "+
+				"and revert or correct the change; if it was not at fault, run `meshwright rollout forget %[1]s`", o.Path.Name(), document.Mention(changed[i]))
 		}
 	}
 	return nil

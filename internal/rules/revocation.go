@@ -27,17 +27,21 @@ func IsRevocation(old, next *state.State, changes []state.Change) bool {
 	return hasRevoked
 }
 
-// RevokesAccess reports whether any of the changes from old to next removes or narrows a client.
-func RevokesAccess(old, next *state.State, changes []state.Change) bool {
-	isRevoked := func(client intent.Path) bool {
-		service := next.Get(client.Service())
-		return service != nil && intent.RestrictsCallers(service) && isNarrower(old, client, next, client) && !isNarrower(next, client, old, client)
-	}
-	return slices.ContainsFunc(changes, func(c state.Change) bool {
+// RevokedClients returns the clients that the changes from old to next remove or narrow, in path order.
+func RevokedClients(old, next *state.State, changes []state.Change) (clients []intent.Path) {
+	for _, c := range changes {
 		if c.Path.Kind() == intent.KindGroup && c.Old != nil && len(c.Old.GroupSpec().Clients) > 0 {
-			return slices.ContainsFunc(slices.Collect(old.List(intent.KindClient, c.Path)), func(o *intent.Object) bool { return isRevoked(o.Path) })
+			for client := range old.List(intent.KindClient, c.Path) {
+				clients = append(clients, client.Path)
+			}
+		} else if client := clientOf(c.Path); client != "" {
+			clients = append(clients, client)
 		}
-		return clientOf(c.Path) != "" && isRevoked(clientOf(c.Path))
+	}
+	slices.Sort(clients)
+	return slices.DeleteFunc(slices.Compact(clients), func(client intent.Path) bool {
+		service := next.Get(client.Service())
+		return service == nil || !intent.RestrictsCallers(service) || !isNarrower(old, client, next, client) || isNarrower(next, client, old, client)
 	})
 }
 

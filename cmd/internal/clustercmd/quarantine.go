@@ -111,7 +111,7 @@ func newRetire(conn *cli.Connection) *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&force, "force", false, "Retire the cluster even if its agent is connected.")
+	cmd.Flags().BoolVar(&force, "force", false, "Retire the cluster even if its agent or istiod is connected.")
 	cli.AddConfirmFlag(cmd.Flags(), &confirm)
 	return cli.TakeCluster(conn, cmd)
 }

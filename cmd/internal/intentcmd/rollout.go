@@ -129,6 +129,7 @@ func newRolloutAction(conn *cli.Connection, action waves.Action, short string) *
 			r, err := c.ControlRollout(cmd.Context(), path.Base(args[0]), action, message)
 			if err == nil {
 				fmt.Fprintln(cmd.OutOrStdout(), rolloutHeadline(&r))
+				cli.PrintWarnings(cmd.ErrOrStderr(), r.Warnings)
 			}
 			return err
 		}),
