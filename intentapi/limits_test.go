@@ -183,7 +183,6 @@ func TestCanceledRequestsEnd(t *testing.T) {
 		{"DELETE", accessPath + "?dryRun=true"},
 		{"GET", shortPath("status", servicePath)},
 		{"GET", "/v2/traffic"},
-		{"GET", edge1 + "/outage"},
 		{"GET", "/v2/diff?from=" + (before - 1).String()},
 	} {
 		w := httptest.NewRecorder()

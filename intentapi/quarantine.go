@@ -65,7 +65,7 @@ func retireCluster(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	if !isForced && r.isClusterInUse(r.Context, cluster) {
-		return nil, intent.Errorf(intent.Conflict, "cluster %s is connected, so it may still be in use: check `meshwright outage %[1]s`, and then use `meshwright cluster retire --force`, or force=true", cluster.ShortClusterName())
+		return nil, intent.Errorf(intent.Conflict, "cluster %s is connected, so it may still be in use: check its calls with `meshwright graph --cluster %[1]s`, and then use `meshwright cluster retire --force`, or force=true", cluster.ShortClusterName())
 	}
 	command := rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: cluster, IsRetirement: true}}
 	done, err := r.Submit(r.writes, pipeline.Fixed(command), options)

@@ -90,7 +90,6 @@ func routes() []route {
 		{rest.Route{Method: "POST", Template: clusterTemplate + "/bundle", Kind: intent.KindCluster}, postBundle},
 		{rest.Route{Method: "GET", Template: clusterTemplate + "/analysis", Kind: intent.KindCluster}, getClusterAnalysis},
 		{rest.Route{Method: "GET", Template: clusterTemplate + "/diagnosis", Kind: intent.KindCluster}, getDiagnosis},
-		{rest.Route{Method: "GET", Template: clusterTemplate + "/outage", Kind: intent.KindCluster}, getOutage},
 		{rest.Route{Method: "GET", Template: clusterTemplate + "/bundle/revisions", Kind: intent.KindCluster}, getBundleRevisions},
 		{rest.Route{Method: "POST", Template: clusterTemplate + "/reports", Kind: intent.KindCluster}, postReport},
 		{rest.Route{Method: "POST", Template: clusterTemplate + "/kv-pairs", Kind: intent.KindCluster}, postKeyValues},

@@ -43,13 +43,17 @@ func getTraffic(r *request) (*rest.Response, error) {
 		in, _ := r.queryContext()
 		err = traffic.AddOutcomes(r.Context, in, graph, cluster)
 	}
-	if err == nil {
-		graph.Note = note
-		if wantsDrawing {
-			graph.Drawing, _ = diagram.Draw(graph) // a graph that is too large to draw is still useful as a list
-		}
+	if errors.Is(err, traffic.ErrTooLarge) {
+		return nil, problem.New(http.StatusUnprocessableEntity, err.Error())
 	}
-	return trafficResponse(graph, err)
+	if err != nil {
+		return nil, err
+	}
+	graph.Note = note
+	if wantsDrawing {
+		graph.Drawing, _ = diagram.Draw(graph) // a graph that is too large to draw is still useful as a list
+	}
+	return &rest.Response{Status: http.StatusOK, Body: graph}, nil
 }
 
 // trafficSource returns the State for cluster's call graph, or for the fleet's if cluster is "". If any of
@@ -97,20 +101,4 @@ func nameSome(clusters []intent.Path) string {
 		return fmt.Sprintf("%s and %d more", intent.FormatClusters(names...), more)
 	}
 	return intent.FormatClusters(names...)
-}
-
-// getOutage returns the impact that the loss of a cluster would have on the others.
-func getOutage(r *request) (*rest.Response, error) {
-	cluster, err := r.existingPath()
-	if err != nil {
-		return nil, err
-	}
-	return trafficResponse(traffic.NewOutage(r.Context, r.State, cluster, r.CanSee))
-}
-
-func trafficResponse(body any, err error) (*rest.Response, error) {
-	if errors.Is(err, traffic.ErrTooLarge) {
-		return nil, problem.New(http.StatusUnprocessableEntity, err.Error())
-	}
-	return &rest.Response{Status: http.StatusOK, Body: body}, err
 }

@@ -48,12 +48,6 @@ func TestTraffic(t *testing.T) {
 
 	preview := s.must(200, "DELETE", clientPath+"?dryRun=true&cascade=true", "").decoded(t).(map[string]any)
 	diff(t, "dry run", "production/web on acme/edge-2 can no longer call basket.shop.mesh.internal:8080: the app is no longer declared as a client", texts(preview["traffic"]))
-
-	outage := s.must(200, "GET", edge1+"/outage", "").decoded(t).(map[string]any)
-	diff(t, "lost services", "basket.shop.mesh.internal runs nowhere else, and becomes unavailable", texts(outage["services"]))
-	diff(t, "lost calls", "calls from production/web on acme/edge-2 to basket.shop.mesh.internal:8080 fail", texts(outage["calls"]))
-	diff(t, "a cluster without services", parse(t, `{"cluster":"acme/edge-2","services":[],"calls":[]}`), s.must(200, "GET", clustersPath+"/edge-2/outage", "").decoded(t))
-	s.must(404, "GET", clustersPath+"/edge-9/outage", "")
 }
 
 // TestTrafficShowsHealth checks that the graphs and the list of callers agree with /v2/why about a call that
@@ -96,7 +90,6 @@ func TestTrafficAccess(t *testing.T) {
 		t.Fatal("an admin sees no calls")
 	}
 	diff(t, "the graph of an editor of project bank", parse(t, `{"nodes":[],"calls":[]}`), elsewhere.must(200, "GET", "/v2/traffic", "").decoded(t))
-	diff(t, "the outage for an editor of project bank", parse(t, `{"cluster":"acme/edge-1","services":[],"calls":[]}`), elsewhere.must(200, "GET", edge1+"/outage", "").decoded(t))
 }
 
 // TestClusterParameterWithoutProvider checks that a cluster name without a provider refers to the default

@@ -51,7 +51,6 @@ func TestNoPathsForPeople(t *testing.T) {
 		{"", "wait service catalog --timeout 1ms", 1},
 		{"", "doctor shop-10", 1},
 		{"", "why frontend catalog --on shop-10", 81},
-		{"", "outage shop-2", 0},
 		{"", "analyze", 0},
 		{"", "bundle shop-2 -o table", 0},
 		{"", "bundle revisions shop-2", 0},

@@ -21,12 +21,6 @@ func (c *Client) Traffic(ctx context.Context, path, cluster string) (graph respo
 	return graph, err
 }
 
-// Outage returns the impact that the loss of a cluster would have.
-func (c *Client) Outage(ctx context.Context, cluster intent.Path) (outage response.Outage, err error) {
-	err = c.Get(ctx, string(cluster)+"/outage", nil, &outage)
-	return outage, err
-}
-
 // AuditedCalls returns the undeclared calls to the audited services of a group, as reported by all clusters.
 func (c *Client) AuditedCalls(ctx context.Context, group intent.Path) (calls response.AuditedCalls, err error) {
 	err = c.Get(ctx, "/v2/audited-calls", newQuery(map[string]string{"path": string(group)}), &calls)

@@ -3298,46 +3298,6 @@ components:
               decidedBy: { type: string, description: 'The path of the intent, IstioResource or cluster that determines the verdict, if the caller may read it.' }
               fix: { type: string, description: 'A suggested command or edit.' }
               pending: { $ref: '#/components/schemas/Outcome', description: 'The outcome after the pending changes, if it differs.' }
-    Outage:
-      type: object
-      required: [cluster, services, calls]
-      additionalProperties: false
-      properties:
-        clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
-        cluster: { type: string }
-        services:
-          type: array
-          description: 'The services that run on the cluster.'
-          items:
-            type: object
-            required: [intent, host, clusters, text]
-            additionalProperties: false
-            properties:
-              intent: { type: string }
-              host: { type: string }
-              clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters on which the service still runs, or the name of an entry in `clusterGroups`. If empty, the service becomes unavailable.' }
-              text: { type: string, description: 'A one-sentence summary of the impact.' }
-        calls:
-          type: array
-          description: 'The impact on the calls that this cluster serves for other clusters.'
-          items:
-            type: object
-            required: [from, host, port, clusters, effect, to, text]
-            additionalProperties: false
-            properties:
-              from: { $ref: '#/components/schemas/TrafficNode' }
-              host: { type: string }
-              port: { type: integer }
-              clusters: { $ref: '#/components/schemas/Strings', description: 'The callers'' clusters, or the name of an entry in `clusterGroups`.' }
-              effect:
-                type: string
-                enum: [fail, someFail, failOver, stay]
-                description: >-
-                  The effect on the calls. `fail`: all calls fail. `someFail`: some calls fail. `failOver`: the calls
-                  move to clusters that did not serve them before. `stay`: the calls move to clusters that already serve
-                  some of them.
-              to: { $ref: '#/components/schemas/Strings', description: 'The clusters that serve the calls instead, named as in the traffic graph''s `shares[].clusters`.' }
-              text: { type: string, description: 'A one-sentence summary of the impact.' }
     Manifest:
       type: object
       required: [apiVersion, kind, metadata]

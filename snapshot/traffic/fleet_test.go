@@ -78,7 +78,6 @@ func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
 	if diff := cmp.Diff(want, expandGraph(must(NewGraph(t.Context(), st, Query{Cluster: one.Path}))), cmpopts.EquateEmpty()); diff != "" {
 		t.Fatalf("the graph of %s (-part of the whole +filtered):\n%s", one.Path, diff)
 	}
-	check("the outage", func(f *fleet) any { return expandOutage(must(newOutage(t.Context(), f, one.Path))) }, st)
 
 	var units []intent.Path
 	for o := range st.List(intent.KindService, "") {
@@ -257,16 +256,6 @@ func expandWay(w response.Way, caller string, groups []response.ClusterGroup) re
 		}
 	}
 	return w
-}
-
-func expandOutage(o *response.Outage) (out []string) {
-	for _, loss := range o.Calls {
-		for _, caller := range response.ExpandClusters(loss.Clusters, o.ClusterGroups) {
-			out = append(out, fmt.Sprintln(caller, loss.From.ID, loss.Host, loss.Port, loss.Effect, expandServers(loss.To, caller, o.ClusterGroups)))
-		}
-	}
-	slices.Sort(out)
-	return out
 }
 
 func expandEffects(p *response.Preview) (out []string) {

@@ -101,8 +101,6 @@ func TestRollout(t *testing.T) {
 	p.see("acknowledged the change (evidence: acknowledgment)")
 
 	p.click("shop-1")
-	p.click("Show the impact of losing this cluster")
-	p.see("catalog.shop.mesh.internal runs nowhere else, and becomes unavailable")
 	p.do("the latest revision", "document.querySelector('.history summary')", "e.click()")
 	p.see(`"8081"`)
 	p.checkAccessibility("cluster with its history")

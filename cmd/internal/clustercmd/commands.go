@@ -10,5 +10,5 @@ import (
 
 // Commands returns the commands of this package.
 func Commands(conn *cli.Connection) []*cobra.Command {
-	return []*cobra.Command{newStatus(conn), newDoctor(conn), newWait(conn), newOutage(conn), newAnalyze(conn), newBundle(conn), newInstall(conn), newImport(conn), newCluster(conn), newCA(conn)}
+	return []*cobra.Command{newStatus(conn), newDoctor(conn), newWait(conn), newAnalyze(conn), newBundle(conn), newInstall(conn), newImport(conn), newCluster(conn), newCA(conn)}
 }

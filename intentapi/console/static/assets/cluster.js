@@ -150,13 +150,6 @@ function onDemand(summary, path, signal, show) {
   return details;
 }
 
-function describeOutage({ services, calls }) {
-  return callList([
-    ...services.map(({ clusters, text }) => ({ text, effect: clusters.length ? 'possible' : 'impossible' })),
-    ...calls.map(({ effect, text }) => ({ text, effect: { stay: 'possible', failOver: 'different' }[effect] ?? 'impossible' })),
-  ]) || h('p.faint', 'No service runs on this cluster.');
-}
-
 /** Shows one revision in a cluster's history. It expands to the changes on that cluster. */
 function revisionItem(name, { revision, at, objects }, earlier, signal) {
   const summary = [ago(at), h('span.faint', `revision ${revision}, ${count(objects, 'object')}`)];
@@ -176,8 +169,7 @@ export async function render({ main, rest, signal }) {
   const objects = h('div');
   const search = h('input', { type: 'search', 'aria-label': 'Search objects', placeholder: 'Kind or name' });
   const changes = panel('History', h('div', 'Loading…'));
-  const outage = panel('Outage', onDemand('Show the impact of losing this cluster', `${path}/outage`, signal, describeOutage));
-  fill(main, h('div', head, wrong, h('div.columns', h('div', left, pending, panel('Objects', search, objects)), h('div', agent, outage, changes))));
+  fill(main, h('div', head, wrong, h('div.columns', h('div', left, pending, panel('Objects', search, objects)), h('div', agent, changes))));
 
   let status;
   let cluster;
