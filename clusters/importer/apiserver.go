@@ -46,10 +46,13 @@ func (c *Cluster) findObstacle(t *resource.Type, o *unstructured.Unstructured) s
 }
 
 // findReader describes the component that reads o from the API server, or returns "" if there is none. Such an
-// object is imported, but is not deleted from the API server. parents is the result of [routeParents].
+// object is imported, but its original must not be deleted. parents is the result of [routeParents].
 func (c *Cluster) findReader(o *unstructured.Unstructured, parents map[objectKey]bool) string {
 	isForDNS := func(key string) bool { return strings.HasPrefix(key, "external-dns.alpha.kubernetes.io/") }
+	t, _ := typeOf(o)
 	switch isDeclared := c.Spec.DataPlane.HasZtunnel(); {
+	case !t.IsXDS() || c.Spec.Delivery == intent.DeliverBundle:
+		return "where `meshwright install` keeps it up to date"
 	case plan.IsForZtunnel(o.GetKind()) && isDeclared:
 		return "because ztunnel is configured only from there"
 	case plan.IsForZtunnel(o.GetKind()) && c.HasZtunnel:
@@ -60,6 +63,8 @@ func (c *Cluster) findReader(o *unstructured.Unstructured, parents map[objectKey
 		return "where ExternalDNS reads it"
 	case len(o.GetFinalizers()) > 0:
 		return "where the controller for its finalizer " + o.GetFinalizers()[0] + " reads it"
+	case t.ID == resource.ServiceEntry && !c.Spec.Istio.Supports(30):
+		return "until the cluster's istio.version is 1.30 or later: earlier releases lose a service when one of two copies of its ServiceEntry is deleted"
 	}
 	return ""
 }

@@ -3,8 +3,7 @@
 //
 // A [Plan] decides which objects become IstioResources, and which stay in the cluster (plan.go) because istiod
 // or another controller needs them in the API server (apiserver.go). Once istiod receives the new copies over
-// xDS, a [HandOver] deletes the originals from the API server (handover.go). [TakeBack] recreates them
-// (backup.go).
+// xDS, the user deletes the originals with the tool that created them.
 //
 // # Duplicate objects in istiod
 //

@@ -50,7 +50,6 @@ type Item struct {
 	Decision Decision
 	Reason   string      // why the object is left or refused, or a remark about an object that is imported
 	Intent   intent.Path // the IstioResource that the object becomes, or "" for none
-	IsXDS    bool        // istiod receives the object over xDS, and nothing needs the API server's copy
 }
 
 // Plan contains the decision for each object, sorted by kind and name.
@@ -69,9 +68,8 @@ func NewPlan(objects []unstructured.Unstructured, cluster Cluster) Plan {
 	for i := range objects {
 		key := keyOf(&objects[i])
 		item := cluster.plan(installer.Original(&objects[i]), delivered[key])
-		if reader := cluster.findReader(item.Object, parents); item.IsXDS && reader != "" {
-			item.IsXDS = false
-			item.addRemark("it also stays in the API server, " + reader)
+		if item.Intent != "" {
+			item.addRemark(cluster.adviseOnOriginal(item.Object, parents))
 		}
 		if first[key] == nil {
 			first[key] = &objects[i]
@@ -145,7 +143,7 @@ func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
 		}
 		return item
 	}
-	item.IsXDS, item.Intent, item.Decision, item.Reason = t.IsXDS(), c.intentFor(t, o), Take, c.remark(t, o)
+	item.Intent, item.Decision, item.Reason = c.intentFor(t, o), Take, c.remarkOnRevision(o)
 	if delivered == nil {
 		return item
 	}
@@ -166,7 +164,7 @@ func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
 // two copies differ, it refuses the object, because only the user knows which copy the cluster has.
 func (c *Cluster) rejectRepeated(item *Item, first *unstructured.Unstructured) {
 	t, _ := typeOf(item.Object)
-	item.Intent, item.IsXDS = "", false
+	item.Intent = ""
 	item.Decision, item.Reason = Leave, "it appears twice in the input"
 	if !c.isSame(t, item.Object, first) {
 		item.Decision, item.Reason = Refuse, "a different object with this name appears earlier in the input: remove one of them"
@@ -186,27 +184,30 @@ var managers = []struct{ mark, name string }{
 	{"kustomize.toolkit.fluxcd.io/name", "the Flux Kustomization"},
 }
 
-// remark returns the remark for an object that is imported, or "".
-func (c *Cluster) remark(t *resource.Type, o *unstructured.Unstructured) string {
-	var remarks []string
-	labels := o.GetLabels()
+// adviseOnOriginal says why the original of an imported object must be kept, or else which tool manages it. It returns
+// "" if the original can simply be deleted. parents is the result of [routeParents].
+func (c *Cluster) adviseOnOriginal(o *unstructured.Unstructured, parents map[objectKey]bool) string {
+	if reader := c.findReader(o, parents); reader != "" {
+		return "keep the original in the API server, " + reader
+	}
+	for _, m := range managers {
+		if name := cmp.Or(o.GetAnnotations()[m.mark], o.GetLabels()[m.mark]); name != "" {
+			return fmt.Sprintf("remove the original from %s %s, or it will be recreated", m.name, strings.SplitN(name, ":", 2)[0])
+		}
+	}
+	return ""
+}
+
+// remarkOnRevision returns a remark if o is labeled for another Istio revision than the cluster's, and otherwise "".
+func (c *Cluster) remarkOnRevision(o *unstructured.Unstructured) string {
 	revision := ""
 	if c.Spec.Istio != nil {
 		revision = c.Spec.Istio.Revision
 	}
-	if chosen := labels[resource.RevisionLabel]; chosen != "" && chosen != cmp.Or(revision, "default") {
-		remarks = append(remarks, fmt.Sprintf("only istiods of revision %s use it", chosen))
+	if chosen := o.GetLabels()[resource.RevisionLabel]; chosen != "" && chosen != cmp.Or(revision, "default") {
+		return fmt.Sprintf("only istiods of revision %s use it", chosen)
 	}
-	for _, m := range managers {
-		if name := cmp.Or(o.GetAnnotations()[m.mark], labels[m.mark]); name != "" {
-			remarks = append(remarks, fmt.Sprintf("also remove it from %s %s, or it will be recreated", m.name, strings.SplitN(name, ":", 2)[0]))
-			break
-		}
-	}
-	if !t.IsXDS() {
-		remarks = append(remarks, "it stays in the API server, where `meshwright install` keeps it up to date")
-	}
-	return strings.Join(remarks, "; ")
+	return ""
 }
 
 // Group returns the path of the group that holds the objects imported from the cluster.

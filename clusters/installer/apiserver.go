@@ -236,17 +236,6 @@ func (a *APIServer) listSelected(ctx context.Context, kind schema.GroupVersionKi
 	return list.Items, nil
 }
 
-// Create creates o unless an object with the same name exists. It reports whether o was created.
-func (a *APIServer) Create(ctx context.Context, o *unstructured.Unstructured) (isNew bool, err error) {
-	_, err = a.call(ctx, o, func(c dynamic.ResourceInterface) (*unstructured.Unstructured, error) {
-		return c.Create(ctx, o, metav1.CreateOptions{})
-	})
-	if apierrors.IsAlreadyExists(err) {
-		return false, nil
-	}
-	return err == nil, err
-}
-
 // newObject returns an object without content.
 func newObject(kind schema.GroupVersionKind, namespace, name string) *unstructured.Unstructured {
 	o := &unstructured.Unstructured{Object: map[string]any{}}
@@ -290,8 +279,8 @@ func (a *APIServer) patch(ctx context.Context, o *unstructured.Unstructured, kin
 	})
 }
 
-// Delete deletes an object, unless it has changed since it was listed.
-func (a *APIServer) Delete(ctx context.Context, o *unstructured.Unstructured) error {
+// delete deletes an object, unless it has changed since it was listed.
+func (a *APIServer) delete(ctx context.Context, o *unstructured.Unstructured) error {
 	_, err := a.call(ctx, o, func(c dynamic.ResourceInterface) (*unstructured.Unstructured, error) {
 		return nil, c.Delete(ctx, o.GetName(), metav1.DeleteOptions{
 			Preconditions:     &metav1.Preconditions{UID: new(o.GetUID()), ResourceVersion: new(o.GetResourceVersion())},

@@ -69,7 +69,7 @@ func (a *application) deleteObject(ctx context.Context, o *unstructured.Unstruct
 func (a *application) deleteOwn(ctx context.Context, o *unstructured.Unstructured) error {
 	const maxAttempts = 5
 	for attempt := 1; ; attempt++ {
-		rejection := a.api.Delete(ctx, o)
+		rejection := a.api.delete(ctx, o)
 		if !apierrors.IsConflict(rejection) || attempt == maxAttempts {
 			return rejection
 		}

@@ -127,7 +127,8 @@ type proxyCount struct{ all, synced, sidecars, ztunnels uint32 }
 // readProxies counts the connected proxies, and adds them to statuses.
 func (p *pages) readProxies(ctx context.Context, statuses map[string]ProxyStatus) (n proxyCount, err error) {
 	type proxy struct {
-		Proxy
+		ID        string `json:"proxy"`      // POD.NAMESPACE
+		Type      string `json:"proxy_type"` // sidecar, router, waypoint or ztunnel
 		Resources map[string]struct{ Sent, Acked, LastError string }
 	}
 	err = p.read(ctx, "/debug/syncz", func(body io.Reader) error {

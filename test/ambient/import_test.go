@@ -3,16 +3,14 @@
 package ambient
 
 import (
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"testing"
 
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/mesh"
+	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestOwnPolicies checks that ztunnel keeps a cluster's mesh-wide policies through an import and a hand-over,
+// TestOwnPolicies checks that ztunnel keeps a cluster's mesh-wide policies through an import,
 // and receives a new policy, even though no app is placed on the cluster.
 func TestOwnPolicies(t *testing.T) {
 	t.Parallel()
@@ -32,16 +30,13 @@ func TestOwnPolicies(t *testing.T) {
 	awaitProbes(t, unchanged)
 	steady := startSteadyCalls(t, unchanged)
 
-	// The hand-over must call istiod from its own host, as kubectl port-forward does.
-	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "127.0.0.1:15014"})
-	forward.Transport = a.Client().Transport
-	istiod := httptest.NewServer(forward)
-	defer istiod.Close()
-	cluster := []string{"edge/a", "--kubeconfig", testfile.Temp(t, m.Kubeconfig()), "--kube-context", "a"}
-	m.Hub.Run(t, "", append([]string{"import"}, cluster...)...)
-	output := m.Hub.Run(t, "", append([]string{"import", "hand-over", "--istiod", istiod.URL, "--backup", t.TempDir() + "/backup.yaml"}, cluster...)...)
+	output := m.Hub.Run(t, "", "import", "edge/a", "--kubeconfig", testfile.Temp(t, m.Kubeconfig()), "--kube-context", "a")
+	m.Hub.Run(t, "", "wait", "group", "imported/edge/v1/a")
+	for _, command := range meshwright.DeleteOriginals(output) {
+		a.Kubectl(t, command)
+	}
 	if left := a.Kubectl(t, "get destinationrules --all-namespaces -o name"); left != "" {
-		t.Errorf("ztunnel does not need %s, but it was not handed over:\n%s", left, output)
+		t.Errorf("ztunnel does not need %s, but the import says to keep it:\n%s", left, output)
 	}
 	steady.awaitRounds(t)
 	till.Expect(t, 200, "GET", origin+":2")

@@ -1,16 +1,12 @@
 package kubernetes
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
@@ -127,8 +123,8 @@ func answers(t *testing.T, i *istiod.Istiod) map[string]*proxy.Config {
 }
 
 // TestImport takes over a running mesh that consists of Bookinfo and 200 more objects. Calls continue
-// throughout, and istiod must serve the same proxy configuration after each step. The hand-over is interrupted,
-// resumed, and finally taken back.
+// throughout, and istiod must serve the same proxy configuration after each step. Finally, the
+// import is undone.
 func TestImport(t *testing.T) {
 	node, c := meshwright.Start(t), Start(t)
 	one := grpcecho.StartServerAt(t, "v1", "127.0.3.1:0")
@@ -138,10 +134,13 @@ func TestImport(t *testing.T) {
 	}
 	// If two VirtualServices have the same host, istiod uses the older one, regardless of their names.
 	const route = `{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: %s, namespace: mesh}, spec: {hosts: [app-2], http: [{timeout: %s, route: [{destination: {host: app-2}}]}]}}`
-	c.Kubectl(t, fmt.Sprintf(route, "z-first", "7s"), "apply", "-f", "-")
-	time.Sleep(time.Second) // creation timestamps have a resolution of one second
-	c.Kubectl(t, bookinfo(t, one.Port())+"---"+meshObjects(one.Port()), "apply", "-f", "-")
-	node.Put(t, istiodCluster, "{metadata: {name: a}, spec: {authorities: [127.0.0.2]}}")
+	applyOriginals := func() {
+		c.Kubectl(t, fmt.Sprintf(route, "z-first", "7s"), "apply", "-f", "-")
+		time.Sleep(time.Second) // creation timestamps have a resolution of one second
+		c.Kubectl(t, bookinfo(t, one.Port())+"---"+meshObjects(one.Port()), "apply", "-f", "-")
+	}
+	applyOriginals()
+	node.Put(t, istiodCluster, "{metadata: {name: a}, spec: {authorities: [127.0.0.2], istio: {version: '1.30'}}}")
 	cluster := strings.Replace(strings.TrimPrefix(istiodCluster, "/v2/cluster-providers/"), "/clusters/", "/", 1)
 	i := istiod.Start(t, istiod.Config{
 		ConfigSource: node.XDSAddr(2), Kubeconfig: c.Kubeconfig, DebounceAfter: 100 * time.Millisecond,
@@ -173,20 +172,17 @@ func TestImport(t *testing.T) {
 	waitForImport(t, c, i, all-left)
 	check("after the import", all)
 
-	backup := filepath.Join(t.TempDir(), "backup.yaml")
-	handOver := []string{"import", "hand-over", cluster, "--kubeconfig", c.Kubeconfig, "--istiod", i.MonitoringURL(), "--backup", backup}
-	interrupt(t, node, "handed over", handOver...)
-	node.Run(t, "", handOver...)
-	check("after the hand-over", left)
-
-	node.Run(t, "", "import", "take-back", cluster, "--kubeconfig", c.Kubeconfig, "--backup", backup)
-	waitForImport(t, c, i, 0)
-	check("after the take-back", all)
-	// Check the timestamps directly, because istiod would notice a tie only when a VirtualService next changes.
-	ages := strings.Fields(c.Kubectl(t, "", "get", "virtualservices", "--namespace=mesh", "z-first", "app-2", "--output=jsonpath={..creationTimestamp}"))
-	if len(ages) != 2 || ages[0] >= ages[1] {
-		t.Errorf("after the take-back, z-first must be older than app-2: they were created at %v", ages)
+	for _, command := range meshwright.DeleteOriginals(plan) {
+		c.Kubectl(t, "", strings.Fields(command)...)
 	}
+	waitForProxies(t, c, i)
+	check("after deleting the originals", left)
+
+	applyOriginals()
+	waitForProxies(t, c, i)
+	node.Run(t, "", "delete", "group", "imported/"+strings.Replace(cluster, "/", "/v1/", 1), "--cascade", "--confirm")
+	waitForImport(t, c, i, 0)
+	check("after undoing the import", all)
 	close(callers.stop)
 	callers.wg.Wait()
 }
@@ -223,28 +219,4 @@ func waitForProxies(t *testing.T, c *Cluster, i *istiod.Istiod) {
 		return nil
 	})
 	c.Kubectl(t, marker, "delete", "-f", "-")
-}
-
-// interrupt runs a meshwright command, and interrupts it after it has printed text.
-func interrupt(t *testing.T, node *meshwright.Node, text string, args ...string) {
-	t.Helper()
-	cmd := exec.CommandContext(t.Context(), meshwright.Binary(t), append(args, "--server", node.URL())...)
-	stdout, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	var stderr strings.Builder
-	cmd.Stderr = &stderr
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	for lines := bufio.NewScanner(stdout); lines.Scan(); {
-		if strings.Contains(lines.Text(), text) {
-			_ = cmd.Process.Signal(syscall.SIGINT)
-		}
-	}
-	var failed *exec.ExitError
-	if err := cmd.Wait(); !errors.As(err, &failed) {
-		t.Fatalf("%v was not interrupted: %v\n%s", args, err, stderr.String())
-	}
 }

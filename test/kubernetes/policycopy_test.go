@@ -2,17 +2,16 @@ package kubernetes
 
 import (
 	"fmt"
-	"path/filepath"
 	"testing"
 
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
-	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
 // TestImportedPolicy imports a policy from a Helm release while an agent keeps copies of the policies in the
-// API server. The agent must own the policy after the hand-over, and must not delete it after the take-back.
+// API server. The agent must own the policy once the original is deleted, and must not delete it when the import
+// is undone.
 func TestImportedPolicy(t *testing.T) {
 	node, flags := startHub(t)
 	c := Start(t)
@@ -21,10 +20,10 @@ func TestImportedPolicy(t *testing.T) {
 	agent.AddFlags("--kubeconfig", c.installAgentChart(t, "sidecar"))
 	agent.Launch(t)
 	waitForInstaller(t, node, "InSync")
-	i := istiod.Start(t, istiod.Config{ConfigSource: agent.XDSAddr(), Kubeconfig: c.Kubeconfig, Env: []string{"PILOT_ENABLE_GATEWAY_API=false"}})
 
-	c.Kubectl(t, `{apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, spec: {action: DENY, rules: [{}]},
-		metadata: {name: closed, namespace: default, labels: {app.kubernetes.io/managed-by: Helm}}}`, "create", "-f", "-")
+	const original = `{apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, spec: {action: DENY, rules: [{}]},
+		metadata: {name: closed, namespace: default, labels: {app.kubernetes.io/managed-by: Helm}}}`
+	c.Kubectl(t, original, "create", "-f", "-")
 	awaitPolicy := func(owners string) {
 		t.Helper()
 		waitForInstaller(t, node, "InSync")
@@ -38,11 +37,12 @@ func TestImportedPolicy(t *testing.T) {
 		})
 	}
 
-	backup := filepath.Join(t.TempDir(), "backup.yaml")
 	node.Run(t, "", "import", "edge/shop", "--kubeconfig", c.Kubeconfig)
 	awaitPolicy("Helm,edge/shop")
-	node.Run(t, "", "import", "hand-over", "edge/shop", "--kubeconfig", c.Kubeconfig, "--istiod", i.MonitoringURL(), "--backup", backup)
+	c.Kubectl(t, original, "delete", "-f", "-")
 	awaitPolicy("meshwright,edge/shop")
-	node.Run(t, "", "import", "take-back", "edge/shop", "--kubeconfig", c.Kubeconfig, "--backup", backup)
+
+	c.Kubectl(t, original, "replace", "-f", "-")
+	node.Run(t, "", "delete", "group", "imported/edge/v1/shop", "--cascade", "--confirm")
 	awaitPolicy("Helm,")
 }

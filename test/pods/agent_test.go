@@ -63,7 +63,7 @@ func (f *fleet) checkInstallation(t *testing.T) {
 	s.await(t, "meshwright status edge/shop-1", `REPAIRED.*\nNamespace +\S* +shop `)
 }
 
-func (f *fleet) handOver(t *testing.T) {
+func (f *fleet) importObjects(t *testing.T) {
 	s := f.shop1
 	s.shell.Save(t, "mesh.yaml", `
 apiVersion: networking.istio.io/v1
@@ -72,7 +72,7 @@ metadata: { name: reviews, namespace: books }
 spec: { hosts: [reviews], http: [{ route: [{ destination: { host: reviews } }] }] }`)
 	s.shell.Exec(t, "kubectl create namespace books && kubectl create -f mesh.yaml && meshwright import edge/shop-1")
 	s.shell.Exec(t, "meshwright wait projects/imported/composite-apps/edge/v1/deployment-intent-groups/shop-1 --timeout 3m")
-	s.followForwarded(t, "import hand-over", 15014)
+	s.follow(t, "delete virtualservice reviews")
 	s.await(t, "kubectl -n books get virtualservices", "No resources found")
 	s.await(t, istiodConfig, `reviews\.books`)
 }

@@ -28,7 +28,7 @@ func TestPods(t *testing.T) {
 	f := newFleet(t)
 	for _, stage := range []stage{
 		{name: "Installation", run: f.checkInstallation},
-		{name: "HandOver", run: f.handOver},
+		{name: "Import", run: f.importObjects},
 
 		// Ordinary operations raise no alarm.
 		{name: "TwoIstiods", run: f.scaleIstiod, isOptional: true},

@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"encoding/json"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -8,16 +9,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/test/mesh"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestImport imports and hands over a cluster's objects. Two of the ServiceEntries share a port, and have only
+// TestImport imports a cluster's objects and deletes the originals. Two of the ServiceEntries share a port, and have only
 // the addresses that istiod allocated.
 func TestImport(t *testing.T) {
 	t.Parallel()
@@ -50,7 +49,7 @@ spec: {rules: [{to: [{operation: {methods: [GET]}}]}]}`)
 	}
 	checkCalls()
 
-	// The commands run on the cluster's node, because istiod serves its debug pages only to localhost.
+	// The import runs on the cluster's node, which has the kubeconfig.
 	hub, err := url.Parse(m.Hub.URL())
 	if err != nil {
 		t.Fatal(err)
@@ -58,14 +57,15 @@ spec: {rules: [{to: [{operation: {methods: [GET]}}]}]}`)
 	forward := &httptest.Server{Listener: a.Listen(t, 9051), Config: &http.Server{Handler: httputil.NewSingleHostReverseProxy(hub)}}
 	forward.Start()
 	t.Cleanup(forward.Close)
-	run := func(args string) string {
-		return a.Run(t, meshwright.Binary(t)+" "+args+" --server http://127.0.0.1:9051 --kubeconfig kubeconfig")
-	}
 	before := readProxyConfig(t, web)
-	if plan := run("import edge/a"); strings.Count(plan, "istiod allocates addresses only for ServiceEntries in the API server") != len(databases) {
+	plan := a.Run(t, meshwright.Binary(t)+" import edge/a --server http://127.0.0.1:9051 --kubeconfig kubeconfig")
+	if strings.Count(plan, "istiod allocates addresses only for ServiceEntries in the API server") != len(databases) {
 		t.Errorf("the plan does not leave both ServiceEntries:\n%s", plan)
 	}
-	run("import hand-over edge/a --istiod http://127.0.0.1:15014 --backup backup.yaml")
+	m.Hub.Run(t, "", "wait", "group", "imported/edge/v1/a")
+	for _, command := range meshwright.DeleteOriginals(plan) {
+		a.Kubectl(t, command)
+	}
 	const want = "serviceentry.networking.istio.io/ledger\nserviceentry.networking.istio.io/billing"
 	if left := a.Kubectl(t, "get istio-io --all-namespaces --output name"); left != want {
 		t.Errorf("the API server has\n%s\nwant\n%s", left, want)
@@ -82,31 +82,27 @@ spec: {rules: [{to: [{operation: {methods: [GET]}}]}]}`)
 		m.Apply(t, strings.Replace(a.Record(), "istio-egressgateway", "No_Service", 1)+
 			externalServiceDocs("api: app: web, externalServiceName: api.example.com, port: 8080, protocol: HTTP, egressGateway: true"))
 		web.Expect(t, http.StatusServiceUnavailable, "GET", "http://api.example.com:8080")
-		if name := "RouteConfiguration 8080"; readProxyConfig(t, web)[name] == before[name] {
-			t.Errorf("a hand-over would not see this change of the %s", name)
+		if slices.Equal(readProxyConfig(t, web), before) {
+			t.Error("readProxyConfig does not see a changed route")
 		}
 	})
 }
 
-// readProxyConfig reads the configuration of a pod's proxy as a hand-over does.
-func readProxyConfig(t *testing.T, pod *mesh.Pod) istiod.ProxyConfig {
+// readProxyConfig returns the listeners, routes and clusters that istiod has for a pod's proxy, as sorted JSON texts.
+func readProxyConfig(t *testing.T, pod *mesh.Pod) (texts []string) {
 	t.Helper()
-	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "127.0.0.1:15014"})
-	forward.Transport = pod.Cluster.Client().Transport
-	server := httptest.NewServer(forward)
-	defer server.Close()
-	reader, err := istiod.New(istiod.Config{URLs: []string{server.URL}, Timeout: time.Minute})
+	response, err := pod.Cluster.Client().Get("http://127.0.0.1:15014/debug/config_dump?types=lds,rds,cds&proxyID=" + pod.Name + "." + pod.Namespace)
 	if err != nil {
 		t.Fatal(err)
 	}
-	proxies, err := reader.ListProxies(t.Context())
-	i := slices.IndexFunc(proxies, func(p istiod.Proxy) bool { return p.ID == pod.Name+"."+pod.Namespace })
-	if i < 0 {
-		t.Fatalf("istiod has the proxies %v (%v)", proxies, err)
-	}
-	config, err := reader.ReadProxyConfig(t.Context(), proxies[i])
-	if err != nil {
+	defer response.Body.Close()
+	var dump struct{ Configs []json.RawMessage }
+	if err := json.NewDecoder(response.Body).Decode(&dump); err != nil {
 		t.Fatal(err)
 	}
-	return config
+	for _, text := range dump.Configs {
+		texts = append(texts, string(text))
+	}
+	slices.Sort(texts)
+	return texts
 }

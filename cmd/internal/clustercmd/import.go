@@ -27,7 +27,8 @@ const importLong = `Import a cluster's existing Istio objects as IstioResources.
 
 The objects are read from the cluster's API server, or from files such as the output of ` + "`kubectl get -o yaml`" + `.
 After the import, the cluster receives the same objects from Meshwright, so its traffic does not change. The
-originals remain in the API server until you delete them with "meshwright import hand-over".
+originals remain in the API server. Once istiod receives the objects from Meshwright, delete the originals, except
+those that the output tells you to keep.
 
 An object that can't be imported is listed with the reason and remains in the cluster.`
 
@@ -65,11 +66,10 @@ func newImport(conn *cli.Connection) *cobra.Command {
 	cmd.Flags().BoolVar(&i.dryRun, "dry-run", false, "Show the decision for each object without changing anything.")
 	cli.AddConfirmFlag(cmd.Flags(), &i.confirm)
 	cli.AddOutputFlag(cmd, &i.format, "The output format of the decisions.")
-	cmd.AddCommand(newHandOver(conn), newTakeBack(conn))
 	return cli.TakeCluster(conn, cmd)
 }
 
-// importCommand holds the state of one run of import, hand-over or take-back.
+// importCommand holds the state of one import.
 type importCommand struct {
 	client      *client.Client
 	out, stderr io.Writer
