@@ -1,0 +1,108 @@
+package intentapi_test
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+)
+
+// emcoPrefixes are the abbreviations in the recorded exchanges.
+var emcoPrefixes = strings.NewReplacer("$CLUSTERS", clustersPath, "$GROUPS", groupsPath, "$TRAFFIC", groupPath+"/traffic-group-intents")
+
+// TestEMCOExchanges replays the requests in testdata/emco, and compares the responses with the recorded ones. The
+// recordings are the contract with EMCO's clients, so run the test with -update only to record a new request.
+//
+// A line "> METHOD PATH BODY" is a request, and the following line "< STATUS BODY" is its response.
+func TestEMCOExchanges(t *testing.T) {
+	for _, file := range testfile.Glob(t, "testdata/emco/*.txt") {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			t.Parallel()
+			s := start(t)
+			var transcript strings.Builder
+			for line := range strings.Lines(testfile.Read(t, file)) {
+				if strings.HasPrefix(line, "<") {
+					continue
+				}
+				transcript.WriteString(line)
+				if request, isRequest := strings.CutPrefix(strings.TrimSpace(line), "> "); isRequest {
+					method, rest, _ := strings.Cut(request, " ")
+					path, body, _ := strings.Cut(rest, " ")
+					r := s.do(method, emcoPrefixes.Replace(path), body)
+					fmt.Fprintln(&transcript, strings.TrimSpace(fmt.Sprint("< ", r.status, " ", contractOf(t, path, r))))
+				}
+			}
+			golden.Check(t, file, transcript.String())
+		})
+	}
+}
+
+// contractOf returns the part of a response that EMCO's clients may rely on. For an error, that is the list of invalid
+// fields, because the wording may change.
+func contractOf(t *testing.T, path string, r reply) string {
+	switch {
+	case r.body == "" || path == "/v2/apply":
+		return ""
+	case r.status < 400:
+		return encode(t, withoutAdditions(r.decoded(t)))
+	}
+	var p problem.Problem
+	parseInto(t, r.body, &p)
+	var fields []string
+	for _, v := range p.Errors {
+		fields = append(fields, v.Field)
+	}
+	return strings.Join(fields, " ")
+}
+
+// withoutAdditions removes the fields that Meshwright adds to EMCO's resources from a JSON value.
+func withoutAdditions(value any) any {
+	switch value := value.(type) {
+	case []any:
+		for _, item := range value {
+			withoutAdditions(item)
+		}
+	case map[string]any:
+		for name, member := range value {
+			if withoutAdditions(member); slices.Contains([]string{"resourceVersion", "generation", "createdAt", "updatedAt", "revision", "warnings"}, name) {
+				delete(value, name)
+			}
+		}
+	}
+	return value
+}
+
+// TestConcurrentEMCOClients checks that concurrent requests that add clients to one service neither fail nor
+// overwrite each other.
+func TestConcurrentEMCOClients(t *testing.T) {
+	t.Parallel()
+	s := start(t)
+	s.emcoGroup()
+	var want []string
+	var group sync.WaitGroup
+	for i := range 50 {
+		name := fmt.Sprintf("till-%02d", i)
+		want = append(want, name)
+		group.Go(func() {
+			body := fmt.Sprintf(`{"metadata":{"name":%q},"spec":{"app":"web","appLabel":"app=%[1]s"}}`, name)
+			if r := s.raw("POST", servicePath+"/clients", body); r.status != 201 {
+				t.Errorf("client %s: %d %s", name, r.status, r.body)
+			}
+		})
+	}
+	group.Wait()
+
+	var clients []struct{ Metadata struct{ Name string } }
+	parseInto(t, s.must(200, "GET", servicePath+"/clients", "").body, &clients)
+	var got []string
+	for _, client := range clients {
+		got = append(got, client.Metadata.Name)
+	}
+	diff(t, "the clients", want, got)
+}
