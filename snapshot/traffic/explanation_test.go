@@ -25,7 +25,12 @@ import (
 func callQueryOf(st *state.State, behind map[intent.Path]intent.Revision) QueryContext {
 	return QueryContext{
 		State: st, CanSee: func(intent.Path, ...intent.Path) bool { return true },
-		ExplainUnknown: func(intent.Path, intent.Revision) string { return "" },
+		ExplainUnknown: func(_ intent.Path, revision intent.Revision) string {
+			if revision == 0 {
+				return "the cluster has acknowledged nothing"
+			}
+			return ""
+		},
 		Confirmed: func(clusters ...intent.Path) map[intent.Path]Confirmation {
 			out := map[intent.Path]Confirmation{}
 			for _, cluster := range clusters {
