@@ -32,20 +32,23 @@ func isOfOtherTenant(st *state.State, projects []intent.Path, p intent.Path) boo
 }
 
 // newImpact returns the impact of the changes in d on units, which may be a subset of the affected units.
-func newImpact(ctx context.Context, d *diff.Diff, units []intent.Path) (*impact, error) {
+//
+// The clusters in draining count as changed if a changed cluster starts to depend on them. A draining route may give
+// them the new objects already, but it can end before the rollout does.
+func newImpact(ctx context.Context, d *diff.Diff, units, draining []intent.Path) (*impact, error) {
 	clusters, err := d.ChangedClusters(ctx)
 	if err != nil {
 		return nil, err
 	}
 	// A planned cluster may not exist yet, so no wave waits for it. It receives the change when the rollout ends.
 	clusters = slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { return isPlanned(d.Old.Get(cluster)) && isPlanned(d.New.Get(cluster)) })
-	out := impact{units: units, clusters: clusters}
 	all, err := traffic.Dependencies(ctx, d.Old, d.New, units)
 	if errors.Is(err, traffic.ErrTooLarge) {
 		return nil, intent.Errorf(intent.Invalid, "the change affects too many pairs of calling and serving clusters to order them: roll out fewer services at a time")
 	} else if err != nil {
 		return nil, err
 	}
+	out := impact{units: units, clusters: withNeededServers(clusters, draining, all)}
 	changed := map[intent.Path][]intent.Path{} // by the first cluster of their group
 	changedOf := func(group []intent.Path) []intent.Path {
 		if changed[group[0]] == nil {
@@ -61,6 +64,36 @@ func newImpact(ctx context.Context, d *diff.Diff, units []intent.Path) (*impact,
 	return &out, nil
 }
 
+// withNeededServers returns the changed clusters, and the candidates on which they start to depend, in path order.
+// changed and candidates must be in path order.
+func withNeededServers(changed, candidates []intent.Path, dependencies []traffic.Dependency) []intent.Path {
+	isChanged := func(p intent.Path) bool { return hasPath(changed, p) }
+	out, isDone := slices.Clone(changed), map[intent.Path]bool{} // by the first cluster of a group of servers
+	for _, d := range dependencies {
+		if len(candidates) > 0 && d.IsAdded && !isDone[d.Servers[0]] && slices.ContainsFunc(d.Clients, isChanged) {
+			isDone[d.Servers[0]] = true
+			out = append(out, slices.DeleteFunc(slices.Clone(d.Servers), func(p intent.Path) bool { return isChanged(p) || !hasPath(candidates, p) })...)
+		}
+	}
+	slices.Sort(out)
+	return out
+}
+
+// drainingServers returns the clusters that draining routes keep serving the services in units, in path order.
+func drainingServers(st *state.State, units []intent.Path) (clusters []intent.Path) {
+	for _, unit := range units {
+		service := st.Get(unit)
+		if service == nil || unit.Kind() != intent.KindService {
+			continue
+		}
+		for _, route := range st.DrainingRoutes(service) {
+			clusters = append(clusters, route.DrainingRouteSpec().Servers...)
+		}
+	}
+	slices.Sort(clusters)
+	return slices.Compact(clusters)
+}
+
 func isPlanned(record *intent.Object) bool { return record != nil && record.ClusterSpec().Planned }
 
 func hasPath(sorted []intent.Path, p intent.Path) bool {
@@ -73,7 +106,7 @@ func hasPath(sorted []intent.Path, p intent.Path) bool {
 // an [intent.Error].
 func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.Step, warnings []string, err error) {
 	old := d.Old
-	change, err := newImpact(ctx, d, d.Units())
+	change, err := newImpact(ctx, d, d.Units(), drainingServers(old, d.Units()))
 	if err != nil || len(change.clusters) == 0 {
 		return nil, nil, err
 	}
@@ -219,7 +252,7 @@ func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error 
 	if err := verifyCalls(ctx, staged, rollout.RolloutSpec().ConfirmedLosses, isIgnored); err != nil {
 		return err
 	}
-	change, err := newImpact(ctx, staged, slices.DeleteFunc(staged.Units(), isIgnored))
+	change, err := newImpact(ctx, staged, slices.DeleteFunc(staged.Units(), isIgnored), nil)
 	if err != nil {
 		return err
 	}

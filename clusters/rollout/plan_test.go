@@ -146,6 +146,34 @@ func TestVerify(t *testing.T) {
 	}
 }
 
+// TestPlanWhileDraining moves a service back to a cluster that it has just left. That cluster's objects don't change
+// at first, but it would lose its routes if they finished draining before it received the change.
+func TestPlanWhileDraining(t *testing.T) {
+	serveOn := func(cluster int) intent.Op {
+		op := place(t, []int{cluster}, []int{1})
+		spec := op.Object.GroupSpec() // another app keeps the namespace on c0
+		spec.Placements = append(spec.Placements, intent.Placement{App: "other", Clusters: []intent.ClusterRef{{ClusterProvider: "edge", Cluster: "c0"}}})
+		return op
+	}
+	for name, away := range map[string]int{"from the client's cluster": 1, "from a third cluster": 2} {
+		t.Run(name, func(t *testing.T) {
+			store := fleettest.Fleet(t, 3)
+			status := intent.ClusterStatus{Cluster: fleettest.ClusterPath(1), Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Version: "v", At: fleettest.Epoch}}}
+			if err := store.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{status}}); err != nil {
+				t.Fatal(err)
+			}
+			store.MustApply(t, serveOn(away))
+			draining := store.State().DrainingRoutes(store.State().Get(fleettest.ServicePath(0, 0)))[0].Path
+
+			rollout := start(t, store, firstWave("c1"), serveOn(0))
+			store.MustApply(t, fleettest.RemoveOp(draining))
+			if err := Verify(t.Context(), store.State(), store.State().Get(rollout)); err != nil {
+				t.Errorf("after draining: %v", err)
+			}
+		})
+	}
+}
+
 // TestVerifyJudgesCalls rolls out a scope that cuts off the only client.
 func TestVerifyJudgesCalls(t *testing.T) {
 	service := fleettest.ServicePath(0, 0)
