@@ -1228,7 +1228,17 @@ components:
       required: [metadata]
       additionalProperties: false
       properties:
-        metadata: { $ref: '#/components/schemas/Metadata' }
+        metadata:
+          type: object
+          required: [name]
+          description: 'The response repeats the metadata. It is not stored, so the limits for stored objects do not apply.'
+          additionalProperties: false
+          properties:
+            name: { type: string }
+            description: { type: string }
+            userData1: { type: string }
+            userData2: { type: string }
+            labels: { $ref: '#/components/schemas/StringMap' }
         spec: { type: object, description: Ignored. }
         warnings: { $ref: '#/components/schemas/Warnings' }
     DeploymentIntentGroup:
