@@ -74,9 +74,9 @@ func TestResolver(t *testing.T) {
 			t.Errorf("history %q prints\n%s, want\n%s", args, got, want)
 		}
 	}
-	want = mustRun(t, "", env, "outage", "/v2/cluster-providers/edge/clusters/shop-2")
+	want = mustRun(t, "", env, "analyze", "/v2/cluster-providers/edge/clusters/shop-2")
 	for _, name := range []string{"shop-2", "edge/shop-2", "cluster shop-2", "cluster edge/shop-2", "cluster/edge/shop-2"} {
-		checkLine(t, env, "outage "+name, cli.ExitOK, want)
+		checkLine(t, env, "analyze "+name, cli.ExitOK, want)
 	}
 
 	const several = "409 Conflict: several objects match %s: specify the project or the group, or use one of these names\n"
