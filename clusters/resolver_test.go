@@ -6,6 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -14,7 +15,7 @@ func newStore(t testing.TB, clusters map[string][]string) *fleettest.MemoryStore
 	t.Helper()
 	m := fleettest.NewMemoryStore()
 	for name, authorities := range clusters {
-		m.MustApply(t, fleettest.PutOp(t, intent.ClusterPath("edge", name), &intent.ClusterSpec{Authorities: authorities}))
+		m.MustApply(t, fleettest.PutOp(t, intent.ClusterPath("edge", name), &v1.ClusterSpec{Authorities: authorities}))
 	}
 	return m
 }

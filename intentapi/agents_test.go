@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 )
@@ -119,11 +120,11 @@ func TestAgentDecisions(t *testing.T) {
 	diff(t, "revoked before", last, agent().CertificatesValidFrom)
 }
 
-func newAgentCA(t testing.TB) *intent.AgentCASpec {
+func newAgentCA(t testing.TB) *v1.AgentCASpec {
 	return accesstest.SpecOf(t, accesstest.NewAgentCA(t, time.Now()))
 }
 
-func agentCABody(t testing.TB, spec *intent.AgentCASpec) string {
+func agentCABody(t testing.TB, spec *v1.AgentCASpec) string {
 	t.Helper()
 	return encode(t, map[string]any{"metadata": map[string]any{"name": "agent-authority"}, "spec": spec})
 }
@@ -137,8 +138,8 @@ func TestAgentCA(t *testing.T) {
 	if !strings.Contains(answer, `"privateKey":"sha256:`) {
 		t.Errorf("the answer has no fingerprint: %s", answer)
 	}
-	s.must(422, "PUT", "/v2/agent-authority", agentCABody(t, &intent.AgentCASpec{Certificate: first.Certificate, PrivateKey: second.PrivateKey}))
-	both := &intent.AgentCASpec{Certificate: second.Certificate + first.Certificate, PrivateKey: second.PrivateKey}
+	s.must(422, "PUT", "/v2/agent-authority", agentCABody(t, &v1.AgentCASpec{Certificate: first.Certificate, PrivateKey: second.PrivateKey}))
+	both := &v1.AgentCASpec{Certificate: second.Certificate + first.Certificate, PrivateKey: second.PrivateKey}
 	s.must(200, "PUT", "/v2/agent-authority", agentCABody(t, both))
 	diff(t, "the keys during the rotation", second.PrivateKey+first.PrivateKey, s.store.State().Get(intent.AgentCAPath).AgentCASpec().PrivateKey)
 	// Later, a user who does not have the key removes the old certificate.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/raftstore"
 )
@@ -118,8 +119,8 @@ func TestPastThatIsUnknown(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	const generator = "/v2/generators/g"
-	s.as("", intent.PutOp(generator, &intent.GeneratorSpec{Host: "g", Port: 1}))
-	s.as("", intent.PutOp(intent.GeneratorResultPath(generator, edge1), &intent.GeneratorResultSpec{}))
+	s.as("", intent.PutOp(generator, &v1.GeneratorSpec{Host: "g", Port: 1}))
+	s.as("", intent.PutOp(intent.GeneratorResultPath(generator, edge1), &v1.GeneratorResultSpec{}))
 	s.quarantine()
 	for revision, want := range map[string]string{
 		"7":                 "its objects from external generators have changed since then, and have no history",

@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -113,7 +114,7 @@ func TestChainStatusGroups(t *testing.T) {
 
 	// All shops lose their route to the data centers, which is reported as one problem per data center.
 	for i := range fleettest.DataCenters {
-		op := fleettest.PutOp(t, fleettest.DataCenterPath(i), &intent.ClusterSpec{Network: fmt.Sprint("dc-", i)}, "tier", "dc")
+		op := fleettest.PutOp(t, fleettest.DataCenterPath(i), &v1.ClusterSpec{Network: fmt.Sprint("dc-", i)}, "tier", "dc")
 		if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{op}}); err != nil {
 			t.Fatal(err)
 		}
@@ -200,7 +201,7 @@ func TestChainWithFleetScope(t *testing.T) {
 	const small, large = 80, 160
 	service := fleettest.ChainService("local-0")
 	spec := fleettest.ChainServiceSpec("local-0")
-	spec.Scope = intent.ScopeFleet
+	spec.Scope = v1.ScopeFleet
 	body := encode(t, map[string]any{"metadata": map[string]any{"name": service.Name()}, "spec": spec})
 	for _, hasGateways := range []bool{true, false} {
 		sizes := map[int][]int{}

@@ -2,6 +2,7 @@ package intentapi
 
 import (
 	"errors"
+	"maps"
 	"net/http"
 	"slices"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/intentapi/openapi"
@@ -58,6 +60,10 @@ func NewChangeSet(objects []documents.Document, set string, stored func(intent.P
 		}
 		isDescribed[d.Path] = true
 
+		if d.Violations != nil {
+			status, violations = http.StatusBadRequest, append(violations, d.Violations...)
+			continue
+		}
 		entry, err := decodeEntry(codec.Decoder{Document: contract}, d, set, stored(d.Path))
 		if err != nil {
 			p := problem.From(err)
@@ -73,9 +79,17 @@ func NewChangeSet(objects []documents.Document, set string, stored func(intent.P
 
 func decodeEntry(decoder codec.Decoder, d *documents.Document, set string, stored *intent.Object) (changeEntry, error) {
 	e, kind := changeEntry{Document: d, op: intent.Op{Method: intent.Put, Path: d.Path}}, d.Path.Kind()
-	if document.FormOf(kind) == nil || kind == intent.KindGeneratorResult && d.State == nil {
+	hasState := d.State != nil || d.Decoded != nil && d.Decoded.State != nil
+	if document.FormOf(kind) == nil || kind == intent.KindGeneratorResult && !hasState {
 		return e, intent.Errorf(intent.Malformed, "%s can be written only by the hub", document.Name(d.Path))
 	}
+	// Setting the state requires the admin role, so include it only where it has an effect.
+	setsState := hasState && (stored == nil || kind == intent.KindGeneratorResult)
+	if d.Decoded != nil {
+		err := e.setDecoded(set, stored, setsState)
+		return e, err
+	}
+
 	body, err := manifest.DecodeJSON(d.Body)
 	if err != nil {
 		return e, intent.Errorf(intent.Malformed, "the document %v", err)
@@ -99,13 +113,30 @@ func decodeEntry(decoder codec.Decoder, d *documents.Document, set string, store
 		return e, err
 	}
 
-	// Setting the state requires the admin role, so include it only where it has an effect.
-	if d.State != nil && (stored == nil || kind == intent.KindGeneratorResult) {
+	if setsState {
 		if e.op.State, err = decodeState(decoder, d); err != nil {
 			return e, inMember("/state", err)
 		}
 	}
 	return e, nil
+}
+
+// setDecoded validates the object of a document with apiVersion and kind, and makes it the entry's operation.
+func (e *changeEntry) setDecoded(set string, stored *intent.Object, setsState bool) error {
+	o := *codec.WithStoredKey(stored, e.Decoded.Object)
+	if set != "" {
+		o.Metadata.Labels = maps.Clone(o.Metadata.Labels)
+		o.Metadata.AddLabel(intent.SetLabel, set)
+	}
+	e.op.Object = &o
+	if err := o.Validate(); err != nil || !setsState {
+		return err
+	}
+	e.op.State = e.Decoded.State
+	if err := intent.ValidateState(e.op.State, e.Path); err != nil {
+		return inMember("/state", err)
+	}
+	return nil
 }
 
 // addLabel sets a label in the body of an object. Labels of the wrong type are left for the schema to reject.
@@ -119,15 +150,15 @@ func addLabel(body any, name, value string) {
 	}
 }
 
-func decodeState(decoder codec.Decoder, d *documents.Document) (*intent.ObjectState, error) {
-	saved, err := decodePart[intent.ObjectState](decoder, "ObjectState", d.State)
+func decodeState(decoder codec.Decoder, d *documents.Document) (*v1.ObjectState, error) {
+	saved, err := decodePart[v1.ObjectState](decoder, "ObjectState", d.State)
 	switch {
 	case saved == nil:
 		return nil, err
 	case err != nil:
 		return nil, problem.Malformed(field.Violation{Message: "contains an invalid time or address"})
 	}
-	return saved, saved.Validate(d.Path)
+	return saved, intent.ValidateState(saved, d.Path)
 }
 
 // Operations implements [pipeline.Operations].

@@ -1,10 +1,10 @@
 package intentapi
 
 import (
-	"bytes"
 	"errors"
 	"maps"
 	"net/http"
+	"reflect"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/document"
@@ -104,12 +104,12 @@ func (r *request) compareEdit(st *state.State, p intent.Path, edit editFunc) ([]
 		return nil, nil, err
 	}
 
-	bodies, isChanged := map[intent.Path][]byte{}, map[intent.Path]bool{}
+	stored, isChanged := map[intent.Path]*intent.Object{}, map[intent.Path]bool{}
 	for _, d := range before {
-		bodies[d.Path], isChanged[d.Path] = d.Body, true
+		stored[d.Path], isChanged[d.Path] = d.Decoded.Object, true
 	}
 	for _, d := range after {
-		if bytes.Equal(d.Body, bodies[d.Path]) {
+		if d.Decoded != nil && d.Violations == nil && reflect.DeepEqual(d.Decoded.Object, stored[d.Path]) {
 			delete(isChanged, d.Path)
 		} else {
 			isChanged[d.Path] = true

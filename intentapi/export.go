@@ -15,6 +15,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/manifest"
@@ -61,7 +62,7 @@ func (r *request) exportQuery() (q exportQuery, err error) {
 	if text == "" {
 		return q, nil
 	}
-	admin := intent.RoleRequirement{Roles: []intent.Role{intent.Admin}}
+	admin := intent.RoleRequirement{Roles: []v1.Role{v1.Admin}}
 	if !r.Caller.HasRole(r.State, admin) {
 		return q, intent.MissingRole(r.Caller.Name, admin)
 	}
@@ -158,7 +159,7 @@ func (r *request) writeExport(w io.Writer, q exportQuery) error {
 // editors can apply their own export.
 func (r *request) canExport(p intent.Path) bool {
 	if p.Kind() == intent.KindProject {
-		return r.Caller.HasRole(r.State, intent.RoleRequirement{Roles: []intent.Role{intent.Admin}})
+		return r.Caller.HasRole(r.State, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}})
 	}
 	if p.Kind() == intent.KindGeneratorResult {
 		p = p.Parent()

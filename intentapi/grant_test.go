@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/raftstore"
@@ -336,8 +337,8 @@ func TestGrantsChangeDuringWrite(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	grants := func(suffixes ...string) *intent.ProjectSpec {
-		return &intent.ProjectSpec{Clusters: []string{"*"}, Namespaces: []string{"bank"}, HostSuffixes: suffixes}
+	grants := func(suffixes ...string) *v1.ProjectSpec {
+		return &v1.ProjectSpec{Clusters: []string{"*"}, Namespaces: []string{"bank"}, HostSuffixes: suffixes}
 	}
 	named, missing := ledgerSpec+`,"globalName":"api.bank.example"`, "/spec/globalName "+needs("host", "api.bank.example", "hostSuffixes")
 	unseen(bankProject, grants())

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
@@ -50,7 +51,7 @@ func TestIsolationNeedsGrants(t *testing.T) {
 	history := recordHistory(t, fleettest.SeededDice(1))
 	hostile := newHostileTenant(t, fleettest.SeededDice(2), history)
 	hostile.staysAtHome = true
-	breach := history.replay(t, intent.AllProjects, hostile)
+	breach := history.replay(t, v1.AllProjects, hostile)
 	if breach == "" {
 		t.Fatal("an editor of all projects did no harm")
 	}
@@ -101,7 +102,7 @@ type tenants struct {
 }
 
 // startTenants starts a store in which the hostile tenant is the editor of hostileProject, which may be
-// intent.AllProjects.
+// v1.AllProjects.
 func startTenants(t *testing.T, hostileProject string) *tenants {
 	t.Helper()
 	s, issuer := startWithAccess(t)
@@ -524,7 +525,7 @@ func (v *territory) effectOf(o *fleetObject) string {
 		}
 		addresses := textsAt(o.Spec, "addresses")
 		isTCP := func(protocol string) bool {
-			return !intent.Protocol(protocol).IsHTTP() && !intent.Protocol(protocol).IsTLS()
+			return !v1.Protocol(protocol).IsHTTP() && !v1.Protocol(protocol).IsTLS()
 		}
 		switch {
 		case !isExported(isVictims) && !isExported(isShared) && (!isEntry || !o.reachesZtunnel): // ztunnel ignores exportTo

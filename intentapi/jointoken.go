@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/charts"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
@@ -95,7 +96,7 @@ func addCluster(r *request) (*rest.Response, error) {
 			ops = slices.Insert(ops, 0, registerCluster(stored))
 		}
 		spec := stored.ClusterSpec()
-		if spec.MeshCA == intent.CAFromHub && r.State.MeshCA() == nil {
+		if spec.MeshCA == v1.CAFromHub && r.State.MeshCA() == nil {
 			return nil, nil, intent.Errorf(intent.Conflict, "cluster %s expects its mesh CA from the hub, which has no issuing CA: run `meshwright ca init` first", intent.FormatClusters(answer.Cluster))
 		}
 		script, err := charts.Script(stored, r.invitation(answer, spec.MeshCA))
@@ -173,9 +174,9 @@ func registerCluster(record *intent.Object) intent.Op {
 	return intent.Op{Method: intent.Put, Path: record.Path, Object: record, IfNoneMatch: true}
 }
 
-func (r *request) invitation(token *response.JoinToken, source intent.CASource) charts.Invitation {
+func (r *request) invitation(token *response.JoinToken, source v1.CASource) charts.Invitation {
 	in := charts.Invitation{Token: token.Token, ExpiresAt: token.ExpiresAt, Hubs: r.AgentHubs}
-	if source == intent.CAFromHub {
+	if source == v1.CAFromHub {
 		in.MeshRoots = meshca.Roots(r.State.MeshCA())
 	}
 	return in

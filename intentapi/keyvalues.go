@@ -47,7 +47,7 @@ func setKeyValues(p intent.Path, old *intent.Object, pairs, fields map[string]st
 	if old == nil {
 		return nil, objectNotFound(p)
 	}
-	spec, err := old.ClusterSpec().WithKeyValues(pairs)
+	spec, err := intent.WithKeyValues(old.ClusterSpec(), pairs)
 	if err != nil {
 		if rejection, ok := errors.AsType[*intent.Error](err); ok {
 			for i, v := range rejection.Violations {

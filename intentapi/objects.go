@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
@@ -118,7 +119,7 @@ func (r *request) writeBody(method intent.Method, p intent.Path, isCollection bo
 		return nil, err
 	}
 	// A cluster that EMCO registers brings its own Istio installation, even if the hub issues CAs.
-	if spec, ok := o.Spec.(*intent.ClusterSpec); ok && isCollection && spec.MeshCA == "" {
+	if spec, ok := o.Spec.(*v1.ClusterSpec); ok && isCollection && spec.MeshCA == "" {
 		spec.TrustDomain = cmp.Or(spec.TrustDomain, intent.IstioTrustDomain)
 	}
 	done, err := r.commitOperation(intent.Op{Method: method, Path: o.Path, Object: o})

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
@@ -145,7 +146,7 @@ func removePart(old *intent.Object, part emco.Part) *intent.Object {
 		return nil
 	}
 	switch spec := old.Spec.(type) {
-	case *intent.ClusterSpec:
+	case *v1.ClusterSpec:
 		if value, ok := old.Metadata.Labels[part.Name]; ok && value == "" && part.Collection == emco.Labels {
 			return emco.WithoutLabel(old, part.Name)
 		}

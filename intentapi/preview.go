@@ -107,7 +107,7 @@ func isImpliedTrafficGroup(c state.Change) bool {
 	m := c.New.Metadata
 	labels := maps.Clone(m.Labels)
 	delete(labels, intent.SetLabel)
-	return m.Description+m.UserData1+m.UserData2 == "" && len(labels) == 0
+	return m.Description+m.UserData1+m.UserData2 == "" && len(labels)+len(m.Annotations) == 0
 }
 
 // marshalObjects returns the YAML documents of the objects that are not nil.

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/bundle"
@@ -15,10 +16,10 @@ import (
 )
 
 // projectObjects returns the objects of a cluster that come only from one project's intents, or all objects for
-// [intent.AllProjects]. It includes the objects that the cluster's bundle leaves to xDS. The response has no
+// [v1.AllProjects]. It includes the objects that the cluster's bundle leaves to xDS. The response has no
 // signature, ETag or position, so that no installer accepts it as a bundle.
 func (r *request) projectObjects(cluster intent.Path, project string, q bundle.Query) (*rest.Response, error) {
-	isAll, unsupported := project == intent.AllProjects, []string{"watch", "etag", "timeline"}
+	isAll, unsupported := project == v1.AllProjects, []string{"watch", "etag", "timeline"}
 	if !isAll {
 		if fault := field.CheckName(project); fault != "" {
 			return nil, rest.InvalidParameter("project", fault)

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -186,7 +187,7 @@ func quarantineGaps(st *state.State, record *intent.Object) []string {
 	for _, name := range otherBindingsOfSubjects(st, record.Path) {
 		gaps = append(gaps, fmt.Sprintf("a subject of the cluster's role bindings is also in role binding %s, which is still in effect; replace that subject's credential", name))
 	}
-	if spec.MeshCA != intent.CAFromHub {
+	if spec.MeshCA != v1.CAFromHub {
 		gaps = append(gaps, "the cluster's mesh CA was not issued by the hub, and may be able to forge other clusters' identities; see docs/tasks/lifecycle.md")
 	}
 	return gaps
@@ -203,7 +204,7 @@ func bindingsOfCluster(st *state.State, cluster intent.Path) []*intent.Object {
 // subject with one of the quarantined cluster's role bindings.
 func otherBindingsOfSubjects(st *state.State, cluster intent.Path) (names []string) {
 	const most = 10
-	isExposed := map[intent.Subject]bool{}
+	isExposed := map[v1.Subject]bool{}
 	for _, o := range bindingsOfCluster(st, cluster) {
 		for _, subject := range o.RoleBindingSpec().Subjects {
 			isExposed[subject] = true
@@ -211,7 +212,7 @@ func otherBindingsOfSubjects(st *state.State, cluster intent.Path) (names []stri
 	}
 	for o := range st.List(intent.KindRoleBinding, "") {
 		b := o.RoleBindingSpec()
-		if len(names) < most && st.IsInEffect(b) && slices.ContainsFunc(b.Subjects, func(s intent.Subject) bool { return isExposed[s] }) {
+		if len(names) < most && st.IsInEffect(b) && slices.ContainsFunc(b.Subjects, func(s v1.Subject) bool { return isExposed[s] }) {
 			names = append(names, o.Path.Name())
 		}
 	}

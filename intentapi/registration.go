@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/manifest"
@@ -38,7 +39,7 @@ func postBundle(r *request) (*rest.Response, error) {
 			return nil, problem.New(http.StatusConflict, fmt.Sprintf(
 				"cluster %s was deleted and cannot register itself again; stop its installer, or ask an admin to recreate the cluster with its labels", p.ShortClusterName()))
 		}
-		if !r.Caller.HasRole(st, intent.RoleRequirement{Roles: []intent.Role{intent.Admin}}) {
+		if !r.Caller.HasRole(st, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}}) {
 			old = st.Stored(p) // otherwise a rollout's changes to the record would count as the installer's changes
 		}
 		return r.patchRecord(p, old, patch)
@@ -84,15 +85,19 @@ func (r *request) readRegistration(cluster intent.Path) (any, error) {
 	if members["state"] != nil {
 		return nil, problem.Malformed(field.Violation{Field: "/state", Message: "is not allowed here: remove it, or have an admin apply the exported document"})
 	}
-	objects, violations := document.Decode(members)
+	_, named, violations := document.Identify(members)
 	if len(violations) > 0 {
 		return nil, problem.Malformed(violations...)
 	}
-	if objects[0].Path != cluster {
+	if named != cluster {
 		return nil, problem.New(http.StatusUnprocessableEntity, "the document describes another cluster",
 			field.Violation{Field: "/metadata/name", Message: "must be " + cluster.ShortClusterName() + ", as in the URL"})
 	}
-	return map[string]any{"metadata": objects[0].Metadata, "spec": objects[0].Spec}, nil
+	delete(members, "apiVersion")
+	delete(members, "kind")
+	delete(members, "state")
+	members["metadata"].(map[string]any)["name"] = cluster.Name() // without the provider
+	return members, nil
 }
 
 // patchRecord returns the record of cluster that results from applying patch to old, which may be nil.
@@ -111,6 +116,9 @@ func (r *request) patchRecord(cluster intent.Path, old *intent.Object, patch any
 	}
 	for _, text := range []*string{&next.Metadata.Description, &next.Metadata.UserData1, &next.Metadata.UserData2} {
 		*text = field.SanitizeText(*text)
+	}
+	for key, text := range next.Metadata.Annotations {
+		next.Metadata.Annotations[key] = field.SanitizeText(text)
 	}
 	return next, nil
 }

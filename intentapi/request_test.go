@@ -16,6 +16,7 @@ import (
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/raftstore"
@@ -70,11 +71,11 @@ func TestSecrets(t *testing.T) {
 	key := "c2VjcmV0LWtleQ=="
 	in := *s.store.State().Get(servicePath)
 	spec := *in.ServiceSpec()
-	spec.External = &intent.External{ExternalCerts: &intent.Certificates{ServiceCertificate: "c", ServicePrivateKey: key}}
+	spec.External = &v1.External{ExternalCerts: &v1.Certificates{ServiceCertificate: "c", ServicePrivateKey: key}}
 	in.Spec = &spec
 	externalServicePath := intent.Path(tgPath + "/outbound-intents/pay")
-	out := intent.Object{Path: externalServicePath, Metadata: intent.Metadata{Name: "pay"}, Spec: &intent.ExternalServiceSpec{
-		App: "basket", ExternalServiceName: "pay.example.com", Port: 443, Protocol: "TLS", TLS: &intent.ExternalServiceTLS{ClientPrivateKey: key},
+	out := intent.Object{Path: externalServicePath, Metadata: intent.Metadata{Name: "pay"}, Spec: &v1.ExternalServiceSpec{
+		App: "basket", ExternalServiceName: "pay.example.com", Port: 443, Protocol: "TLS", TLS: &v1.ExternalServiceTLS{ClientPrivateKey: key},
 	}}
 	_, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{
 		{Method: intent.Put, Path: servicePath, Object: &in}, {Method: intent.Create, Path: externalServicePath, Object: &out},

@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/traffic"
@@ -58,16 +59,16 @@ func (b *rowBuilder) build(o *intent.Object) ([]response.Column, response.Row) {
 	b.columns, b.row = nil, response.Row{Path: o.Path}
 	b.addNames(o.Path)
 	switch spec := o.Spec.(type) {
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		b.addService(o, spec)
 	case *intent.ClientSpec:
 		b.addClient(o, spec)
-	case *intent.AccessPointSpec:
+	case *v1.AccessPointSpec:
 		b.add("Action", string(spec.Action))
 		b.add("Calls", describeAccessPoint(spec))
-	case *intent.RoutingRuleSpec:
+	case *v1.RouteSpec:
 		b.addRoute(spec)
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		b.add("Host", spec.ExternalServiceName)
 		b.add("Port", describePort(spec.Port, spec.Protocol))
 		b.add("App", spec.App)
@@ -80,13 +81,13 @@ func (b *rowBuilder) build(o *intent.Object) ([]response.Column, response.Row) {
 		b.addGroup(o, spec)
 	case *intent.TrafficGroupSpec:
 		b.add("Services", b.count(intent.KindService, o.Path))
-	case *intent.ClusterSpec:
+	case *v1.ClusterSpec:
 		b.addCluster(o, spec)
-	case *intent.LogicalCloudSpec:
+	case *v1.LogicalCloudSpec:
 		b.add("Namespace", cmp.Or(spec.Namespace, "default"))
-	case *intent.RoleBindingSpec:
+	case *v1.RoleBindingSpec:
 		b.addRoleBinding(spec)
-	case *intent.GeneratorSpec:
+	case *v1.GeneratorSpec:
 		b.add("Host", spec.Host)
 		b.add("Port", fmt.Sprint(spec.Port))
 		b.add("Priority", fmt.Sprint(cmp.Or(spec.Priority, 1)))
@@ -159,7 +160,7 @@ func describeWorst(tally delivery.Tally, states []response.State) (worst respons
 	return worst, fmt.Sprintf("%s on %d of %d", worst, tally[worst], total)
 }
 
-func (b *rowBuilder) addService(o *intent.Object, spec *intent.ServiceSpec) {
+func (b *rowBuilder) addService(o *intent.Object, spec *v1.ServiceSpec) {
 	var ports []string
 	for _, p := range spec.AllPorts() {
 		ports = append(ports, describePort(p.Port, p.Protocol))
@@ -179,17 +180,17 @@ func (b *rowBuilder) addService(o *intent.Object, spec *intent.ServiceSpec) {
 }
 
 func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {
-	calls := map[intent.Action][]string{}
+	calls := map[v1.Action][]string{}
 	for point := range b.State.List(intent.KindAccessPoint, o.Path) {
 		p := point.AccessPointSpec()
 		calls[p.Action] = append(calls[p.Action], describeAccessPoint(p))
 	}
 	if !intent.RestrictsCallers(b.State.Get(o.Path.Service())) {
-		calls[intent.Allow] = []string{"all calls (the service allows any caller)"}
+		calls[v1.Allow] = []string{"all calls (the service allows any caller)"}
 	} else if !b.State.RestrictsClient(o) {
-		calls[intent.Allow] = []string{"all calls"}
-	} else if len(calls[intent.Allow]) == 0 {
-		calls[intent.Allow] = []string{"no calls"}
+		calls[v1.Allow] = []string{"all calls"}
+	} else if len(calls[v1.Allow]) == 0 {
+		calls[v1.Allow] = []string{"no calls"}
 	}
 	var clusters []string
 	if b.CanRead(intent.ClientGroup(o)) { // don't reveal another tenant's placements
@@ -197,14 +198,14 @@ func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {
 	}
 	b.add("App", spec.App)
 	b.add("Clusters", clusters...)
-	b.add("Allow", calls[intent.Allow]...)
-	b.add("Deny", calls[intent.Deny]...)
+	b.add("Allow", calls[v1.Allow]...)
+	b.add("Deny", calls[v1.Deny]...)
 	b.addWide("Service account", spec.ServiceAccount)
 	b.addWide("Namespaces", spec.Namespaces...)
 	b.addWide("CIDRs", spec.CIDRs...)
 }
 
-func (b *rowBuilder) addRoute(spec *intent.RoutingRuleSpec) {
+func (b *rowBuilder) addRoute(spec *v1.RouteSpec) {
 	var matches, effects []string
 	for _, m := range spec.Match {
 		matches = append(matches, traffic.DescribeMatch(m))
@@ -257,7 +258,7 @@ func (b *rowBuilder) addGroup(o *intent.Object, spec *intent.GroupSpec) {
 }
 
 func (b *rowBuilder) addProject(o *intent.Object) {
-	var grants intent.ProjectSpec
+	var grants v1.ProjectSpec
 	if spec := b.State.Project(o.Path); spec != nil {
 		grants = *spec
 	}
@@ -271,7 +272,7 @@ func (b *rowBuilder) addProject(o *intent.Object) {
 	b.add("Granted namespaces", grants.Namespaces...)
 }
 
-func (b *rowBuilder) addCluster(o *intent.Object, spec *intent.ClusterSpec) {
+func (b *rowBuilder) addCluster(o *intent.Object, spec *v1.ClusterSpec) {
 	var gateways []string
 	for _, g := range spec.Gateways {
 		gateways = append(gateways, strings.Join(append([]string{string(g.Role)}, g.Addresses...), " "))
@@ -311,7 +312,7 @@ func (b *rowBuilder) addVersions(cluster intent.Path) {
 	b.addWide("CA expires", slices.Compact(expiries)...)
 }
 
-func (b *rowBuilder) addRoleBinding(spec *intent.RoleBindingSpec) {
+func (b *rowBuilder) addRoleBinding(spec *v1.RoleBindingSpec) {
 	var subjects []string
 	for _, s := range spec.Subjects {
 		subjects = append(subjects, cmp.Or(s.User, "group "+s.Group))
@@ -353,7 +354,7 @@ func (b *rowBuilder) describeClusters(clusters []intent.Path) (items []string) {
 	return items
 }
 
-func describePort(port int, protocol intent.Protocol) string {
+func describePort(port int, protocol v1.Protocol) string {
 	return fmt.Sprintf("%d/%s", port, protocol)
 }
 
@@ -365,7 +366,7 @@ func describeLabels(labels map[string]string) (items []string) {
 }
 
 // describeAccessPoint says which calls an access point matches, such as "GET or HEAD /items".
-func describeAccessPoint(spec *intent.AccessPointSpec) string {
+func describeAccessPoint(spec *v1.AccessPointSpec) string {
 	p := response.Permission{When: spec.When}
 	if !slices.Contains(spec.Access, "*") {
 		p.Methods = spec.Access

@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/charts"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/access"
@@ -29,9 +30,9 @@ func createSharedToken(r *request) (*rest.Response, error) {
 	fields := body["spec"].(map[string]any)
 	spec := &intent.SharedTokenSpec{Provider: fields["provider"].(string)}
 	suffix, _ := fields["trustDomainSuffix"].(string)
-	spec.TrustDomainSuffix, spec.MeshCA = cmp.Or(suffix, r.State.Settings().HostSuffix), intent.CAFromCluster
+	spec.TrustDomainSuffix, spec.MeshCA = cmp.Or(suffix, r.State.Settings().HostSuffix), v1.CAFromCluster
 	if r.State.MeshCA() != nil {
-		spec.MeshCA = intent.CAFromHub
+		spec.MeshCA = v1.CAFromHub
 	}
 	if labels, _ := fields["labels"].(map[string]any); len(labels) > 0 {
 		spec.Labels = map[string]string{}

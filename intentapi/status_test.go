@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -347,14 +348,14 @@ func TestAmbientStatus(t *testing.T) {
 	warns := func(text string) bool {
 		return strings.Contains(s.must(200, "GET", shortPath("status", edge1), "").body, text)
 	}
-	agentSees := func(plane intent.DataPlane) {
+	agentSees := func(plane v1.DataPlane) {
 		at = at.Add(time.Second)
 		report := intent.ClusterStatus{Cluster: path, Agent: &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{At: at}, Report: &intent.AgentReport{DataPlane: plane}}}
 		if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: at, Acknowledgments: []intent.ClusterStatus{report}}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	agentSees(intent.Mixed)
+	agentSees(v1.Mixed)
 	diff(t, "an undeclared ztunnel", true, warns("the cluster runs ztunnel"))
 
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","dataPlane":"mixed","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
@@ -373,7 +374,7 @@ func TestAmbientStatus(t *testing.T) {
 	s.must(204, "POST", edge1+"/reports", `{"revision":`+bundle.header.Get("Meshwright-Revision")+`,"hash":`+bundle.header.Get("ETag")+`}`)
 	diff(t, "after the installer", []any{"InSync", false, false}, state())
 
-	agentSees(intent.Sidecar)
+	agentSees(v1.Sidecar)
 	diff(t, "a missing ztunnel", true, warns("no ztunnel is connected"))
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
 )
@@ -171,7 +172,7 @@ func valueOf(o *intent.Object) string {
 func (c *client) write(ctx context.Context, key string, conditional bool) {
 	c.writes++
 	in := call{key: key, write: fmt.Sprintf("%d.%d", c.id, c.writes)}
-	o := &intent.Object{Metadata: intent.Metadata{Name: key, Description: in.write}, Spec: &intent.ClusterSpec{}}
+	o := &intent.Object{Metadata: intent.Metadata{Name: key, Description: in.write}, Spec: &v1.ClusterSpec{}}
 	o.Normalize()
 	op := intent.Op{Method: intent.Put, Path: clusterPath(key), Object: o}
 	if conditional {

@@ -18,6 +18,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
@@ -101,7 +102,7 @@ func clusterPath(name string) intent.Path { return intent.ClusterPath("acme", na
 func cluster(names ...string) rules.Command {
 	c := rules.Command{Kind: rules.Transact, At: time.Now().UTC()}
 	for _, name := range names {
-		o := &intent.Object{Metadata: intent.Metadata{Name: name}, Spec: &intent.ClusterSpec{Network: "net-" + name}}
+		o := &intent.Object{Metadata: intent.Metadata{Name: name}, Spec: &v1.ClusterSpec{Network: "net-" + name}}
 		o.Normalize()
 		c.Ops = append(c.Ops, intent.Op{Method: intent.Create, Path: clusterPath(name), Object: o})
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
@@ -146,7 +147,7 @@ func useSuffix(t *testing.T, s *Store) {
 	mustPropose(t, s, rules.Command{Kind: rules.Transact, At: time.Now().UTC(), Ops: []intent.Op{
 		op(group, &intent.GroupSpec{Namespace: "shop"}),
 		op(group+"/traffic-group-intents/t", &intent.TrafficGroupSpec{}),
-		op(group+"/traffic-group-intents/t/inbound-intents/i", &intent.ServiceSpec{App: "web", AppLabel: "app=web", ServiceName: "web"}),
+		op(group+"/traffic-group-intents/t/inbound-intents/i", &v1.ServiceSpec{App: "web", AppLabel: "app=web", ServiceName: "web"}),
 	}})
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/timeline"
 )
@@ -100,11 +101,11 @@ func newAgentReport(in *agentpb.ReportRequest) *intent.AgentReport {
 	hasSidecars := slices.ContainsFunc(in.Istiods, func(i *agentpb.Istiod) bool { return i.Sidecars > 0 })
 	switch hasZtunnel := slices.ContainsFunc(in.Istiods, func(i *agentpb.Istiod) bool { return i.Ztunnels > 0 }); {
 	case hasSidecars && hasZtunnel:
-		out.DataPlane = intent.Mixed
+		out.DataPlane = v1.Mixed
 	case hasSidecars:
-		out.DataPlane = intent.Sidecar
+		out.DataPlane = v1.Sidecar
 	case hasZtunnel:
-		out.DataPlane = intent.Ambient
+		out.DataPlane = v1.Ambient
 	}
 	out.Extraneous = max(int(in.Extraneous), len(in.ExtraneousResources))
 	for _, s := range in.ExtraneousResources {

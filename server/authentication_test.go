@@ -18,6 +18,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
@@ -147,8 +148,8 @@ func startSecureServer(t *testing.T, change ...func(*Config)) secureServer {
 func (h secureServer) grantClusterRole(t *testing.T, user string, clusters ...string) {
 	t.Helper()
 	for _, cluster := range clusters {
-		h.store.apply(t, fleettest.PutOp(t, intent.Path("/v2/role-bindings/"+user+"-"+cluster), &intent.RoleBindingSpec{
-			Role: intent.ClusterRole, Cluster: "edge/" + cluster, Subjects: []intent.Subject{{User: h.issuer.URL + "#" + user}},
+		h.store.apply(t, fleettest.PutOp(t, intent.Path("/v2/role-bindings/"+user+"-"+cluster), &v1.RoleBindingSpec{
+			Role: v1.ClusterRole, Cluster: "edge/" + cluster, Subjects: []v1.Subject{{User: h.issuer.URL + "#" + user}},
 		}))
 	}
 }

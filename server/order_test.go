@@ -12,6 +12,7 @@ import (
 	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -275,9 +276,9 @@ func TestCallerWithSidecarFollowsMovedService(t *testing.T) {
 	const name = "srv.shop.svc.cluster.local"
 	m := newMemoryStore()
 	for i, cluster := range []string{"a", "b"} {
-		m.apply(t, fleettest.PutOp(t, clusterPath(cluster), &intent.ClusterSpec{
+		m.apply(t, fleettest.PutOp(t, clusterPath(cluster), &v1.ClusterSpec{
 			Network: cluster, Authorities: []string{cluster + ".example"},
-			Gateways: []intent.Gateway{{Name: "eastwestgateway", Role: intent.EastWest, Addresses: []string{fmt.Sprintf("198.51.100.%d", i)}}},
+			Gateways: []v1.Gateway{{Name: "eastwestgateway", Role: v1.EastWest, Addresses: []string{fmt.Sprintf("198.51.100.%d", i)}}},
 		}))
 	}
 	group := func(name, namespace, app, cluster string) intent.Op {
@@ -288,7 +289,7 @@ func TestCallerWithSidecarFollowsMovedService(t *testing.T) {
 	}
 	m.apply(t, group("g", "shop", "server", "a"), group("front", "front", "web", "a"), fleettest.PutOp(t, trafficGroup, &intent.TrafficGroupSpec{}))
 	in := trafficGroup + "/inbound-intents/srv"
-	m.apply(t, fleettest.PutOp(t, in, &intent.ServiceSpec{App: "server", AppLabel: "app=srv", ServiceName: "srv", Port: 80, Protocol: "HTTP", TargetPort: 8000}),
+	m.apply(t, fleettest.PutOp(t, in, &v1.ServiceSpec{App: "server", AppLabel: "app=srv", ServiceName: "srv", Port: 80, Protocol: "HTTP", TargetPort: 8000}),
 		fleettest.PutOp(t, in+"/clients/web", &intent.ClientSpec{App: "web", AppLabel: "app=web", Namespaces: []string{}, CIDRs: []string{}, Group: &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "front"}}))
 	h := startServer(t, m, func(c *Config) { c.SubscribeTimeout, c.RemovalDelay = time.Hour, time.Millisecond })
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -148,14 +148,14 @@ func (r *randomIntents) group() intent.Path {
 
 func (r *randomIntents) cluster(i int) []intent.Op {
 	name := fleetClusters[i]
-	spec := &intent.ClusterSpec{
+	spec := &v1.ClusterSpec{
 		Network: name, Region: r.one("eu", "us"), Zone: name, Authorities: []string{name + ".example"},
-		Delivery: intent.Delivery(r.one("both", "both", "both", "xds", "bundle")),
+		Delivery: v1.Delivery(r.one("both", "both", "both", "xds", "bundle")),
 	}
-	east := intent.Gateway{
-		Name: "eastwestgateway", Role: intent.EastWest, Namespace: r.one("istio-system", "istio-system", "ns1"),
+	east := v1.Gateway{
+		Name: "eastwestgateway", Role: v1.EastWest, Namespace: r.one("istio-system", "istio-system", "ns1"),
 		Addresses: []string{fmt.Sprintf("198.51.100.%d", 10*i+r.random.IntN(2))},
-		Ports:     &intent.GatewayPorts{TLS: pick(r.random, []int{15443, 15444})},
+		Ports:     &v1.GatewayPorts{TLS: pick(r.random, []int{15443, 15444})},
 	}
 	if r.odds(20) {
 		east.Addresses = nil
@@ -163,9 +163,9 @@ func (r *randomIntents) cluster(i int) []intent.Op {
 	if r.odds(85) {
 		spec.Gateways = append(spec.Gateways, east)
 	}
-	for _, g := range []intent.Gateway{{Name: "out", Role: intent.Egress}, {Name: "door", Role: intent.Ingress}} {
+	for _, g := range []v1.Gateway{{Name: "out", Role: v1.Egress}, {Name: "door", Role: v1.Ingress}} {
 		g.Addresses = []string{fmt.Sprintf("203.0.113.%d", i)}
-		g.Ports = &intent.GatewayPorts{HTTPS: pick(r.random, []int{443, 8443})}
+		g.Ports = &v1.GatewayPorts{HTTPS: pick(r.random, []int{443, 8443})}
 		if r.odds(70) {
 			spec.Gateways = append(spec.Gateways, g)
 		}
@@ -178,7 +178,7 @@ func (r *randomIntents) groupSpec() *intent.GroupSpec {
 	for _, app := range []string{"server", "web"} {
 		p := intent.Placement{App: app}
 		if r.odds(30) {
-			p.Selector = &intent.Selector{MatchLabels: map[string]string{"ring": r.one("0", "1")}}
+			p.Selector = &v1.Selector{MatchLabels: map[string]string{"ring": r.one("0", "1")}}
 		}
 		for _, c := range r.some(fleetClusters...) {
 			p.Clusters = append(p.Clusters, intent.ClusterRef{ClusterProvider: "edge", Cluster: c})
@@ -191,15 +191,15 @@ func (r *randomIntents) groupSpec() *intent.GroupSpec {
 	return spec
 }
 
-func (r *randomIntents) service(group, in intent.Path) *intent.ServiceSpec {
+func (r *randomIntents) service(group, in intent.Path) *v1.ServiceSpec {
 	service := group.Name() + in.Name()
-	spec := &intent.ServiceSpec{
+	spec := &v1.ServiceSpec{
 		App: "server", AppLabel: "app=" + r.one(service, service, service+"x"), ServiceName: r.one(service, service, service+"x", "shared"),
-		Port: pick(r.random, []int{80, 80, 8080}), Protocol: intent.Protocol(r.one("HTTP", "HTTP", "GRPC", "TCP", "TLS")), TargetPort: 8000,
+		Port: pick(r.random, []int{80, 80, 8080}), Protocol: v1.Protocol(r.one("HTTP", "HTTP", "GRPC", "TCP", "TLS")), TargetPort: 8000,
 		Authorization: r.one("clients", "open"),
 	}
 	if r.odds(40) {
-		spec.Ports = []intent.ServicePort{{Port: pick(r.random, []int{81, 82}), Protocol: intent.Protocol(r.one("HTTP", "TCP")), TargetPort: 8001}}
+		spec.Ports = []v1.ServicePort{{Port: pick(r.random, []int{81, 82}), Protocol: v1.Protocol(r.one("HTTP", "TCP")), TargetPort: 8001}}
 	}
 	switch r.random.IntN(4) {
 	case 0:
@@ -214,21 +214,21 @@ func (r *randomIntents) service(group, in intent.Path) *intent.ServiceSpec {
 	}
 	if r.odds(40) {
 		mode := r.one("local-first", "none", "weighted")
-		spec.TrafficPolicy = &routing.TrafficPolicy{Locality: &routing.Locality{Mode: mode}}
+		spec.TrafficPolicy = &v1.TrafficPolicy{Locality: &v1.Locality{Mode: mode}}
 		if mode == "weighted" {
 			spec.TrafficPolicy.Locality.Weights = map[string]int{"edge/" + r.one(fleetClusters...): 100}
 		}
 	}
-	spec.Scope = intent.Scope(r.one("", "fleet", "fleet", "region"))
+	spec.Scope = v1.Scope(r.one("", "fleet", "fleet", "region"))
 	switch r.random.IntN(12) {
 	case 0:
 		spec.ServiceMesh, spec.ServiceName = "none", withoutMesh
 	case 1:
 		spec.Headless = true
 	case 2:
-		spec.Management = &intent.Management{SidecarProxy: "no"}
+		spec.Management = &v1.Management{SidecarProxy: "no"}
 	case 3:
-		spec.Management = &intent.Management{SidecarProxy: "yes", TLSType: r.one("SIMPLE", "NONE")}
+		spec.Management = &v1.Management{SidecarProxy: "yes", TLSType: r.one("SIMPLE", "NONE")}
 	}
 	return spec
 }
@@ -244,23 +244,23 @@ func (r *randomIntents) client() *intent.ClientSpec {
 	return spec
 }
 
-func (r *randomIntents) accessPoint() *intent.AccessPointSpec {
-	return &intent.AccessPointSpec{Action: pick(r.random, []intent.Action{intent.Allow, intent.Deny}), URL: []string{r.one("*", "/a")}, Access: []string{"*"}}
+func (r *randomIntents) accessPoint() *v1.AccessPointSpec {
+	return &v1.AccessPointSpec{Action: pick(r.random, []v1.Action{v1.Allow, v1.Deny}), URL: []string{r.one("*", "/a")}, Access: []string{"*"}}
 }
 
-func (r *randomIntents) rule(in intent.Path) *intent.RoutingRuleSpec {
-	spec := &intent.RoutingRuleSpec{Priority: r.random.IntN(2)}
+func (r *randomIntents) rule(in intent.Path) *v1.RouteSpec {
+	spec := &v1.RouteSpec{Priority: r.random.IntN(2)}
 	switch r.random.IntN(4) {
 	case 0:
-		spec.Match = []routing.Match{{Path: &routing.StringMatch{Prefix: r.one("/a", "/b")}}}
+		spec.Match = []v1.Match{{Path: &v1.StringMatch{Prefix: r.one("/a", "/b")}}}
 	case 1:
-		spec.Match = []routing.Match{{Clients: []string{r.one("c0", "c1")}}}
+		spec.Match = []v1.Match{{Clients: []string{r.one("c0", "c1")}}}
 	}
-	version := func() *routing.Version {
-		return &routing.Version{Labels: map[string]string{"version": r.one("v1", "v2", "v3")}}
+	version := func() *v1.Version {
+		return &v1.Version{Labels: map[string]string{"version": r.one("v1", "v2", "v3")}}
 	}
 	for _, weight := range pick(r.random, [][]int{{100}, {70, 30}}) {
-		s := routing.Split{Weight: weight}
+		s := v1.Split{Weight: weight}
 		if r.odds(70) {
 			s.Version = version()
 		}
@@ -271,22 +271,22 @@ func (r *randomIntents) rule(in intent.Path) *intent.RoutingRuleSpec {
 	}
 	switch r.random.IntN(5) {
 	case 0:
-		spec.Mirror = &routing.Mirror{Version: version()}
+		spec.Mirror = &v1.Mirror{Version: version()}
 	case 1:
 		if other := r.one("in0", "in1"); other != in.Name() {
-			spec.Mirror = &routing.Mirror{Inbound: other}
+			spec.Mirror = &v1.Mirror{Inbound: other}
 		}
 	}
 	return spec
 }
 
-func (r *randomIntents) external() *intent.ExternalServiceSpec {
-	spec := &intent.ExternalServiceSpec{
+func (r *randomIntents) external() *v1.ExternalServiceSpec {
+	spec := &v1.ExternalServiceSpec{
 		App: r.one("web", "server"), AppLabel: r.one("app=web", "app=server"), ExternalServiceName: r.one("one.example.net", "two.example.net"),
-		Port: pick(r.random, []int{80, 443, 8443}), Protocol: intent.Protocol(r.one("HTTP", "HTTP", "TLS")), EgressGateway: r.odds(50),
+		Port: pick(r.random, []int{80, 443, 8443}), Protocol: v1.Protocol(r.one("HTTP", "HTTP", "TLS")), EgressGateway: r.odds(50),
 	}
 	if spec.Protocol == "HTTP" && r.odds(60) {
-		spec.TLS = &intent.ExternalServiceTLS{Mode: r.one("SIMPLE", "MUTUAL", "NONE")}
+		spec.TLS = &v1.ExternalServiceTLS{Mode: r.one("SIMPLE", "MUTUAL", "NONE")}
 		if spec.TLS.Mode == "MUTUAL" {
 			spec.TLS.CredentialName = "theirs"
 		}

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
@@ -73,7 +74,7 @@ func cluster(t testing.TB, name string, authorities ...string) intent.Op {
 	if authorities == nil {
 		authorities = []string{name + ".example"}
 	}
-	return fleettest.PutOp(t, clusterPath(name), &intent.ClusterSpec{Authorities: authorities})
+	return fleettest.PutOp(t, clusterPath(name), &v1.ClusterSpec{Authorities: authorities})
 }
 
 func resourcePath(name string) intent.Path {
@@ -89,8 +90,8 @@ func resourceOp(t testing.TB, kind, name, spec string, clusters ...string) inten
 // resourceOf is like resourceOp, but for any API version.
 func resourceOf(t testing.TB, apiVersion, kind, name, spec string, clusters ...string) intent.Op {
 	t.Helper()
-	r := &intent.IstioResourceSpec{Resource: intent.KubernetesObject{
-		APIVersion: apiVersion, Kind: kind, Metadata: intent.KubernetesMetadata{Name: name, Namespace: "shop"}, Spec: []byte(spec),
+	r := &intent.IstioResourceSpec{Resource: v1.KubernetesObject{
+		APIVersion: apiVersion, Kind: kind, Metadata: v1.KubernetesMetadata{Name: name, Namespace: "shop"}, Spec: []byte(spec),
 	}}
 	for _, c := range clusters {
 		r.Clusters.Clusters = append(r.Clusters.Clusters, intent.ClusterRef{ClusterProvider: "edge", Cluster: c})

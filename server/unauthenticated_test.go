@@ -17,6 +17,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -26,7 +27,7 @@ import (
 // openCluster returns an operation that registers a cluster that allows unauthenticated clients.
 func openCluster(t *testing.T, name string) intent.Op {
 	t.Helper()
-	return fleettest.PutOp(t, clusterPath(name), &intent.ClusterSpec{Authorities: []string{name + ".example"}, AllowUnauthenticated: true})
+	return fleettest.PutOp(t, clusterPath(name), &v1.ClusterSpec{Authorities: []string{name + ".example"}, AllowUnauthenticated: true})
 }
 
 // putToken stores a join token for cluster. The token is unused if usedBy is "".

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 )
@@ -95,7 +96,7 @@ func BenchmarkServiceWithManyClients(b *testing.B) {
 			cache.buildAll(m.State())
 			for b.Loop() {
 				spec := fleettest.ClusterSpec(1)
-				spec.Gateways[0].Ports = &intent.GatewayPorts{TLS: 1000 + int(m.State().Revision())%1000}
+				spec.Gateways[0].Ports = &v1.GatewayPorts{TLS: 1000 + int(m.State().Revision())%1000}
 				old, next, changes := m.MustChange(b, fleettest.PutOp(b, fleettest.ClusterPath(1), spec))
 				if _, err := validateWrite(old, next, changes); err != nil {
 					b.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/background"
@@ -152,7 +153,7 @@ func TestBundleClusterKeepsXDS(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	cache := startCache(t, m)
 	spec := fleettest.ClusterSpec(0)
-	spec.Delivery = intent.DeliverBundle
+	spec.Delivery = v1.DeliverBundle
 	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), spec, "index", "0"))
 	waitUntilBuilt(t, m, cache)
 	snap := cache.Snapshot(fleettest.ClusterPath(0))
@@ -185,10 +186,10 @@ func TestOwnPolicyNeedsBundleInAmbientMode(t *testing.T) {
 	}
 	check(false, false)
 	record := fleettest.ClusterSpec(0)
-	record.DataPlane = intent.Ambient
+	record.DataPlane = v1.Ambient
 	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), record))
 	check(true, false)
-	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), &intent.GroupSpec{Namespace: "shop", DataPlane: intent.Mixed}))
+	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), &intent.GroupSpec{Namespace: "shop", DataPlane: v1.Mixed}))
 	check(true, true)
 }
 
@@ -334,8 +335,8 @@ func (c *Cache) buildAll(st *state.State) {
 func TestSharedObjectsBelongToEachIntent(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	tg := fleettest.GroupPath(0) + "/traffic-group-intents/tg"
-	host := func(port int) *intent.ExternalServiceSpec {
-		return &intent.ExternalServiceSpec{App: "server", ExternalServiceName: "a.example", Port: port, Protocol: "HTTP", TLS: &intent.ExternalServiceTLS{}}
+	host := func(port int) *v1.ExternalServiceSpec {
+		return &v1.ExternalServiceSpec{App: "server", ExternalServiceName: "a.example", Port: port, Protocol: "HTTP", TLS: &v1.ExternalServiceTLS{}}
 	}
 	var ops []intent.Op
 	for i, name := range []intent.Path{"a", "b", "c"} {
@@ -422,7 +423,7 @@ func deleteAll(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.Dice) {
 		t.Errorf("the empty store has %d records apart from its history and write sets, want %d: its header, and a tombstone for each cluster and trust domain", records, want)
 	}
 	for o := range full.List(intent.KindService, "") {
-		if vip := empty.VIP(full.Host(o)); vip != (intent.VIP{}) {
+		if vip := empty.VIP(full.Host(o)); vip != (v1.VIP{}) {
 			t.Errorf("host %s still has the address %v", full.Host(o), vip)
 		}
 	}

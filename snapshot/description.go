@@ -1,13 +1,13 @@
 package snapshot
 
 import (
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // Description is the part of a snapshot that a [Mirror] can't derive from its objects.
 type Description struct {
-	Delivery       intent.Delivery
+	Delivery       v1.Delivery
 	HasAmbientPods bool
 	SecretsVersion string // "" if the cluster has no Secrets
 }

@@ -15,8 +15,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -37,7 +37,7 @@ var (
 // cluster 1.
 type drainingRouteOps struct{ t *testing.T }
 
-func (o drainingRouteOps) cluster(i int, change ...func(*intent.ClusterSpec)) intent.Op {
+func (o drainingRouteOps) cluster(i int, change ...func(*v1.ClusterSpec)) intent.Op {
 	spec := fleettest.ClusterSpec(i)
 	spec.TrustDomain = fmt.Sprint("c", i, ".example")
 	for _, f := range change {
@@ -52,7 +52,7 @@ func (o drainingRouteOps) place(servers, clients []int) intent.Op {
 	return fleettest.PutOp(o.t, fleettest.GroupPath(0), spec)
 }
 
-func (o drainingRouteOps) service(change ...func(*intent.ServiceSpec)) intent.Op {
+func (o drainingRouteOps) service(change ...func(*v1.ServiceSpec)) intent.Op {
 	spec := fleettest.ServiceSpec(0)
 	spec.Port, spec.TargetPort = 80, 8080
 	for _, f := range change {
@@ -62,7 +62,7 @@ func (o drainingRouteOps) service(change ...func(*intent.ServiceSpec)) intent.Op
 }
 
 func (o drainingRouteOps) split(version string) intent.Op {
-	return fleettest.PutOp(o.t, retainedRule, &intent.RoutingRuleSpec{Split: []routing.Split{{Weight: 100, Version: &routing.Version{Labels: map[string]string{"version": version}}}}})
+	return fleettest.PutOp(o.t, retainedRule, &v1.RouteSpec{Split: []v1.Split{{Weight: 100, Version: &v1.Version{Labels: map[string]string{"version": version}}}}})
 }
 
 // deny returns the operation that stores a DENY policy as an IstioResource for the given clusters.
@@ -193,7 +193,7 @@ func TestRetainedRoutes(t *testing.T) {
 	namesake := fleettest.ServiceSpec(1)
 	namesake.ServiceName = "svc0"
 	move := o.place([]int{2}, []int{1})
-	rename := o.service(func(s *intent.ServiceSpec) { s.ServiceName = "new" })
+	rename := o.service(func(s *v1.ServiceSpec) { s.ServiceName = "new" })
 	for name, test := range map[string]struct {
 		writes            []intent.Op
 		servers, warnings []string
@@ -206,7 +206,7 @@ func TestRetainedRoutes(t *testing.T) {
 			append([]string{oldHost}, keeps("name svc0.shop.svc.cluster.local")...),
 		},
 		"another global name": {
-			[]intent.Op{o.service(func(s *intent.ServiceSpec) { s.GlobalName = "new.shop.mesh.internal" })}, []string{unchanged}, []string{oldHost},
+			[]intent.Op{o.service(func(s *v1.ServiceSpec) { s.GlobalName = "new.shop.mesh.internal" })}, []string{unchanged}, []string{oldHost},
 		},
 		"a move":                   {[]intent.Op{move}, []string{unchanged, moved}, keeps("the instances on c0")},
 		"a move to the caller":     {[]intent.Op{o.place([]int{1}, []int{1})}, []string{unchanged, "c1 takes [] from [cluster]"}, keeps("the instances on c0")},
@@ -227,7 +227,7 @@ func TestRetainedRoutes(t *testing.T) {
 		"a move by a label": {
 			[]intent.Op{
 				fleettest.PutOp(t, fleettest.GroupPath(0), &intent.GroupSpec{Namespace: "shop", Placements: []intent.Placement{
-					{App: "server", Clusters: fleettest.ClusterRefs(2), Selector: &intent.Selector{MatchLabels: map[string]string{"index": "0"}}},
+					{App: "server", Clusters: fleettest.ClusterRefs(2), Selector: &v1.Selector{MatchLabels: map[string]string{"index": "0"}}},
 					{App: "client", Clusters: fleettest.ClusterRefs(1)},
 				}}),
 				fleettest.PutOp(t, fleettest.ClusterPath(0), o.cluster(0).Object.Spec),
@@ -243,18 +243,18 @@ func TestRetainedRoutes(t *testing.T) {
 		"a raw policy on both clusters":             {[]intent.Op{o.deny(0, 2), move}, []string{unchanged, moved}, keeps("the instances on c0")},
 		"a raw policy that the former server lacks": {[]intent.Op{move, o.deny(2)}, []string{moved}, breaks("the routes for these callers")},
 		"another port of the pods": {
-			[]intent.Op{o.service(func(s *intent.ServiceSpec) { s.Port, s.TargetPort = 81, 8081 })},
+			[]intent.Op{o.service(func(s *v1.ServiceSpec) { s.Port, s.TargetPort = 81, 8081 })},
 			[]string{"c0 takes [svc0 svc0/v1] from [c1]"},
 			breaks("the routes to port 80"),
 		},
-		"a narrower scope": {[]intent.Op{o.service(func(s *intent.ServiceSpec) { s.Scope = intent.ScopeZone })}, []string{"c0 takes [] from []"}, breaks("the routes for these callers")},
+		"a narrower scope": {[]intent.Op{o.service(func(s *v1.ServiceSpec) { s.Scope = v1.ScopeZone })}, []string{"c0 takes [] from []"}, breaks("the routes for these callers")},
 		"a name that another service takes": {
 			[]intent.Op{rename, fleettest.PutOp(t, fleettest.ServicePath(0, 1), namesake)},
 			[]string{"c0 takes [new new/v1] from [c1]"},
 			breaks("the routes to name svc0.shop.svc.cluster.local"),
 		},
 		"another port of the gateway": {
-			[]intent.Op{o.cluster(0, func(s *intent.ClusterSpec) { s.Gateways[0].Ports = &intent.GatewayPorts{TLS: 16443} })},
+			[]intent.Op{o.cluster(0, func(s *v1.ClusterSpec) { s.Gateways[0].Ports = &v1.GatewayPorts{TLS: 16443} })},
 			[]string{unchanged},
 			breaks("the routes to gateway port 15443"),
 		},
@@ -383,11 +383,11 @@ func (o drainingRouteOps) randomCommand(rt *rapid.T, st *state.State) rules.Comm
 	case 3:
 		ops = append(ops, o.split(drawOne(rt, "version", "v1", "v2")))
 	case 4, 5:
-		ops = append(ops, o.service(func(s *intent.ServiceSpec) {
+		ops = append(ops, o.service(func(s *v1.ServiceSpec) {
 			s.ServiceName = drawOne(rt, "service", "svc0", "svc0", "svc1")
 			s.GlobalName = drawOne(rt, "name", "", "one.example.com", "svc1.shop.mesh.internal")
 			s.Port, s.TargetPort = rapid.IntRange(80, 81).Draw(rt, "port"), rapid.SampledFrom([]int{8080, 8080, 0}).Draw(rt, "target port")
-			s.Scope = intent.Scope(drawOne(rt, "scope", "", "", "fleet", "region"))
+			s.Scope = v1.Scope(drawOne(rt, "scope", "", "", "fleet", "region"))
 		}))
 	case 6:
 		ops = append(ops, o.deny(some("denied")...))

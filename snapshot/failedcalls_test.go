@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -17,16 +17,16 @@ func TestFailedCallFilter(t *testing.T) {
 	cache := newBuiltCache(m)
 	for _, step := range []struct {
 		name    string
-		spec    intent.ClusterSpec
+		spec    v1.ClusterSpec
 		want    []string
 		changes bool
 	}{
-		{"no probes", intent.ClusterSpec{Probes: intent.ProbesDisabled}, nil, false},
-		{"turned on", intent.ClusterSpec{ReportFailedCalls: true}, []string{"istio-system/mw-failed-calls"}, true},
-		{"another field", intent.ClusterSpec{ReportFailedCalls: true, Region: "north"}, []string{"istio-system/mw-failed-calls"}, false},
-		{"another address", intent.ClusterSpec{ReportFailedCalls: true, FailedCallsAddress: "192.0.2.1:80"}, []string{"istio-system/mw-failed-calls"}, true},
-		{"another root namespace", intent.ClusterSpec{ReportFailedCalls: true, Istio: &intent.IstioInstall{RootNamespace: "mesh"}}, []string{"mesh/mw-failed-calls"}, true},
-		{"turned off", intent.ClusterSpec{FailedCallsAddress: "192.0.2.1:80"}, nil, true},
+		{"no probes", v1.ClusterSpec{Probes: v1.ProbesDisabled}, nil, false},
+		{"turned on", v1.ClusterSpec{ReportFailedCalls: true}, []string{"istio-system/mw-failed-calls"}, true},
+		{"another field", v1.ClusterSpec{ReportFailedCalls: true, Region: "north"}, []string{"istio-system/mw-failed-calls"}, false},
+		{"another address", v1.ClusterSpec{ReportFailedCalls: true, FailedCallsAddress: "192.0.2.1:80"}, []string{"istio-system/mw-failed-calls"}, true},
+		{"another root namespace", v1.ClusterSpec{ReportFailedCalls: true, Istio: &v1.IstioInstall{RootNamespace: "mesh"}}, []string{"mesh/mw-failed-calls"}, true},
+		{"turned off", v1.ClusterSpec{FailedCallsAddress: "192.0.2.1:80"}, nil, true},
 	} {
 		before := cache.Snapshot(first)
 		old, next, changes := m.MustChange(t, fleettest.PutOp(t, first, new(step.spec)), fleettest.PutOp(t, second, new(step.spec)))

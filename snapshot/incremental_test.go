@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/snapshot/affected"
@@ -79,7 +79,7 @@ func TestIncrementalBuildFollowsChainOfDependencies(t *testing.T) {
 	second, target := fleettest.ServicePath(0, 1), fleettest.ServicePath(0, 2)
 	m := fleettest.Fleet(t, 2)
 	m.MustApply(t, fleettest.PutOp(t, second, fleettest.ServiceSpec(0)), fleettest.PutOp(t, target, fleettest.ServiceSpec(2)),
-		fleettest.PutOp(t, second+"/routing-rules/copy", &intent.RoutingRuleSpec{Mirror: &routing.Mirror{Inbound: target.Name()}}))
+		fleettest.PutOp(t, second+"/routing-rules/copy", &v1.RouteSpec{Mirror: &v1.Mirror{Inbound: target.Name()}}))
 	cache := newBuiltCache(m)
 
 	for _, op := range []intent.Op{fleettest.PutOp(t, target+"/clients/c", fleettest.ClientSpec()), fleettest.RemoveOp(target + "/clients/c")} {
@@ -269,7 +269,7 @@ func TestIncrementalBuildAfterEditOfOneApp(t *testing.T) {
 			} else {
 				spec.Placements = slices.DeleteFunc(spec.Placements, func(p intent.Placement) bool { return p.App == app })
 				if clusters := rapid.SliceOfNDistinct(rapid.IntRange(0, 3), 0, 2, rapid.ID).Draw(rt, "clusters"); len(clusters) > 0 {
-					plane := rapid.SampledFrom([]intent.DataPlane{"", intent.Ambient, intent.Mixed}).Draw(rt, "data plane")
+					plane := rapid.SampledFrom([]v1.DataPlane{"", v1.Ambient, v1.Mixed}).Draw(rt, "data plane")
 					spec.Placements = append(spec.Placements, intent.Placement{App: app, DataPlane: plane, Clusters: fleettest.ClusterRefs(clusters...)})
 				}
 			}

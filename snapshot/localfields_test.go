@@ -6,17 +6,18 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
 // TestLocalFieldsChangeNoOtherCluster changes, in random fleets, the fields that an installer may always write.
 func TestLocalFieldsChangeNoOtherCluster(t *testing.T) {
 	const clusters = 5
-	claim := &intent.ClusterSpec{
-		IPFamilies: []intent.IPFamily{intent.IPv6}, Istio: &intent.IstioInstall{Revision: "other", PathNormalization: "NONE"},
+	claim := &v1.ClusterSpec{
+		IPFamilies: []v1.IPFamily{v1.IPv6}, Istio: &v1.IstioInstall{Revision: "other", PathNormalization: "NONE"},
 	}
-	for _, name := range intent.LocalClusterFields {
-		if claim.FieldDigest(name) == new(intent.ClusterSpec).FieldDigest(name) {
+	for _, name := range v1.LocalClusterFields {
+		if claim.FieldDigest(name) == new(v1.ClusterSpec).FieldDigest(name) {
 			t.Fatalf("the claim has no value for %s", name)
 		}
 	}
@@ -24,7 +25,7 @@ func TestLocalFieldsChangeNoOtherCluster(t *testing.T) {
 		roll := fleettest.SeededDice(seed)
 		m := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: clusters, Groups: 4, PerGroup: 4, Namespaces: 2}, fleettest.NewTally()).Store
 		before, record := newBuiltCache(m), *m.State().Get(fleettest.ClusterPath(roll("cluster", clusters)))
-		record.Spec = record.ClusterSpec().WithFields(claim, intent.LocalClusterFields)
+		record.Spec = record.ClusterSpec().WithFields(claim, v1.LocalClusterFields)
 		m.MustApply(t, intent.Op{Method: intent.Put, Path: record.Path, Object: &record})
 		after := newBuiltCache(m)
 		for other := range m.State().List(intent.KindCluster, "") {

@@ -2,6 +2,7 @@ package snapshot
 
 import (
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -56,7 +57,7 @@ func (m *Mirror) Next(old *Snapshot, cluster intent.Path, revision intent.Revisi
 		next.types[id] = pool.apply(set, changes)
 	}
 	next.summary = &viewSummary{types: next.typeSummaries()}
-	return &Snapshot{Cluster: cluster, Revision: revision, Delivery: intent.DeliverXDS, view: &next}
+	return &Snapshot{Cluster: cluster, Revision: revision, Delivery: v1.DeliverXDS, view: &next}
 }
 
 // Publish replaces the snapshot of a cluster, and wakes its watches.

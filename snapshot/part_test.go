@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -24,7 +25,7 @@ func TestIncrementalBuildAfterEditOfAccessPoints(t *testing.T) {
 		}
 		for client := range m.State().List(intent.KindClient, "") {
 			spec := fleettest.AccessPointSpec("GET")
-			spec.Action = []intent.Action{intent.Allow, intent.Deny}[roll("action", 2)]
+			spec.Action = []v1.Action{v1.Allow, v1.Deny}[roll("action", 2)]
 			ops = append(ops, fleettest.PutOp(t, client.Path+"/access-points/added", spec))
 		}
 
@@ -97,7 +98,7 @@ func regionalMesh(t testing.TB, clusters int) *fleettest.MemoryStore {
 		group.Placements[i].Clusters = fleettest.ClusterRefs(all...)
 	}
 	service := fleettest.ServiceOps(t, 0, 0)
-	service[0].Object.ServiceSpec().Scope = intent.ScopeRegion
+	service[0].Object.ServiceSpec().Scope = v1.ScopeRegion
 	m.MustApply(t, append(fleettest.GroupOps(t, 0, group), service...)...)
 	return m
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -60,8 +60,8 @@ func TestQuarantineReachesSplits(t *testing.T) {
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), spec))
 	}
 	group, service := fleettest.GroupSpec("shop", 0, 0), fleettest.ServiceSpec(0)
-	group.Placements[0].Clusters, service.Scope = fleettest.ClusterRefs(0, 1), intent.ScopeRegion
-	rule := &intent.RoutingRuleSpec{Split: []routing.Split{{Weight: 50, Cluster: "edge/c0"}, {Weight: 50, Cluster: "edge/c1"}}}
+	group.Placements[0].Clusters, service.Scope = fleettest.ClusterRefs(0, 1), v1.ScopeRegion
+	rule := &v1.RouteSpec{Split: []v1.Split{{Weight: 50, Cluster: "edge/c0"}, {Weight: 50, Cluster: "edge/c1"}}}
 	m.MustApply(t, append(fleettest.GroupOps(t, 0, group), fleettest.ServiceOps(t, 0, 0)...)...)
 	m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0), service), fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/routing-rules/r", rule))
 	cache := newBuiltCache(m)
@@ -112,9 +112,9 @@ func TestQuarantineReachesSharedName(t *testing.T) {
 	m := fleettest.Clusters(t, 3)
 	for i, prefix := range []string{"/cart", "/search"} {
 		spec, service := fleettest.ClusterSpec(i), fleettest.ServiceSpec(i)
-		spec.DNS = &intent.DNSZone{Provider: "external-dns", Zone: "shop.example"}
-		spec.Gateways = append(spec.Gateways, intent.Gateway{Name: "ingressgateway", Role: intent.Ingress, Addresses: []string{"203.0.113.1"}})
-		service.ExternalSupport, service.ExternalName, service.External = true, "www.shop.example", &intent.External{PathPrefix: prefix}
+		spec.DNS = &v1.DNSZone{Provider: "external-dns", Zone: "shop.example"}
+		spec.Gateways = append(spec.Gateways, v1.Gateway{Name: "ingressgateway", Role: v1.Ingress, Addresses: []string{"203.0.113.1"}})
+		service.ExternalSupport, service.ExternalName, service.External = true, "www.shop.example", &v1.External{PathPrefix: prefix}
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), spec))
 		group := fleettest.GroupSpec("shop", i, i)
 		group.Placements[0].Clusters = fleettest.ClusterRefs(i, 2) // use two clusters, because an app that loses its last cluster is rebuilt everywhere
@@ -162,8 +162,8 @@ func TestQuarantineLeavesNames(t *testing.T) {
 	m := fleettest.Clusters(t, 4)
 	for i, address := range []string{"203.0.113.1", "203.0.113.2"} {
 		spec := fleettest.ClusterSpec(i)
-		spec.DNS = &intent.DNSZone{Provider: intent.ProviderRFC2136}
-		spec.Gateways = append(spec.Gateways, intent.Gateway{Name: "ingressgateway", Role: intent.Ingress, Addresses: []string{address}})
+		spec.DNS = &v1.DNSZone{Provider: v1.ProviderRFC2136}
+		spec.Gateways = append(spec.Gateways, v1.Gateway{Name: "ingressgateway", Role: v1.Ingress, Addresses: []string{address}})
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), spec))
 	}
 	place := func(servers ...int) *intent.GroupSpec {

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -23,8 +23,8 @@ const relatedIntents = 6
 func randomRelatedFleet(t *testing.T, rt *rapid.T) *fleettest.MemoryStore {
 	m := fleettest.Fleet(t, 4)
 	server := fleettest.ClusterSpec(0)
-	server.Istio = &intent.IstioInstall{Version: "1.31.0"}
-	server.Gateways = append(server.Gateways, intent.Gateway{Name: "in", Role: intent.Ingress})
+	server.Istio = &v1.IstioInstall{Version: "1.31.0"}
+	server.Gateways = append(server.Gateways, v1.Gateway{Name: "in", Role: v1.Ingress})
 	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), server, "index", "0"))
 	for i := range 2 {
 		group := fleettest.GroupSpec("shop", 2*i, 1)
@@ -61,9 +61,9 @@ func randomRelatedService(t *testing.T, rt *rapid.T, _ *state.State, n int) inte
 		spec.AppLabel, spec.Port = drawOne(rt, "appLabel", "app=shared", "app=other"), 8080+n
 	}
 	if spec.ExternalName = drawOne(rt, "external name", "", "x.example", "y.example"); spec.ExternalName != "" {
-		spec.ExternalSupport, spec.External = true, &intent.External{PathPrefix: "/" + spec.ServiceName}
+		spec.ExternalSupport, spec.External = true, &v1.External{PathPrefix: "/" + spec.ServiceName}
 		if rapid.Bool().Draw(rt, "HTTPS") {
-			spec.External.ExternalCerts = &intent.Certificates{CredentialName: "cert"}
+			spec.External.ExternalCerts = &v1.Certificates{CredentialName: "cert"}
 		}
 	}
 	return fleettest.PutOp(t, relatedPath(n), spec)
@@ -82,9 +82,9 @@ func toggleClient(t *testing.T, rt *rapid.T, st *state.State, n int) intent.Op {
 
 // randomMirror returns a route that mirrors one path's calls to another intent, if any.
 func randomMirror(t *testing.T, rt *rapid.T, _ *state.State, n int) intent.Op {
-	spec := &intent.RoutingRuleSpec{Match: []routing.Match{{Path: &routing.StringMatch{Exact: fmt.Sprint("/", n)}}}, Timeout: "1s"}
+	spec := &v1.RouteSpec{Match: []v1.Match{{Path: &v1.StringMatch{Exact: fmt.Sprint("/", n)}}}, Timeout: "1s"}
 	if other := relatedPath(rapid.IntRange(0, relatedIntents-1).Draw(rt, "mirrored")); other.Group() == relatedPath(n).Group() {
-		spec.Mirror = &routing.Mirror{Inbound: other.Name()}
+		spec.Mirror = &v1.Mirror{Inbound: other.Name()}
 	}
 	return fleettest.PutOp(t, relatedPath(n)+"/routing-rules/copy", spec)
 }
@@ -143,7 +143,7 @@ func randomOp(t *testing.T, rt *rapid.T, st *state.State) []intent.Op {
 	case 9:
 		spec := fleettest.AccessPointSpec(drawOne(rt, "method", "GET", "POST"))
 		if rapid.Bool().Draw(rt, "users") {
-			spec.Users = []intent.User{{Issuer: "i"}}
+			spec.Users = []v1.User{{Issuer: "i"}}
 		}
 		return []intent.Op{fleettest.PutOp(t, in+"/clients/c/access-points/ap", spec)}
 	case 10:
@@ -178,16 +178,16 @@ func randomOp(t *testing.T, rt *rapid.T, st *state.State) []intent.Op {
 // randomRoutingRule returns a rule that splits calls by version and cluster, and may
 // mirror them to another service of the group.
 func randomRoutingRule(t *testing.T, rt *rapid.T, in intent.Path) intent.Op {
-	spec := &intent.RoutingRuleSpec{}
+	spec := &v1.RouteSpec{}
 	for _, weight := range []int{70, 30} {
-		s := routing.Split{Weight: weight, Cluster: fmt.Sprint("edge/c", rapid.IntRange(0, 3).Draw(rt, "split"))}
+		s := v1.Split{Weight: weight, Cluster: fmt.Sprint("edge/c", rapid.IntRange(0, 3).Draw(rt, "split"))}
 		if rapid.Bool().Draw(rt, "versioned") {
-			s.Version = &routing.Version{Labels: map[string]string{"version": drawOne(rt, "version", "v1", "v2")}}
+			s.Version = &v1.Version{Labels: map[string]string{"version": drawOne(rt, "version", "v1", "v2")}}
 		}
 		spec.Split = append(spec.Split, s)
 	}
 	if other := rapid.SampledFrom([]intent.Path{fleettest.ServicePath(0, 0), fleettest.ServicePath(0, 2), fleettest.ServicePath(1, 1)}).Draw(rt, "mirrored"); other.Group() == in.Group() && other != in {
-		spec.Mirror = &routing.Mirror{Inbound: other.Name()}
+		spec.Mirror = &v1.Mirror{Inbound: other.Name()}
 	}
 	return fleettest.PutOp(t, in+"/routing-rules/r", spec)
 }
@@ -205,33 +205,33 @@ func randomCluster(t *testing.T, rt *rapid.T, i int) intent.Op {
 		spec.Gateways = nil
 	}
 	if rapid.Bool().Draw(rt, "egress") {
-		spec.Gateways = append(spec.Gateways, intent.Gateway{Name: drawOne(rt, "egress name", "out", "Out_1"), Role: intent.Egress})
+		spec.Gateways = append(spec.Gateways, v1.Gateway{Name: drawOne(rt, "egress name", "out", "Out_1"), Role: v1.Egress})
 	}
 	spec.Region = drawOne(rt, "region", "r1", "r2")
 	spec.ClusterDomain = drawOne(rt, "cluster domain", "", "k8s.local")
 	spec.TrustDomain = drawOne(rt, "trust domain", intent.IstioTrustDomain, "td.example.com")
 	switch drawOne(rt, "families", "shown", "IPv6", "both") {
 	case "IPv6":
-		spec.IPFamilies = []intent.IPFamily{intent.IPv6}
+		spec.IPFamilies = []v1.IPFamily{v1.IPv6}
 	case "both":
-		spec.IPFamilies = []intent.IPFamily{intent.IPv4, intent.IPv6}
+		spec.IPFamilies = []v1.IPFamily{v1.IPv4, v1.IPv6}
 	}
 	spec.ReportFailedCalls = rapid.Bool().Draw(rt, "reports failed calls")
 	spec.FailedCallsAddress = drawOne(rt, "agent address", "", "10.244.0.1:15019")
 	setIngress(rt, i, spec)
 	if rapid.Bool().Draw(rt, "revision") {
-		spec.Istio = &intent.IstioInstall{Revision: "canary"}
+		spec.Istio = &v1.IstioInstall{Revision: "canary"}
 	}
 	return fleettest.PutOp(t, fleettest.ClusterPath(i), spec, "index", drawOne(rt, "index", "0", "1", "2"), "tier", drawOne(rt, "tier", "a", "b"))
 }
 
 // randomSelector returns a selector with one or two labels.
-func randomSelector(rt *rapid.T) *intent.Selector {
+func randomSelector(rt *rapid.T) *v1.Selector {
 	labels := map[string]string{"index": drawOne(rt, "select index", "0", "1", "2")}
 	if rapid.Bool().Draw(rt, "select tier") {
 		labels["tier"] = drawOne(rt, "tier selected", "a", "b")
 	}
-	return &intent.Selector{MatchLabels: labels}
+	return &v1.Selector{MatchLabels: labels}
 }
 
 func randomGroup(t *testing.T, rt *rapid.T, path intent.Path) intent.Op {
@@ -276,13 +276,13 @@ func randomIstioResource(t *testing.T, rt *rapid.T, path intent.Path) intent.Op 
 func generatorPath(n int) intent.Path { return intent.Path(fmt.Sprint("/v2/generators/g", n)) }
 
 func randomGenerator(t *testing.T, rt *rapid.T, path intent.Path) intent.Op {
-	return fleettest.PutOp(t, path, &intent.GeneratorSpec{Host: "localhost", Port: 1, Priority: rapid.IntRange(1, 3).Draw(rt, "priority")})
+	return fleettest.PutOp(t, path, &v1.GeneratorSpec{Host: "localhost", Port: 1, Priority: rapid.IntRange(1, 3).Draw(rt, "priority")})
 }
 
 // randomGeneratorResult returns the operations that register a generator and store its
 // result for a cluster: objects that may belong to intents.
 func randomGeneratorResult(t *testing.T, rt *rapid.T, generator, cluster intent.Path) []intent.Op {
-	spec := &intent.GeneratorResultSpec{}
+	spec := &v1.GeneratorResultSpec{}
 	names := map[string]bool{}
 	for range rapid.IntRange(0, 3).Draw(rt, "objects") {
 		o := randomIstioResource(t, rt, fleettest.IstioResourcePath(0, 0)).Object.IstioResourceSpec().Resource
@@ -291,7 +291,7 @@ func randomGeneratorResult(t *testing.T, rt *rapid.T, generator, cluster intent.
 		o.Spec = bytes.ReplaceAll(bytes.ReplaceAll(o.Spec, []byte("one.example.com"), []byte(host)), []byte("h.example.com"), []byte(host))
 		if name := o.Kind + o.Metadata.Name; !names[name] {
 			names[name] = true
-			spec.Objects = append(spec.Objects, intent.GeneratedObject{Resource: o})
+			spec.Objects = append(spec.Objects, v1.GeneratedObject{Resource: o})
 		}
 	}
 	return []intent.Op{randomGenerator(t, rt, generator), fleettest.PutOp(t, intent.GeneratorResultPath(generator, cluster), spec)}
@@ -299,11 +299,11 @@ func randomGeneratorResult(t *testing.T, rt *rapid.T, generator, cluster intent.
 
 // randomService returns a service spec that may describe the same Kubernetes Service as other specs, or share
 // its service name or its pods with them.
-func randomService(rt *rapid.T, in intent.Path, n int) *intent.ServiceSpec {
+func randomService(rt *rapid.T, in intent.Path, n int) *v1.ServiceSpec {
 	spec := fleettest.ServiceSpec(n)
 	if rapid.Bool().Draw(rt, "same service") {
 		spec = fleettest.ServiceSpec(0)
-		spec.Ports = []intent.ServicePort{{Port: 9000 + n, Protocol: "TCP"}}
+		spec.Ports = []v1.ServicePort{{Port: 9000 + n, Protocol: "TCP"}}
 		spec.Headless = rapid.Bool().Draw(rt, "headless")
 		setExposure(rt, spec)
 		return spec
@@ -314,7 +314,7 @@ func randomService(rt *rapid.T, in intent.Path, n int) *intent.ServiceSpec {
 	}
 	switch drawOne(rt, "mesh", "", "no sidecar", "none") {
 	case "no sidecar":
-		spec.Management = &intent.Management{SidecarProxy: "no"}
+		spec.Management = &v1.Management{SidecarProxy: "no"}
 	case "none":
 		spec.ServiceMesh = "none"
 	}
@@ -322,10 +322,10 @@ func randomService(rt *rapid.T, in intent.Path, n int) *intent.ServiceSpec {
 		spec.AppLabel, spec.Port = drawOne(rt, "appLabel", "app=shared", ""), 8080+n
 	}
 	spec.Headless = rapid.Bool().Draw(rt, "headless")
-	spec.Scope = intent.Scope(drawOne(rt, "scope", "", "fleet", "region", "label:tier", "label:index"))
+	spec.Scope = v1.Scope(drawOne(rt, "scope", "", "fleet", "region", "label:tier", "label:index"))
 	spec.PerClusterNames = spec.HasSidecar() && rapid.Bool().Draw(rt, "per-cluster names")
 	if spec.HasSidecar() && rapid.Bool().Draw(rt, "tokens") {
-		spec.JWT = []intent.JWTRule{{Issuer: "i", JWKSURI: jwksURI}}
+		spec.JWT = []v1.JWTRule{{Issuer: "i", JWKSURI: jwksURI}}
 	}
 	if spec.IsInMesh() {
 		setExposure(rt, spec)
@@ -335,12 +335,12 @@ func randomService(rt *rapid.T, in intent.Path, n int) *intent.ServiceSpec {
 
 // randomExternalService returns an external service for one of two hosts, so that some external services share
 // a host.
-func randomExternalService(rt *rapid.T) *intent.ExternalServiceSpec {
-	o := &intent.ExternalServiceSpec{
+func randomExternalService(rt *rapid.T) *v1.ExternalServiceSpec {
+	o := &v1.ExternalServiceSpec{
 		App: drawOne(rt, "calling app", "server", "client"), AppLabel: "app=" + drawOne(rt, "calling label", "web", "job"),
 		ExternalServiceName: drawOne(rt, "external host", "a.example", "b.example"),
 		Port:                rapid.SampledFrom([]int{80, 443, 5432}).Draw(rt, "external port"),
-		Protocol:            intent.Protocol(drawOne(rt, "external protocol", "HTTP", "GRPC", "TCP", "TLS")),
+		Protocol:            v1.Protocol(drawOne(rt, "external protocol", "HTTP", "GRPC", "TCP", "TLS")),
 		EgressGateway:       rapid.Bool().Draw(rt, "egress gateway"),
 	}
 	if rapid.IntRange(0, 3).Draw(rt, "static") == 0 {
@@ -351,38 +351,38 @@ func randomExternalService(rt *rapid.T) *intent.ExternalServiceSpec {
 	}
 	switch drawOne(rt, "external TLS", "", "none", "simple", "mutual") {
 	case "none":
-		o.TLS = &intent.ExternalServiceTLS{Mode: intent.TLSNone}
+		o.TLS = &v1.ExternalServiceTLS{Mode: v1.TLSNone}
 	case "simple":
-		o.TLS = &intent.ExternalServiceTLS{}
+		o.TLS = &v1.ExternalServiceTLS{}
 	case "mutual":
-		o.TLS = &intent.ExternalServiceTLS{Mode: intent.TLSMutual, CredentialName: "partner"}
+		o.TLS = &v1.ExternalServiceTLS{Mode: v1.TLSMutual, CredentialName: "partner"}
 	}
 	return o
 }
 
 // setExposure chooses whether and how external clients reach a service.
-func setExposure(rt *rapid.T, in *intent.ServiceSpec) {
+func setExposure(rt *rapid.T, in *v1.ServiceSpec) {
 	in.ExternalSupport = drawOne(rt, "external", "yes", "no") == "yes"
 	in.ExternalName = drawOne(rt, "external name", "", "x.example", "y.example")
 	switch drawOne(rt, "certificates", "none", "named", "given", "mutual") {
 	case "named":
-		in.External = &intent.External{ExternalCerts: &intent.Certificates{CredentialName: "cert"}}
+		in.External = &v1.External{ExternalCerts: &v1.Certificates{CredentialName: "cert"}}
 	case "given":
-		in.External = &intent.External{ExternalCerts: fleettest.KeyPair()}
+		in.External = &v1.External{ExternalCerts: fleettest.KeyPair()}
 	case "mutual":
 		certs := *fleettest.KeyPair()
 		certs.CACertificate = certs.ServiceCertificate
-		in.External = &intent.External{ExternalCerts: &certs}
+		in.External = &v1.External{ExternalCerts: &certs}
 	}
 	if prefix := drawOne(rt, "path prefix", "", "/a", "/a/b"); prefix != "" && in.HTTPExposure() != nil {
-		in.External = &intent.External{ExternalCerts: in.Certificates(), PathPrefix: prefix}
+		in.External = &v1.External{ExternalCerts: in.Certificates(), PathPrefix: prefix}
 	}
 }
 
 // setIngress chooses a cluster's ingress gateways, Istio release, DNS zone and delivery.
-func setIngress(rt *rapid.T, i int, c *intent.ClusterSpec) {
+func setIngress(rt *rapid.T, i int, c *v1.ClusterSpec) {
 	for n := range map[string]int{"none": 0, "one": 1, "two": 2}[drawOne(rt, "ingress gateways", "none", "one", "two")] {
-		g := intent.Gateway{Name: fmt.Sprint("in", n), Role: intent.Ingress, Namespace: drawOne(rt, "ingress namespace", "", "ns0", "shop")}
+		g := v1.Gateway{Name: fmt.Sprint("in", n), Role: v1.Ingress, Namespace: drawOne(rt, "ingress namespace", "", "ns0", "shop")}
 		switch drawOne(rt, "ingress address", "ip", "host", "none") {
 		case "ip":
 			g.Addresses = []string{fmt.Sprintf("203.0.113.%d", 10*i+n)}
@@ -393,12 +393,12 @@ func setIngress(rt *rapid.T, i int, c *intent.ClusterSpec) {
 	}
 	if release := drawOne(rt, "release", "", "1.30.1", "1.31.0"); release != "" {
 		if c.Istio == nil {
-			c.Istio = &intent.IstioInstall{}
+			c.Istio = &v1.IstioInstall{}
 		}
 		c.Istio.Version = release
 	}
 	if zone := drawOne(rt, "zone", "", "example", "x.example"); zone != "" {
-		c.DNS = &intent.DNSZone{Provider: drawOne(rt, "provider", "aws", "coredns", intent.ProviderRFC2136), Zone: zone}
+		c.DNS = &v1.DNSZone{Provider: drawOne(rt, "provider", "aws", "coredns", v1.ProviderRFC2136), Zone: zone}
 	}
-	c.Delivery = intent.Delivery(drawOne(rt, "delivery", "", "bundle", "xds"))
+	c.Delivery = v1.Delivery(drawOne(rt, "delivery", "", "bundle", "xds"))
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -16,14 +17,14 @@ import (
 // service runs on c0 and c1. Its client runs on c2 and c3, and belongs to another group, which has a Sidecar.
 // No placement selects by label.
 func TestScopeFollowsClusters(t *testing.T) {
-	for _, scope := range []intent.Scope{intent.ScopeRegion, intent.ScopeZone, "label:mall"} {
+	for _, scope := range []v1.Scope{v1.ScopeRegion, v1.ScopeZone, "label:mall"} {
 		t.Run(string(scope), func(t *testing.T) {
 			move := func(i int, value string) intent.Op {
 				spec, labels := fleettest.ClusterSpec(i), []string{}
 				switch {
-				case scope == intent.ScopeRegion:
+				case scope == v1.ScopeRegion:
 					spec.Region, spec.Zone = value, ""
-				case scope == intent.ScopeZone:
+				case scope == v1.ScopeZone:
 					spec.Zone = value
 				case value != "":
 					labels = []string{scope.Label(), value}

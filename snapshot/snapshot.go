@@ -8,6 +8,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/lint"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -18,7 +19,7 @@ import (
 type Snapshot struct {
 	Cluster  intent.Path
 	Revision intent.Revision // the store revision at which the snapshot last changed
-	Delivery intent.Delivery
+	Delivery v1.Delivery
 
 	// BuildSpan is the trace span of the build that last changed the snapshot. It is valid only if the change
 	// was caused by a request whose trace was sampled.

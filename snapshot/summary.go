@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -15,7 +16,7 @@ import (
 type Summary struct {
 	Cluster  intent.Path
 	Revision intent.Revision // the store revision at which the snapshot last changed
-	Delivery intent.Delivery
+	Delivery v1.Delivery
 
 	*viewSummary
 }
@@ -90,18 +91,18 @@ var ambientTypes = []resource.TypeID{
 // NeedsBundle reports whether objects of type t must be in the cluster's bundle, because xDS does not deliver
 // them or xDS delivery alone is not sufficient.
 func (s *Summary) NeedsBundle(t *resource.Type) bool {
-	return !t.IsXDS() || s.Delivery == intent.DeliverBundle || s.HasAmbientPods() && slices.Contains(ambientTypes, t.ID)
+	return !t.IsXDS() || s.Delivery == v1.DeliverBundle || s.HasAmbientPods() && slices.Contains(ambientTypes, t.ID)
 }
 
 // IsInBundle reports whether the cluster's bundle contains the objects of type t. Only the cluster's
 // configuration determines this, so that every tool that downloads the bundle receives the same objects.
 func (s *Summary) IsInBundle(t *resource.Type) bool {
-	return s.Delivery != intent.DeliverXDS || s.NeedsBundle(t)
+	return s.Delivery != v1.DeliverXDS || s.NeedsBundle(t)
 }
 
 // HasPolicyCopies reports whether the cluster's agent writes copies of the security policies to the API server,
 // in addition to delivering them over xDS. See docs/design/channels.md.
-func (s *Summary) HasPolicyCopies() bool { return s.Delivery == intent.DeliverBoth }
+func (s *Summary) HasPolicyCopies() bool { return s.Delivery == v1.DeliverBoth }
 
 // NeedsInstaller reports whether the cluster has objects that can only be delivered in its bundle. Namespaces
 // are ignored, because they already exist wherever apps run.

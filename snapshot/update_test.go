@@ -10,8 +10,8 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/state"
@@ -27,7 +27,7 @@ func TestWriteRebuildsOnlyAffectedClusters(t *testing.T) {
 	cache := newBuiltCache(m)
 	in := fleettest.ServicePath(7, 3)
 	policy := fleettest.ServiceSpec(3)
-	policy.TrafficPolicy = &routing.TrafficPolicy{CircuitBreaking: &routing.CircuitBreaking{MaxConnections: 9}}
+	policy.TrafficPolicy = &v1.TrafficPolicy{CircuitBreaking: &v1.CircuitBreaking{MaxConnections: 9}}
 	moved := fleettest.ClusterSpec(7)
 	moved.Gateways[0].Addresses = []string{"10.99.99.99"}
 	removed := fleettest.ClusterSpec(7)
@@ -89,8 +89,8 @@ func counters(t testing.TB, m *metrics) map[string]float64 {
 // which clusters. Only those types are pushed.
 func TestWriteChangesOnlyAffectedTypes(t *testing.T) {
 	m := largeFleet(t, 10*3*10, 10)
-	for cluster, more := range map[int]intent.Gateway{
-		7: {Name: "ingress", Role: intent.Ingress, Addresses: []string{"203.0.113.7"}}, 8: {Name: "egress", Role: intent.Egress},
+	for cluster, more := range map[int]v1.Gateway{
+		7: {Name: "ingress", Role: v1.Ingress, Addresses: []string{"203.0.113.7"}}, 8: {Name: "egress", Role: v1.Egress},
 	} {
 		spec := fleettest.ClusterSpec(cluster)
 		spec.Gateways = append(spec.Gateways, more)
@@ -127,17 +127,17 @@ type typeChangeTest struct {
 // cluster 8. Each write builds on the ones before it.
 func typeChangeTests(t *testing.T) []typeChangeTest {
 	in, tg := fleettest.ServicePath(7, 3), fleettest.ServicePath(7, 3).Parent()
-	rule := &intent.RoutingRuleSpec{Split: []routing.Split{{Weight: 100, Version: &routing.Version{Labels: map[string]string{"version": "v1"}}}}}
+	rule := &v1.RouteSpec{Split: []v1.Split{{Weight: 100, Version: &v1.Version{Labels: map[string]string{"version": "v1"}}}}}
 	denied := fleettest.AccessPointSpec("GET")
-	denied.Action = intent.Deny
+	denied.Action = v1.Deny
 	tokens := fleettest.ServiceSpec(3)
-	tokens.JWT = []intent.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
+	tokens.JWT = []v1.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
 	exposed := *tokens
 	exposed.ExternalSupport, exposed.ExternalName = true, "svc3.example.com"
 	withoutMesh, headless := fleettest.ServiceSpec(5), fleettest.ServiceSpec(6)
 	withoutMesh.ServiceMesh = "none"
 	headless.Headless, headless.TargetPort = true, 80
-	api := &intent.ExternalServiceSpec{App: "client", ExternalServiceName: "api.example.com", Port: 443, Protocol: "TLS"}
+	api := &v1.ExternalServiceSpec{App: "client", ExternalServiceName: "api.example.com", Port: 443, Protocol: "TLS"}
 	through := *api
 	through.EgressGateway = true
 	scoped, spread := fleettest.GroupSpec("ns7", 7, 8), fleettest.GroupSpec("ns7", 7, 8)
@@ -200,7 +200,7 @@ func TestMirrorFollowsReachability(t *testing.T) {
 	in.App = "other"
 	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), spec))
 	m.MustApply(t, fleettest.PutOp(t, other, in))
-	m.MustApply(t, fleettest.PutOp(t, mirrored+"/routing-rules/copy", &intent.RoutingRuleSpec{Mirror: &routing.Mirror{Inbound: other.Name()}}))
+	m.MustApply(t, fleettest.PutOp(t, mirrored+"/routing-rules/copy", &v1.RouteSpec{Mirror: &v1.Mirror{Inbound: other.Name()}}))
 	cache := newBuiltCache(m)
 	isMirrored := func() bool {
 		for o := range cache.Snapshot(fleettest.ClusterPath(1)).Objects() {
@@ -340,7 +340,7 @@ func TestPatternFollowsClusters(t *testing.T) {
 	m := fleettest.Shops(t, chain)
 	cache, other := newBuiltCache(m), intent.ClusterPath("edge", "other")
 	put := func(path intent.Path, domain string, labels ...string) intent.Op {
-		return fleettest.PutOp(t, path, &intent.ClusterSpec{TrustDomain: domain, MeshCA: intent.CAFromHub}, labels...)
+		return fleettest.PutOp(t, path, &v1.ClusterSpec{TrustDomain: domain, MeshCA: v1.CAFromHub}, labels...)
 	}
 	for _, step := range []struct {
 		write    string

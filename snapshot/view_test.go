@@ -3,7 +3,7 @@ package snapshot
 import (
 	"testing"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -12,7 +12,7 @@ import (
 func TestViewsAreShared(t *testing.T) {
 	const shops = 50
 	m, group := fleettest.Fleet(t, 2), fleettest.GroupSpec("shop", 0, 1)
-	group.Placements[1].Selector = &intent.Selector{MatchLabels: map[string]string{"tier": "shop"}}
+	group.Placements[1].Selector = &v1.Selector{MatchLabels: map[string]string{"tier": "shop"}}
 	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), group))
 	for i := 1; i <= shops; i++ {
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), fleettest.ClusterSpec(i), "tier", "shop"))

@@ -1,6 +1,7 @@
 package document
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"strconv"
@@ -8,44 +9,44 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
-const (
-	allowSchema = `{"type": "array", "items": {"type": "string", "pattern": "^([A-Z]+|\\*) \\S+$", "description": "A method, or * for any, and a path."},
-		"description": "The only calls that the client may make, such as GET /items/*. An empty list allows no calls. If allow is omitted and the client has no ALLOW access points, all calls are allowed."}`
-	clientProjectSchema = `{"type": "string", "description": "The project that contains the client's group. Default: the service's project."}`
-	clientGroupSchema   = `{"type": "string", "description": "The app's group: NAME or COMPOSITE-APP/VERSION/NAME. Default: the service's group."}`
-)
+// expandClient returns the stored spec of a client, and adds its access points. spec is at the JSON pointer at.
+func (d *decoder) expandClient(o *Decoded, spec *v1.ClientSpec, at string) *intent.ClientSpec {
+	client := &intent.ClientSpec{
+		App: spec.App, AppLabel: spec.AppLabel, ServiceName: spec.ServiceName, ServiceAccount: spec.ServiceAccount,
+		Namespaces: spec.Namespaces, CIDRs: spec.CIDRs, Plaintext: spec.Plaintext, Access: spec.Access,
+		Group: d.expandClientGroup(o.Object.Path, spec, at),
+	}
+	o.defaultToName("app", &client.App)
 
-func expandClient(d *draft) {
-	d.expandClientGroup()
-	if points, isPresent := d.Spec["accessPoints"]; isPresent && (points == nil || reflect.DeepEqual(points, []any{})) {
-		d.refuse(d.at+"/accessPoints", "must not be empty: write allow: [] to allow no calls, or omit this field")
+	if spec.Allow != nil {
+		if spec.Access != "" && spec.Access != v1.AccessListed {
+			d.refuse(at+"/access", "conflicts with allow, which limits the client to the listed calls: remove one of the two fields")
+		}
+		// Set the restriction explicitly instead of inferring it from the access points, because there may be no
+		// access points, or they may be stored later.
+		client.Access = v1.AccessListed
+		d.expandAllow(o.Object.Path, spec.Allow, at+"/allow/")
 	}
-	calls, isPresent := take(d.Spec, "allow")
-	if !isPresent {
-		return
+
+	if spec.AccessPoints != nil && len(spec.AccessPoints) == 0 {
+		d.refuse(at+"/accessPoints", "must not be empty: write allow: [] to allow no calls, or omit this field")
 	}
-	if calls == nil {
-		d.refuse(d.at+"/allow", "has no value: list the allowed calls, such as [GET /items/*], or write [] to allow no calls")
-		return
+	for i, point := range spec.AccessPoints {
+		d.addEntry(intent.KindAccessPoint, o, at+"/accessPoints/"+strconv.Itoa(i), point.Name, point.Metadata, &point.AccessPointSpec)
 	}
-	if access, isPresent := d.Spec["access"]; isPresent && access != intent.AccessListed {
-		d.refuse(d.at+"/access", "conflicts with allow, which limits the client to the listed calls: remove one of the two fields")
-	}
-	// Set the restriction explicitly instead of inferring it from the access points, because there may be no
-	// access points, or they may be stored later.
-	d.Spec["access"] = intent.AccessListed
-	d.expandAllow(d.list(d.at+"/allow", calls))
+	return client
 }
 
-// expandAllow adds one access point for each HTTP method in calls.
-func (d *draft) expandAllow(calls []any) {
+// expandAllow adds one access point to client for each HTTP method in calls. The JSON pointer of a call is prefix and
+// its index.
+func (d *decoder) expandAllow(client intent.Path, calls []string, prefix string) {
 	points := map[string]*Decoded{}
 	for i, call := range calls {
-		at := d.at + "/allow/" + strconv.Itoa(i)
-		text, _ := call.(string)
-		method, path, hasPath := strings.Cut(text, " ")
+		at := prefix + strconv.Itoa(i)
+		method, path, hasPath := strings.Cut(call, " ")
 		name := allowName(method)
 		if !hasPath || name == "" {
 			d.refuse(at, `must be an uppercase method and a path, such as GET /items/*, or "* /items/*" for any method`)
@@ -53,13 +54,14 @@ func (d *draft) expandAllow(calls []any) {
 		}
 		point := points[method]
 		if point == nil {
-			point = newEntry(intent.KindAccessPoint, d.Path, name, at)
-			point.Spec = allowSpec(method, nil)
-			points[method], d.objects = point, append(d.objects, point)
+			point = d.newObject(fillTemplate(intent.KindAccessPoint, append(namesOf(client), name)), v1.Metadata{})
+			point.Object.Spec = new(allowEntry(method, nil).AccessPointSpec)
+			point.sources[""], point.sources["/metadata"], point.sources["/spec"] = at, at, at
+			points[method] = point
 		}
-		paths := listOf(point.Spec["url"])
-		point.sources["/spec/url/"+strconv.Itoa(len(paths))] = at
-		point.Spec["url"] = append(paths, path)
+		spec := point.Object.AccessPointSpec()
+		point.sources["/spec/url/"+strconv.Itoa(len(spec.URL))] = at
+		spec.URL = append(spec.URL, path)
 	}
 }
 
@@ -83,73 +85,64 @@ func IsAllowRule(p intent.Path) bool {
 	return p.Kind() == intent.KindAccessPoint && slices.ContainsFunc(methods, func(method string) bool { return allowName(method) == p.Name() })
 }
 
-func allowSpec(method string, paths []any) map[string]any {
-	return map[string]any{"action": string(intent.Allow), "access": []any{method}, "url": paths}
+// allowEntry returns the access point that an allow list creates for the paths of a method.
+func allowEntry(method string, paths []string) v1.AccessPointEntry {
+	return v1.AccessPointEntry{Name: allowName(method), AccessPointSpec: v1.AccessPointSpec{Action: v1.Allow, Access: []string{method}, URL: paths}}
 }
 
-// expandClientGroup converts the project and group shorthands into a group reference.
-func (d *draft) expandClientGroup() {
-	project, hasProject := take(d.Spec, "project")
-	group, hasGroup := take(d.Spec, "group")
-	if !hasGroup {
-		if hasProject {
-			d.refuse(d.at+"/project", "requires group: also specify the group of the client's app")
+// expandClientGroup returns the group that a client's project and group fields refer to, or nil if it has neither.
+func (d *decoder) expandClientGroup(client intent.Path, spec *v1.ClientSpec, at string) *intent.GroupRef {
+	if spec.Group == "" {
+		if spec.Project != "" {
+			d.refuse(at+"/project", "requires group: also specify the group of the client's app")
 		}
-		return
+		return nil
 	}
-	if !hasProject {
-		project = d.Path.Project().Name()
+	project := cmp.Or(spec.Project, client.Project().Name())
+	if fault := field.CheckName(project); fault != "" {
+		d.refuse(at+"/project", "%s", fault)
 	}
-	if _, fault := projectScope.split(project); fault != "" {
-		d.refuse(d.at+"/project", "%s", fault)
-	}
-	names, fault := groupScope.split(group)
+	names, fault := groupScope.split(spec.Group)
 	if fault != "" {
-		d.refuse(d.at+"/group", "%s", fault)
-		return
+		d.refuse(at+"/group", "%s", fault)
+		return nil
 	}
-	d.Spec["group"] = map[string]any{"project": project, "compositeApp": names[0], "version": names[1], "group": names[2]}
+	return &intent.GroupRef{Project: project, CompositeApp: names[0], Version: names[1], Group: names[2]}
 }
 
-func shortenClient(p intent.Path, spec map[string]any) {
-	if ref := mapOf(spec["group"]); ref != nil {
-		spec["group"] = groupScope.join(textOf(ref["compositeApp"]), textOf(ref["version"]), textOf(ref["group"]))
-		if ref["project"] != p.Project().Name() {
-			spec["project"] = ref["project"]
+// shortenClient is the inverse of expandClient.
+func (e *encoder) shortenClient(p intent.Path, client *intent.ClientSpec) *v1.ClientSpec {
+	spec := v1.ClientSpec{
+		App: client.App, AppLabel: client.AppLabel, ServiceName: client.ServiceName, ServiceAccount: client.ServiceAccount,
+		Namespaces: client.Namespaces, CIDRs: client.CIDRs, Plaintext: client.Plaintext, Access: client.Access,
+	}
+	if ref := client.Group; ref != nil {
+		spec.Project, spec.Group = ref.Project, groupScope.join(ref.CompositeApp, ref.Version, ref.Group)
+	}
+
+	isListed := client.Access == v1.AccessListed
+	for _, child := range e.childrenOf(p) {
+		point := v1.AccessPointEntry{Name: child.Path.Name(), AccessPointSpec: *child.Spec.(*v1.AccessPointSpec), Metadata: entryMetadata(child)}
+		if calls := allowedCalls(point); isListed && calls != nil {
+			spec.Allow = append(spec.Allow, calls...)
+		} else {
+			spec.AccessPoints = append(spec.AccessPoints, point)
 		}
 	}
-	if spec["access"] != intent.AccessListed {
-		return
+	if isListed && (spec.Allow != nil || spec.AccessPoints == nil) { // an empty allow list next to access points would be misleading
+		spec.Access, spec.Allow = "", append([]string{}, spec.Allow...)
 	}
-	calls := []any{}
-	rest := slices.DeleteFunc(listOf(spec["accessPoints"]), func(point any) bool {
-		more := allowedCalls(mapOf(point))
-		calls = append(calls, more...)
-		return more != nil
-	})
-	if spec["accessPoints"] = rest; len(rest) == 0 {
-		delete(spec, "accessPoints")
-	}
-	if len(calls) > 0 || len(rest) == 0 { // an empty allow list next to access points would be misleading
-		delete(spec, "access")
-		spec["allow"] = calls
-	}
+	return new(withoutDefaults(spec, v1.ClientSpec{App: p.Name(), Project: p.Project().Name()}))
 }
 
 // allowedCalls returns the allow entries that expand to exactly point, or nil if point cannot be written that
 // way.
-func allowedCalls(point map[string]any) (calls []any) {
-	methods, paths := listOf(point["access"]), listOf(point["url"])
-	if len(methods) != 1 {
+func allowedCalls(point v1.AccessPointEntry) (calls []string) {
+	if len(point.Access) != 1 || !reflect.DeepEqual(point, allowEntry(point.Access[0], point.URL)) {
 		return nil
 	}
-	method := textOf(methods[0])
-	want := allowSpec(method, paths)
-	if want["name"] = allowName(method); !reflect.DeepEqual(point, want) {
-		return nil
-	}
-	for _, path := range paths {
-		calls = append(calls, method+" "+textOf(path))
+	for _, path := range point.URL {
+		calls = append(calls, point.Access[0]+" "+path)
 	}
 	return calls
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
@@ -20,37 +21,44 @@ func TestDecodeRefuses(t *testing.T) {
 		return "kind: Group, metadata: {name: g}, spec: {placements: [{" + placement + "}]}"
 	}
 	for text, want := range map[string]string{
-		"kind: Service":                                                "/metadata/name must not be empty",
-		"kind: Service, metadata: {name: 7}":                           "/metadata/name must be a string: put it in quotes",
-		"kind: Service, metadata: {name: s, project: }":                "/metadata/project must not be empty",
-		"kind: Service, metadata: {name: s, group: store/prod}":        "/metadata/group must have the form NAME or COMPOSITE-APP/VERSION/NAME",
-		"kind: Service, metadata: {name: s, projekt: p}":               "/metadata/projekt is not a known field: did you mean project?",
-		"kind: Cluster, metadata: {name: c, project: p}":               "/metadata/project is not a known field: valid fields are description, labels, name, userData1, userData2",
-		"kind: Service, metadata: {name: s}, specs: {}":                "/specs is not a known field: did you mean spec?",
-		"kind: Service, metadata: {name: s}, spec: []":                 "/spec must be an object",
-		"kind: Service, metadata: {name: s}, spec: {clients: c}":       "/spec/clients must be a list",
-		"kind: Service, metadata: {name: s}, spec: {routes: [r]}":      "/spec/routes/0 must be an object with a name",
-		"kind: Service, metadata: {name: s}, spec: {clients: [{}]}":    "/spec/clients/0/name must not be empty",
-		"kind: Client, metadata: {name: c}":                            "/metadata/service must not be empty",
-		groupSpec("serviceAccounts: {a: b}"):                           "/spec/serviceAccounts is not allowed in a document: use apps: {APP: {serviceAccount: NAME}} instead",
-		groupSpec("apps: [a]"):                                         "/spec/apps must be an object",
-		groupSpec("apps: {a: {label: {k: v}}}"):                        "/spec/apps/a/label is not a known field: did you mean labels?",
-		client("alow: [GET /]"):                                        "/spec/alow is not a known field: did you mean allow?",
-		client("allow: "):                                              "/spec/allow has no value: list the allowed calls, such as [GET /items/*], or write [] to allow no calls",
-		client("allow: GET /"):                                         "/spec/allow must be a list",
-		client("allow: [GET]"):                                         "/spec/allow/0 " + call,
-		client("allow: [/items]"):                                      "/spec/allow/0 " + call,
-		client("allow: [GET /, ANY /]"):                                "/spec/allow/1 " + call,
-		client("allow: [null]"):                                        "/spec/allow/0 " + call,
-		client("allow: [GET /], access: all"):                          "/spec/access conflicts with allow, which limits the client to the listed calls: remove one of the two fields",
-		client("accessPoints: []"):                                     "/spec/accessPoints must not be empty: write allow: [] to allow no calls, or omit this field",
-		client("accessPoints: "):                                       "/spec/accessPoints must not be empty: write allow: [] to allow no calls, or omit this field",
+		"kind: Service":                                                      "/metadata/name must not be empty",
+		"kind: Service, metadata: {name: 7}":                                 "/metadata/name must be a string: put it in quotes",
+		"kind: Service, metadata: {name: s, project: }":                      "/metadata/project must not be empty",
+		"kind: Service, metadata: {name: s, group: store/prod}":              "/metadata/group must have the form NAME or COMPOSITE-APP/VERSION/NAME",
+		"kind: Service, metadata: {name: s, projekt: p}, spec: {port: 1}":    "/metadata/projekt is not a known field: did you mean project?",
+		"kind: Cluster, metadata: {name: c, project: p}":                     "/metadata/project is not a known field: valid fields are annotations, description, labels, name, userData1, userData2",
+		"kind: Service, metadata: {name: s}, specs: {}":                      "/specs is not a known field: did you mean spec?",
+		"kind: Service, metadata: {name: s}, spec: []":                       "/spec must be an object",
+		"kind: Service, metadata: {name: s}, spec: {port: 1, clients: c}":    "/spec/clients must be a list",
+		"kind: Service, metadata: {name: s}, spec: {port: 1, routes: [r]}":   "/spec/routes/0 must be an object",
+		"kind: Service, metadata: {name: s}, spec: {port: 1, clients: [{}]}": "/spec/clients/0/name is missing",
+		"kind: Client, metadata: {name: c}":                                  "/metadata/service must not be empty",
+		groupSpec("serviceAccounts: {a: b}"):                                 "/spec/serviceAccounts is not a known field: valid fields are appContexts, apps, clients, dataPlane, gatewayApi, logicalCloud, namespace, placements, sidecarScope",
+		groupSpec("apps: [a]"):                                               "/spec/apps must be an object",
+		groupSpec("apps: {a: {label: {k: v}}}"):                              "/spec/apps/a/label is not a known field: did you mean labels?",
+		client("alow: [GET /]"):                                              "/spec/alow is not a known field: did you mean allow?",
+		client("allow: "):                                                    "/spec/allow has no value: write a list, or [] for an empty list",
+		client("allow: GET /"):                                               "/spec/allow must be a list",
+		client("allow: [GET]"):                                               "/spec/allow/0 " + call,
+		client("allow: [/items]"):                                            "/spec/allow/0 " + call,
+		client("allow: [GET /, ANY /]"):                                      "/spec/allow/1 " + call,
+		client("allow: [null]"):                                              "/spec/allow/0 has no value: write a string, or remove it",
+		client("allow: [GET /], access: all"):                                "/spec/access conflicts with allow, which limits the client to the listed calls: remove one of the two fields",
+		client("accessPoints: []"):                                           "/spec/accessPoints must not be empty: write allow: [] to allow no calls, or omit this field",
+		client("accessPoints: "):                                             "/spec/accessPoints has no value: write a list, or [] for an empty list",
+		client("group: ''"):                                                  "/spec/group must not be empty: write a value, or remove the field to use the default",
+		client("Allow: []"):                                                  "/spec/Allow is not a known field: did you mean allow?",
+		client("accessPoints: [{name: a, action: DENY, access: [GET], url: [/], ports: [80.5, '80', 1e99]}]"): "/spec/accessPoints/0/ports/0 must be a whole number; " +
+			"/spec/accessPoints/0/ports/1 must be a whole number, without quotes; /spec/accessPoints/0/ports/2 must be a whole number",
+		"kind: Service, metadata: {name: s}, spec: {port: 1, clients: [7]}": "/spec/clients/0 must be a name or an object: put it in quotes",
+		"kind: Service, metadata: {name: s}, spec: {port: 1, clients: }":    "/spec/clients has no value: write a list, or [] for an empty list",
+		"kind: Cluster, metadata: {name: c}, state: {createdAt: today}":     "/state/createdAt must be a time such as 2030-01-31T14:00:00Z",
 		client("project: p"):                                           "/spec/project requires group: also specify the group of the client's app",
 		group("apps: [a, b]}, {apps: [b]"):                             "/spec/placements/1/apps/0 b is already in placements[0]: an app can have only one placement, which must include all of its clusters",
-		group("clusters: [a]"):                                         "/spec/placements/0/apps must list at least one app, such as [catalog]",
+		group("apps: [], clusters: [a]"):                               "/spec/placements/0/apps must list at least one app, such as [catalog]",
 		group("apps: [a], clusters: [a/b/c]"):                          "/spec/placements/0/clusters/0 must have the form NAME or PROVIDER/NAME",
 		group("apps: [a], selector: {matchLabels: {tier: shop}}"):      "/spec/placements/0/selector/matchLabels is not needed: write the labels directly, as in selector: {tier: shop}",
-		"kind: IstioResource, metadata: {name: r}, spec: {cluster: a}": "/spec/cluster is not a known field: did you mean clusters?",
+		"kind: IstioResource, metadata: {name: r}, spec: {cluster: a}": "/spec/cluster is not a known field: did you mean clusters?; /spec/resource is missing",
 	} {
 		if _, err := parse("{apiVersion: meshwright.io/v1, " + text + "}"); err == nil || err.Error() != "invalid: "+want {
 			t.Errorf("%s: got %v, want %s", text, err, want)
@@ -71,8 +79,8 @@ func FuzzDecode(f *testing.F) {
 		}
 		byPath := func(ops []intent.Op) (all []*intent.Object) {
 			for _, op := range ops {
-				if in, ok := op.Object.Spec.(*intent.ServiceSpec); ok && in.Authorization == "" {
-					in.Authorization = intent.AuthorizeClients // as the store does
+				if in, ok := op.Object.Spec.(*v1.ServiceSpec); ok && in.Authorization == "" {
+					in.Authorization = v1.AuthorizeClients // as the store does
 				}
 				if !slices.ContainsFunc(all, func(o *intent.Object) bool { return o.Path == op.Path }) {
 					all = append(all, op.Object)

@@ -1,20 +1,24 @@
 package document
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Object is a stored object to be encoded as a document.
 type Object struct {
 	Path     intent.Path
-	Metadata intent.Metadata     // only user-writable fields are encoded
-	Spec     any                 // an [intent.Spec], or its JSON value
-	State    *intent.ObjectState // set only for exports
+	Metadata intent.Metadata // only user-writable fields are encoded
+	Spec     intent.Spec
+	State    *v1.ObjectState // set only for exports
 }
 
 // FromStored converts stored objects into input for [Encode] and [Marshal]. It does not redact private keys.
@@ -44,7 +48,7 @@ func Encode(objects []Object) ([]map[string]any, error) {
 		switch parent := byPath[o.Path.Parent()]; {
 		case parent != nil && FormOf(o.Path.Kind()).List != "" && isInSameSet(parent, &o):
 			e.children[parent.Path] = append(e.children[parent.Path], &objects[i])
-		case o.Path.Kind() == intent.KindTrafficGroup && hasChildren[o.Path] && o.State == nil && len(userMetadata(o.Metadata)) == 0:
+		case o.Path.Kind() == intent.KindTrafficGroup && hasChildren[o.Path] && o.State == nil && reflect.ValueOf(userMetadata(o.Metadata)).IsZero():
 			// Omit the traffic group: its children's documents imply it.
 		default:
 			tops = append(tops, &objects[i])
@@ -81,25 +85,28 @@ type encoder struct {
 	children map[intent.Path][]*Object // nested list entries, keyed by parent path
 }
 
+// childrenOf returns the objects that are nested in the object at p, sorted by path.
+func (e *encoder) childrenOf(p intent.Path) []*Object {
+	return slices.SortedFunc(slices.Values(e.children[p]), func(a, b *Object) int { return cmp.Compare(a.Path, b.Path) })
+}
+
 func (e *encoder) encode(o *Object) (map[string]any, error) {
-	form, metadata := FormOf(o.Path.Kind()), userMetadata(o.Metadata)
-	form.addScopes(metadata, o.Path)
-	spec, err := e.encodeSpec(form, o)
-	if err != nil {
-		return nil, err
+	state := v1.State{Within: map[string]v1.ObjectState{}}
+	if o.State != nil {
+		state.ObjectState = *o.State
 	}
-	state, err := toMap(o.State)
-	if err != nil {
-		return nil, err
-	}
-	within := map[string]*intent.ObjectState{}
-	if e.collectStates(o.Path, o.Path, within); len(within) > 0 {
-		if state["within"], err = toMap(within); err != nil {
+	e.collectStates(o.Path, o.Path, state.Within)
+
+	form := FormOf(o.Path.Kind())
+	document := map[string]any{"apiVersion": v1.APIVersion, "kind": form.Name}
+	for name, value := range map[string]any{"metadata": userMetadata(o.Metadata), "spec": e.specOf(o), "state": state} {
+		fields, err := toMap(value)
+		if err != nil {
 			return nil, err
 		}
-	}
-	document := map[string]any{"apiVersion": APIVersion, "kind": form.Name}
-	for name, fields := range map[string]map[string]any{"metadata": metadata, "spec": spec, "state": state} {
+		if name == "metadata" {
+			form.addScopes(fields, o.Path)
+		}
 		if len(fields) > 0 {
 			document[name] = fields
 		}
@@ -108,71 +115,75 @@ func (e *encoder) encode(o *Object) (map[string]any, error) {
 }
 
 // collectStates adds the state of each descendant of p to into, keyed by the descendant's path relative to top.
-func (e *encoder) collectStates(top, p intent.Path, into map[string]*intent.ObjectState) {
+func (e *encoder) collectStates(top, p intent.Path, into map[string]v1.ObjectState) {
 	for _, child := range e.children[p] {
 		if child.State != nil {
-			into[relativePath(top, child.Path)] = child.State
+			into[relativePath(top, child.Path)] = *child.State
 		}
 		e.collectStates(top, child.Path, into)
 	}
 }
 
-func (e *encoder) encodeSpec(form *Form, o *Object) (map[string]any, error) {
-	spec, err := toMap(o.Spec)
-	if err != nil {
-		return nil, err
+// specOf returns the spec of o's document, without the fields that have their default values.
+func (e *encoder) specOf(o *Object) any {
+	switch spec := o.Spec.(type) {
+	case *v1.ClusterSpec:
+		return shortenCluster(spec, !o.Metadata.RetiredAt.IsZero())
+	case *intent.GroupSpec:
+		return shortenGroup(o.Path, spec)
+	case *v1.ServiceSpec:
+		return e.shortenService(o.Path, spec)
+	case *intent.ClientSpec:
+		return e.shortenClient(o.Path, spec)
+	case *v1.ExternalServiceSpec:
+		return shortenExternalService(o.Path, spec)
+	case *intent.IstioResourceSpec:
+		return v1.IstioResourceSpec{ClusterSelector: shortenSelector(spec.Clusters), Resource: spec.Resource}
+	case *v1.LogicalCloudSpec:
+		var defaults v1.LogicalCloudSpec
+		defaults.Normalize()
+		return withoutDefaults(*spec, defaults)
+	case *v1.GeneratorSpec:
+		var defaults v1.GeneratorSpec
+		defaults.Normalize()
+		return withoutDefaults(*spec, defaults)
 	}
-	maps.DeleteFunc(spec, func(_ string, value any) bool { return value == nil })
-	defaults := serverDefaults(intent.NewSpec(form.Kind))
-	maps.DeleteFunc(defaults, func(_ string, value any) bool { return value == "" || mapOf(value) != nil })
-	for _, def := range form.Defaults {
-		defaults[def.Field] = def.value(o.Path, spec)
-	}
-	dropEqual(spec, defaults)
-	if !o.Metadata.RetiredAt.IsZero() {
-		spec["retired"] = true
-	}
-	children := slices.Clone(e.children[o.Path])
-	slices.SortFunc(children, func(a, b *Object) int { return cmp.Compare(a.Path, b.Path) })
-	for _, child := range children {
-		childForm := FormOf(child.Path.Kind())
-		entry, err := e.encodeEntry(childForm, child)
-		if err != nil {
-			return nil, err
-		}
-		spec[childForm.List] = append(listOf(spec[childForm.List]), entry)
-	}
-	if form.shorten != nil {
-		form.shorten(o.Path, spec)
-	}
-	return spec, nil
+	return o.Spec
 }
 
-func (e *encoder) encodeEntry(form *Form, o *Object) (any, error) {
-	entry, err := e.encodeSpec(form, o)
-	if err != nil {
-		return nil, err
+// withoutDefaults returns a copy of the struct value, in which the fields that equal those of defaults are zero.
+func withoutDefaults[T any](value, defaults T) T {
+	ours, theirs := reflect.ValueOf(&value).Elem(), reflect.ValueOf(defaults)
+	for i := range ours.NumField() {
+		if reflect.DeepEqual(ours.Field(i).Interface(), theirs.Field(i).Interface()) {
+			ours.Field(i).SetZero()
+		}
 	}
+	return value
+}
+
+// userMetadata returns the metadata fields that users write, other than the name. Empty maps are nil.
+func userMetadata(m intent.Metadata) v1.Metadata {
+	metadata := v1.Metadata{Description: m.Description, Labels: m.Labels, Annotations: m.Annotations, UserData1: m.UserData1, UserData2: m.UserData2}
+	return withoutDefaults(metadata, v1.Metadata{Labels: map[string]string{}, Annotations: map[string]string{}})
+}
+
+// entryMetadata returns the metadata of a list entry, which inherits the apply set of its document.
+func entryMetadata(o *Object) v1.Metadata {
 	metadata := o.Metadata
 	metadata.Labels = maps.Clone(metadata.Labels)
 	delete(metadata.Labels, intent.SetLabel)
-	if maps.Copy(entry, userMetadata(metadata)); len(entry) == 0 && form.Kind == intent.KindClient {
-		return o.Path.Name(), nil
+	return userMetadata(metadata)
+}
+
+// toMap converts value to a new JSON object. Numbers are kept as [json.Number] to preserve their precision.
+func toMap(value any) (map[string]any, error) {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return nil, err
 	}
-	entry["name"] = o.Path.Name()
-	return entry, nil
-}
-
-// userMetadata returns the [MetadataFields] of an object.
-func userMetadata(m intent.Metadata) map[string]any {
-	fields, _ := toMap(m) // strings and valid times always encode
-	maps.DeleteFunc(fields, func(name string, _ any) bool { return !slices.Contains(MetadataFields, name) })
-	return fields
-}
-
-// serverDefaults fills in the defaults of spec as the hub would, and returns the result as a JSON object.
-func serverDefaults(spec intent.Spec) map[string]any {
-	(&intent.Object{Spec: spec}).Normalize()
-	fields, _ := toMap(spec) // a spec without raw JSON always encodes
-	return fields
+	out := map[string]any{}
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber()
+	return out, decoder.Decode(&out)
 }

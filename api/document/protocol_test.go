@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 func TestServiceProtocols(t *testing.T) {
@@ -43,7 +43,7 @@ func TestServiceProtocols(t *testing.T) {
 }
 
 func TestExternalServiceProtocols(t *testing.T) {
-	for spec, want := range map[string]intent.Protocol{
+	for spec, want := range map[string]v1.Protocol{
 		"port: 3128": "TCP",
 		"port: 80":   "TCP",
 		"port: 443":  "HTTPS",

@@ -31,6 +31,26 @@ func (s Scope) split(value any) (segments []string, fault string) {
 	return segments, ""
 }
 
+// pathOf returns the path that a document's metadata specifies, or else the violations in its scopes.
+func (f *Form) pathOf(metadata map[string]any) (_ intent.Path, violations []field.Violation) {
+	var names []string
+	for _, s := range f.Scopes {
+		value, isPresent := metadata[s.Field]
+		if !isPresent {
+			value = s.Default
+		}
+		segments, fault := s.split(value)
+		if fault != "" {
+			violations = append(violations, field.Violation{Field: "/metadata/" + s.Field, Message: fault})
+		}
+		names = append(names, segments...)
+	}
+	if len(violations) > 0 {
+		return "", violations
+	}
+	return fillTemplate(f.Kind, names), nil
+}
+
 // join is the inverse of split.
 func (s Scope) join(segments ...string) string {
 	if slices.Equal(segments[:len(s.prefix)], s.prefix) {

@@ -13,6 +13,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Marshal returns the documents of [Encode] as a YAML stream.
@@ -34,7 +35,7 @@ func MarshalNames(paths []intent.Path) ([]byte, error) {
 			return nil, fmt.Errorf("%s is managed by the hub and has no document form", Name(p))
 		}
 		form.addScopes(metadata, p)
-		documents = append(documents, map[string]any{"apiVersion": APIVersion, "kind": form.Name, "metadata": metadata})
+		documents = append(documents, map[string]any{"apiVersion": v1.APIVersion, "kind": form.Name, "metadata": metadata})
 	}
 	return WriteYAML(documents...)
 }
@@ -66,7 +67,7 @@ func WriteYAML(documents ...map[string]any) ([]byte, error) {
 
 // The fields that are written first and last. All other fields go between them, in alphabetical order.
 var (
-	firstFields = []string{"apiVersion", "kind", "name", "metadata", "project", "group", "trafficGroup", "service", "client", "description", "labels", "app", "apps", "port", "protocol", "action"}
+	firstFields = []string{"apiVersion", "kind", "name", "metadata", "project", "group", "trafficGroup", "service", "client", "description", "labels", "annotations", "app", "apps", "port", "protocol", "action"}
 	lastFields  = []string{"spec", "resource", "allow", "accessPoints", "clients", "routes", "state"}
 )
 

@@ -22,9 +22,11 @@ type JoinToken struct {
 	UsedBy    string    `json:"usedBy,omitempty"` // the fingerprint of the agent's public key
 }
 
-func (r *AgentSpec) normalize() {}
+// Normalize implements [Spec].
+func (r *AgentSpec) Normalize() {}
 
-func (r *AgentSpec) validate(*field.Violations) {}
+// Validate implements [Spec].
+func (r *AgentSpec) Validate(*field.Violations) {}
 
 // AgentPath returns the path of the agent record of a cluster.
 func AgentPath(cluster Path) Path { return cluster + "/agent" }

@@ -1,5 +1,9 @@
 package intent
 
+import (
+	v1 "github.com/meshwright/meshwright/api/v1"
+)
+
 // AgentReport is the status of a cluster's istiods, as its agent reports it.
 type AgentReport struct {
 	Digest string `json:"digest,omitempty"` // lets the agent repeat the report by reference; omitted from status responses
@@ -22,7 +26,7 @@ type AgentReport struct {
 	ClockSkewSeconds int64  `json:"clockSkewSeconds,omitempty"` // agent clock minus hub clock, in seconds, as a multiple of 60
 	OnlyRelays       bool   `json:"onlyRelays,omitempty"`       // the agent has no permissions on the cluster's API server
 
-	DataPlane DataPlane `json:"dataPlane,omitempty"` // inferred from the connected proxies; "" if none are connected
+	DataPlane v1.DataPlane `json:"dataPlane,omitempty"` // inferred from the connected proxies; "" if none are connected
 }
 
 // Istiod is the status of one istiod, as observed by the agent.

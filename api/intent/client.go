@@ -1,10 +1,8 @@
 package intent
 
 import (
-	"fmt"
-	"net/netip"
-
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // ClientSpec describes an app that calls a service.
@@ -20,12 +18,6 @@ type ClientSpec struct {
 	Group          *GroupRef `json:"group,omitempty"`  // the app's group, if different from the service's group
 }
 
-// Valid values of ClientSpec.Access. DENY access points apply in both cases.
-const (
-	AccessAll    = "all"    // the client may make every call
-	AccessListed = "listed" // the client may make only the calls that match its ALLOW access points
-)
-
 // GroupRef identifies a group (in EMCO's terms, a deployment intent group).
 type GroupRef struct {
 	Project      string `json:"project"`
@@ -40,7 +32,8 @@ func (r GroupRef) Path() Path {
 		"/deployment-intent-groups/" + r.Group)
 }
 
-func (c *ClientSpec) normalize() {
+// Normalize implements [Spec].
+func (c *ClientSpec) Normalize() {
 	// EMCO's API clients expect empty lists in responses, not null.
 	if c.Namespaces == nil {
 		c.Namespaces = []string{}
@@ -50,7 +43,8 @@ func (c *ClientSpec) normalize() {
 	}
 }
 
-func (c *ClientSpec) validate(v *field.Violations) {
+// Validate implements [Spec].
+func (c *ClientSpec) Validate(v *field.Violations) {
 	v.In("app").Check(field.CheckName(c.App))
 	if c.AppLabel != "" {
 		v.In("appLabel").Check(field.CheckAppLabel(c.AppLabel))
@@ -62,7 +56,7 @@ func (c *ClientSpec) validate(v *field.Violations) {
 		v.In("namespaces").At(i).Check(field.CheckDNSLabel(ns))
 	}
 	for i, s := range c.CIDRs {
-		v.In("cidrs").At(i).Check(checkCIDR(s))
+		v.In("cidrs").At(i).Check(field.CheckCIDR(s))
 	}
 	if c.Plaintext && len(c.CIDRs) == 0 {
 		v.In("plaintext").Add("requires cidrs: a caller without a sidecar can be identified only by its address")
@@ -70,7 +64,7 @@ func (c *ClientSpec) validate(v *field.Violations) {
 	if c.ServiceAccount != "" {
 		v.In("serviceAccount").Check(field.CheckDNSName(c.ServiceAccount))
 	}
-	v.In("access").OneOf(c.Access, "", AccessAll, AccessListed)
+	v.In("access").OneOf(c.Access, "", v1.AccessAll, v1.AccessListed)
 	if g := c.Group; g != nil {
 		at := v.In("group")
 		at.In("project").Check(field.CheckName(g.Project))
@@ -78,17 +72,6 @@ func (c *ClientSpec) validate(v *field.Violations) {
 		at.In("version").Check(field.CheckName(g.Version))
 		at.In("group").Check(field.CheckName(g.Group))
 	}
-}
-
-func checkCIDR(s string) string {
-	prefix, err := netip.ParsePrefix(s)
-	switch {
-	case err != nil:
-		return fmt.Sprintf("%q is not a CIDR such as 10.1.0.0/16", field.Clip(s))
-	case prefix.Masked() != prefix:
-		return fmt.Sprintf("%s has host bits set: write %s", s, prefix.Masked())
-	}
-	return ""
 }
 
 // ClientGroup returns the path of the group that the client's app belongs to.

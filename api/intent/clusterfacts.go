@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Limits on the facts of one cluster.
@@ -194,12 +195,12 @@ type PolicyFacts struct {
 
 // PodFacts describe one or more pods that share the same properties.
 type PodFacts struct {
-	ServiceAccount    string    `json:"serviceAccount,omitempty"`
-	DataPlane         DataPlane `json:"dataPlane,omitempty"` // "" if the pods are not in the mesh
-	DNSCapture        bool      `json:"dnsCapture,omitempty"`
-	AcceptsHBONE      bool      `json:"acceptsHbone,omitempty"`      // the pods' sidecars accept tunnels from ztunnel and waypoints
-	HasInjectionLabel bool      `json:"hasInjectionLabel,omitempty"` // the pods request a sidecar with their own label
-	UsesHostNetwork   bool      `json:"usesHostNetwork,omitempty"`
+	ServiceAccount    string       `json:"serviceAccount,omitempty"`
+	DataPlane         v1.DataPlane `json:"dataPlane,omitempty"` // "" if the pods are not in the mesh
+	DNSCapture        bool         `json:"dnsCapture,omitempty"`
+	AcceptsHBONE      bool         `json:"acceptsHbone,omitempty"`      // the pods' sidecars accept tunnels from ztunnel and waypoints
+	HasInjectionLabel bool         `json:"hasInjectionLabel,omitempty"` // the pods request a sidecar with their own label
+	UsesHostNetwork   bool         `json:"usesHostNetwork,omitempty"`
 }
 
 // ServiceFacts describe a Kubernetes Service.
@@ -221,15 +222,12 @@ type ServiceFacts struct {
 
 // PortFacts describe a TCP port of a Service.
 type PortFacts struct {
-	Port          int      `json:"port,omitempty"`
-	NodePort      int      `json:"nodePort,omitempty"`      // only for gateways
-	TargetPorts   []int    `json:"targetPorts,omitempty"`   // a named port may resolve to a different number in each pod; 0 if it does not resolve
-	Protocol      Protocol `json:"protocol,omitempty"`      // as Istio infers it from the port name or appProtocol
-	BypassesProxy bool     `json:"bypassesProxy,omitempty"` // a pod's annotations exclude the target port from its sidecar
+	Port          int         `json:"port,omitempty"`
+	NodePort      int         `json:"nodePort,omitempty"`      // only for gateways
+	TargetPorts   []int       `json:"targetPorts,omitempty"`   // a named port may resolve to a different number in each pod; 0 if it does not resolve
+	Protocol      v1.Protocol `json:"protocol,omitempty"`      // as Istio infers it from the port name or appProtocol
+	BypassesProxy bool        `json:"bypassesProxy,omitempty"` // a pod's annotations exclude the target port from its sidecar
 }
-
-// IsKnown reports whether p is a valid protocol for a service port.
-func (p Protocol) IsKnown() bool { return checkProtocol(p) == "" }
 
 // DecodeClusterFacts decodes and sanitizes the JSON facts that an agent has sent. It returns an error if the
 // JSON is invalid or exceeds [MaxFactsBytes], [MaxFactWorkloads], [MaxFailedCalls] or [MaxFactValues].

@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 func TestFactsAreSanitized(t *testing.T) {
@@ -17,7 +18,7 @@ func TestFactsAreSanitized(t *testing.T) {
 			Meshes: []MeshFacts{{TrustDomain: name, TrustDomainAliases: []string{"old.example", name}}},
 			Kubernetes: &KubernetesFacts{
 				Istiods:   []IstiodFacts{{Namespace: name}},
-				Workloads: []WorkloadFacts{{}, {Service: &ServiceFacts{Ports: []PortFacts{{Protocol: Protocol(name)}}}}},
+				Workloads: []WorkloadFacts{{}, {Service: &ServiceFacts{Ports: []PortFacts{{Protocol: v1.Protocol(name)}}}}},
 			},
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // ClusterRef refers to one cluster, or to all of a provider's clusters that have a label. The label has no
@@ -16,25 +17,6 @@ type ClusterRef struct {
 
 // Path returns the path of the referenced cluster. It is not meaningful for a reference by label.
 func (r ClusterRef) Path() Path { return ClusterPath(r.ClusterProvider, r.Cluster) }
-
-// Selector matches the clusters whose metadata.labels include all of MatchLabels.
-type Selector struct {
-	MatchLabels map[string]string `json:"matchLabels"`
-}
-
-// Matches reports whether labels includes all of the selector's labels. A nil or empty selector matches
-// nothing.
-func (s *Selector) Matches(labels map[string]string) bool {
-	if s == nil || len(s.MatchLabels) == 0 {
-		return false
-	}
-	for k, want := range s.MatchLabels {
-		if got, ok := labels[k]; !ok || got != want {
-			return false
-		}
-	}
-	return true
-}
 
 func validateClusterRefs(v *field.Violations, refs []ClusterRef) {
 	seen := map[ClusterRef]int{}
@@ -56,20 +38,10 @@ func validateClusterRefs(v *field.Violations, refs []ClusterRef) {
 	}
 }
 
-func (s *Selector) validate(v *field.Violations) {
-	if s == nil {
-		return
-	}
-	if len(s.MatchLabels) == 0 {
-		v.In("matchLabels").Add("must contain at least one label: an empty selector would match every cluster")
-	}
-	v.In("matchLabels").CheckLabels(s.MatchLabels)
-}
-
 // ClusterSelector selects clusters by name, by label, or both.
 type ClusterSelector struct {
 	Clusters []ClusterRef `json:"clusters,omitempty" max:"10000"`
-	Selector *Selector    `json:"selector,omitempty"`
+	Selector *v1.Selector `json:"selector,omitempty"`
 }
 
 // Includes reports whether the selector matches cluster by name or by label. It always returns false for a

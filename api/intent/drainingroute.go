@@ -44,9 +44,11 @@ type RetainedService struct {
 	Subsets []Subset `json:"subsets,omitempty"`
 }
 
-func (*DrainingRouteSpec) normalize() {}
+// Normalize implements [Spec].
+func (*DrainingRouteSpec) Normalize() {}
 
-func (*DrainingRouteSpec) validate(*field.Violations) {} // API clients cannot write this kind
+// Validate implements [Spec].
+func (*DrainingRouteSpec) Validate(*field.Violations) {} // API clients cannot write this kind
 
 // Key returns a string that uniquely identifies p. Spaces are safe as separators because no field can contain
 // one.

@@ -7,19 +7,20 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // WithKeyValues returns a copy of c with EMCO's flat key-value pairs for Istio gateways applied. It returns an
 // [Error] of kind [Invalid] that lists all invalid values and unknown keys. Meshwright does not support EMCO's
 // other keys.
-func (c *ClusterSpec) WithKeyValues(pairs map[string]string) (*ClusterSpec, error) {
+func WithKeyValues(c *v1.ClusterSpec, pairs map[string]string) (*v1.ClusterSpec, error) {
 	next := *c
 	next.Authorities = slices.Clone(c.Authorities)
 	next.Gateways = slices.Clone(c.Gateways)
 	for i := range next.Gateways {
 		next.Gateways[i].Addresses = slices.Clone(next.Gateways[i].Addresses)
 		if ports := next.Gateways[i].Ports; ports != nil {
-			next.Gateways[i].Ports = &GatewayPorts{TLS: ports.TLS, HTTP: ports.HTTP, HTTPS: ports.HTTPS}
+			next.Gateways[i].Ports = &v1.GatewayPorts{TLS: ports.TLS, HTTP: ports.HTTP, HTTPS: ports.HTTPS}
 		}
 	}
 	var vs field.Violations
@@ -35,7 +36,7 @@ func (c *ClusterSpec) WithKeyValues(pairs map[string]string) (*ClusterSpec, erro
 	if err := ErrorOf(Invalid, &vs, "the key-value pairs are invalid"); err != nil {
 		return nil, err
 	}
-	next.normalize()
+	next.Normalize()
 	return &next, nil
 }
 
@@ -61,45 +62,45 @@ var gatewayKeys = map[string]func(gs gatewayFinder, value string, v *field.Viola
 		}
 	},
 	"istioIngressGatewayPort": func(gs gatewayFinder, value string, v *field.Violations) {
-		gs.eastWest().setPort(func(p *GatewayPorts) *int { return &p.TLS }, value, v)
+		setPort(gs.eastWest(), func(p *v1.GatewayPorts) *int { return &p.TLS }, value, v)
 	},
 	"istioIngressGatewayInternalPort": func(gs gatewayFinder, value string, v *field.Violations) {
-		gs.eastWest().setPort(func(p *GatewayPorts) *int { return &p.TLS }, value, v)
+		setPort(gs.eastWest(), func(p *v1.GatewayPorts) *int { return &p.TLS }, value, v)
 	},
 	"istioIngressGatewayHttpPort": func(gs gatewayFinder, value string, v *field.Violations) {
-		gs.ingress().setPort(func(p *GatewayPorts) *int { return &p.HTTP }, value, v)
+		setPort(gs.ingress(), func(p *v1.GatewayPorts) *int { return &p.HTTP }, value, v)
 	},
 	"istioIngressGatewayHttpsPort": func(gs gatewayFinder, value string, v *field.Violations) {
-		gs.ingress().setPort(func(p *GatewayPorts) *int { return &p.HTTPS }, value, v)
+		setPort(gs.ingress(), func(p *v1.GatewayPorts) *int { return &p.HTTPS }, value, v)
 	},
 }
 
 // gatewayFinder looks up the gateways that EMCO's keys describe, and adds them to the cluster record if they
 // are missing.
-type gatewayFinder struct{ spec *ClusterSpec }
+type gatewayFinder struct{ spec *v1.ClusterSpec }
 
-func (f gatewayFinder) eastWest() *Gateway { return f.named("eastwestgateway", EastWest) }
+func (f gatewayFinder) eastWest() *v1.Gateway { return f.named("eastwestgateway", v1.EastWest) }
 
-func (f gatewayFinder) ingress() *Gateway { return f.named("ingressgateway", Ingress) }
+func (f gatewayFinder) ingress() *v1.Gateway { return f.named("ingressgateway", v1.Ingress) }
 
-func (f gatewayFinder) both() []*Gateway {
+func (f gatewayFinder) both() []*v1.Gateway {
 	f.eastWest() // create both before taking a pointer, because append may move them
 	f.ingress()
-	return []*Gateway{f.eastWest(), f.ingress()}
+	return []*v1.Gateway{f.eastWest(), f.ingress()}
 }
 
-func (f gatewayFinder) named(name string, role GatewayRole) *Gateway {
+func (f gatewayFinder) named(name string, role v1.GatewayRole) *v1.Gateway {
 	if g := f.spec.Gateway(role); g != nil {
 		return g
 	}
 	// EMCO supports only an ingress gateway, so that workload serves both roles until the cluster record
 	// specifies otherwise.
 	selector := map[string]string{"istio": "ingressgateway"}
-	f.spec.Gateways = append(f.spec.Gateways, Gateway{Name: name, Role: role, Selector: selector})
+	f.spec.Gateways = append(f.spec.Gateways, v1.Gateway{Name: name, Role: role, Selector: selector})
 	return f.spec.Gateway(role)
 }
 
-func (g *Gateway) setPort(port func(*GatewayPorts) *int, value string, v *field.Violations) {
+func setPort(g *v1.Gateway, port func(*v1.GatewayPorts) *int, value string, v *field.Violations) {
 	number, err := strconv.Atoi(value)
 	if err != nil {
 		v.Add("%q is not a port number", field.Clip(value))
@@ -107,7 +108,7 @@ func (g *Gateway) setPort(port func(*GatewayPorts) *int, value string, v *field.
 	}
 	v.Check(field.CheckPort(number))
 	if g.Ports == nil {
-		g.Ports = &GatewayPorts{}
+		g.Ports = &v1.GatewayPorts{}
 	}
 	*port(g.Ports) = number
 }

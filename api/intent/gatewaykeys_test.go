@@ -9,26 +9,27 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 func TestKeyValues(t *testing.T) {
-	stored := &ClusterSpec{Authorities: []string{"MESH.example"}, Gateways: []Gateway{{Name: "gw", Role: Ingress, Ports: &GatewayPorts{HTTP: 8080}}}}
+	stored := &v1.ClusterSpec{Authorities: []string{"MESH.example"}, Gateways: []v1.Gateway{{Name: "gw", Role: v1.Ingress, Ports: &v1.GatewayPorts{HTTP: 8080}}}}
 	before, _ := json.Marshal(stored)
-	got, err := stored.WithKeyValues(map[string]string{
+	got, err := WithKeyValues(stored, map[string]string{
 		"istioIngressGatewayAddress": "192.0.2.1", "istioIngressGatewayPort": "32001", "istioIngressGatewayInternalPort": "15443",
 		"istioIngressGatewayHttpPort": "80", "istioIngressGatewayHttpsPort": "8443",
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []Gateway{
+	want := []v1.Gateway{
 		{
-			Name: "gw", Role: Ingress, Namespace: "istio-system", Selector: map[string]string{"istio": "gw"},
-			Addresses: []string{"192.0.2.1"}, Ports: &GatewayPorts{TLS: 15443, HTTP: 80, HTTPS: 8443},
+			Name: "gw", Role: v1.Ingress, Namespace: "istio-system", Selector: map[string]string{"istio": "gw"},
+			Addresses: []string{"192.0.2.1"}, Ports: &v1.GatewayPorts{TLS: 15443, HTTP: 80, HTTPS: 8443},
 		},
 		{
-			Name: "eastwestgateway", Role: EastWest, Namespace: "istio-system", Selector: map[string]string{"istio": "ingressgateway"},
-			Addresses: []string{"192.0.2.1"}, Ports: &GatewayPorts{TLS: 32001, HTTP: 80, HTTPS: 443},
+			Name: "eastwestgateway", Role: v1.EastWest, Namespace: "istio-system", Selector: map[string]string{"istio": "ingressgateway"},
+			Addresses: []string{"192.0.2.1"}, Ports: &v1.GatewayPorts{TLS: 32001, HTTP: 80, HTTPS: 443},
 		},
 	}
 	if diff := cmp.Diff(want, got.Gateways); diff != "" {
@@ -37,7 +38,7 @@ func TestKeyValues(t *testing.T) {
 	if after, _ := json.Marshal(stored); !bytes.Equal(before, after) {
 		t.Errorf("the stored record changed:\n%s\n%s", before, after)
 	}
-	_, err = stored.WithKeyValues(map[string]string{"color": "red", "istioIngressGatewayAddress": "a b", "istioIngressGatewayPort": "0x1", "istioIngressGatewayHttpPort": "0"})
+	_, err = WithKeyValues(stored, map[string]string{"color": "red", "istioIngressGatewayAddress": "a b", "istioIngressGatewayPort": "0x1", "istioIngressGatewayHttpPort": "0"})
 	wantErr := []field.Violation{
 		{Field: "/color", Message: "is not a supported key: supported keys are istioIngressGatewayAddress, istioIngressGatewayHttpPort, istioIngressGatewayHttpsPort, istioIngressGatewayInternalPort, istioIngressGatewayPort"},
 		{Field: "/istioIngressGatewayAddress", Message: `"a b" is neither an IP address nor a host name`},

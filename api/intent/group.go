@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // GroupSpec describes a group (in EMCO's terms, a deployment intent group): a namespace and the clusters on
@@ -16,7 +17,7 @@ type GroupSpec struct {
 	Placements      []Placement                  `json:"placements,omitempty" max:"1000"`
 	ServiceAccounts map[string]string            `json:"serviceAccounts,omitempty" max:"1000"` // keyed by app name
 	AppLabels       map[string]map[string]string `json:"appLabels,omitempty" max:"1000"`       // pod labels, keyed by app name
-	DataPlane       DataPlane                    `json:"dataPlane,omitempty"`                  // defaults to each cluster's data plane
+	DataPlane       v1.DataPlane                 `json:"dataPlane,omitempty"`                  // defaults to each cluster's data plane
 
 	// Clients are the apps in the group that may call all of the group's services.
 	Clients []GroupClient `json:"clients,omitempty" max:"16"`
@@ -28,29 +29,19 @@ type GroupSpec struct {
 	GatewayAPI bool `json:"gatewayApi,omitempty"`
 
 	// AppContexts are the EMCO deployments whose pods may be running. See docs/design/emco-lifecycle.md.
-	AppContexts []AppContext `json:"appContexts,omitempty" max:"100"`
-}
-
-// AppContext refers to one deployment of a group in EMCO's etcd.
-type AppContext struct {
-	ID string `json:"id"`
-	// Active is true from when EMCO starts to install the apps until it starts to terminate the group.
-	Active bool `json:"active,omitempty"`
-	// Replaced is true once EMCO has installed this deployment's successor, or has deleted the pods that the
-	// successor doesn't take over. The remaining pods still need their policies.
-	Replaced bool `json:"replaced,omitempty"`
+	AppContexts []v1.AppContext `json:"appContexts,omitempty" max:"100"`
 }
 
 // Placement specifies the clusters on which one app runs: the listed clusters and any that match the selector.
 type Placement struct {
-	App       string    `json:"app"`
-	DataPlane DataPlane `json:"dataPlane,omitempty"` // defaults to the group's data plane
+	App       string       `json:"app"`
+	DataPlane v1.DataPlane `json:"dataPlane,omitempty"` // defaults to the group's data plane
 
 	// PlacementIntent is the placement's name in EMCO's API, in the form GENERIC-PLACEMENT-INTENT/APP-INTENT.
 	PlacementIntent string `json:"placementIntent,omitempty"` // default placements/APP
 
 	Clusters []ClusterRef `json:"clusters,omitempty" max:"10000"`
-	Selector *Selector    `json:"selector,omitempty"`
+	Selector *v1.Selector `json:"selector,omitempty"`
 }
 
 // IntentName returns the placement's name in EMCO's API.
@@ -78,16 +69,18 @@ func (g *GroupSpec) IsLeftToEMCO() bool { return len(g.AppContexts) > 0 || len(g
 // IsReplaced reports whether EMCO has replaced all deployments of the group, which then keeps its placements
 // only for the sake of its policies.
 func (g *GroupSpec) IsReplaced() bool {
-	return len(g.AppContexts) > 0 && !slices.ContainsFunc(g.AppContexts, func(c AppContext) bool { return !c.Replaced })
+	return len(g.AppContexts) > 0 && !slices.ContainsFunc(g.AppContexts, func(c v1.AppContext) bool { return !c.Replaced })
 }
 
-func (g *GroupSpec) normalize() {}
+// Normalize implements [Spec].
+func (g *GroupSpec) Normalize() {}
 
-func (g *GroupSpec) validate(v *field.Violations) {
+// Validate implements [Spec].
+func (g *GroupSpec) Validate(v *field.Violations) {
 	if g.Namespace != "" || g.LogicalCloud == "" { // otherwise the logical cloud's namespace is used
 		v.In("namespace").Check(field.CheckDNSLabel(g.Namespace))
 	}
-	g.DataPlane.validate(v)
+	g.DataPlane.Validate(v)
 	validateGroupClients(v.In("clients"), g.Clients)
 	apps, names := map[string]int{}, map[string]int{}
 	for i := range g.Placements {
@@ -107,8 +100,8 @@ func (g *GroupSpec) validate(v *field.Violations) {
 			names[p.IntentName()] = i
 		}
 		validateClusterRefs(at.In("clusters"), p.Clusters)
-		p.DataPlane.validate(at)
-		p.Selector.validate(at.In("selector"))
+		p.DataPlane.Validate(at)
+		p.Selector.Validate(at.In("selector"))
 		if len(p.Clusters) == 0 && p.Selector == nil {
 			at.Add("selects no clusters: specify clusters, a selector, or both")
 		}

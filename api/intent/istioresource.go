@@ -2,22 +2,25 @@ package intent
 
 import (
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // IstioResourceSpec is an Istio object that is delivered unchanged to the selected clusters.
 type IstioResourceSpec struct {
-	Clusters ClusterSelector  `json:"clusters"`
-	Resource KubernetesObject `json:"resource"`
+	Clusters ClusterSelector     `json:"clusters"`
+	Resource v1.KubernetesObject `json:"resource"`
 }
 
-func (r *IstioResourceSpec) normalize() { r.Resource.normalize() }
+// Normalize implements [Spec].
+func (r *IstioResourceSpec) Normalize() { r.Resource.Normalize() }
 
-func (r *IstioResourceSpec) validate(v *field.Violations) {
+// Validate implements [Spec].
+func (r *IstioResourceSpec) Validate(v *field.Violations) {
 	at := v.In("clusters")
 	validateClusterRefs(at.In("clusters"), r.Clusters.Clusters)
-	r.Clusters.Selector.validate(at.In("selector"))
+	r.Clusters.Selector.Validate(at.In("selector"))
 	if len(r.Clusters.Clusters) == 0 && r.Clusters.Selector == nil {
 		at.Add("selects no clusters: specify clusters, a selector, or both")
 	}
-	r.Resource.validate(v.In("resource"))
+	r.Resource.Validate(v.In("resource"))
 }

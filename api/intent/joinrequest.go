@@ -22,9 +22,11 @@ type JoinRequestSpec struct {
 // ReasonRevoked is the reason in the join request of an agent whose certificate was revoked.
 const ReasonRevoked = "the agent's certificate was revoked"
 
-func (*JoinRequestSpec) normalize() {}
+// Normalize implements [Spec].
+func (*JoinRequestSpec) Normalize() {}
 
-func (*JoinRequestSpec) validate(*field.Violations) {}
+// Validate implements [Spec].
+func (*JoinRequestSpec) Validate(*field.Violations) {}
 
 // JoinRequestsOf returns the collection of a cluster's join requests.
 func JoinRequestsOf(cluster Path) Path { return JoinRequestsPath + "/" + Path(cluster.ClusterName()) }

@@ -3,8 +3,6 @@ package intent
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"net/url"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -17,9 +15,11 @@ type KeySetSpec struct {
 	Failure string `json:"failure,omitempty"`          // why the latest fetches have failed
 }
 
-func (*KeySetSpec) normalize() {}
+// Normalize implements [Spec].
+func (*KeySetSpec) Normalize() {}
 
-func (k *KeySetSpec) validate(v *field.Violations) {
+// Validate implements [Spec].
+func (k *KeySetSpec) Validate(v *field.Violations) {
 	v.In("uri").Check(field.CheckHTTPURL(k.URI))
 	if k.JWKS != "" {
 		v.In("jwks").Check(field.CheckJWKS(k.JWKS))
@@ -30,15 +30,4 @@ func (k *KeySetSpec) validate(v *field.Violations) {
 func KeySetPath(uri string) Path {
 	sum := sha256.Sum256([]byte(uri))
 	return Path("/v2/key-sets/" + hex.EncodeToString(sum[:16]))
-}
-
-// HasKeySet reports whether Meshwright fetches the rule's keys. It does not fetch keys from a Kubernetes
-// Service, because the Service's name resolves differently in each cluster.
-func (j *JWTRule) HasKeySet() bool {
-	u, err := url.Parse(j.JWKSURI)
-	if err != nil || u.Host == "" {
-		return false
-	}
-	labels := strings.Split(strings.ToLower(u.Hostname()), ".")
-	return len(labels) < 3 || labels[2] != "svc"
 }

@@ -3,6 +3,8 @@ package intent
 import (
 	"slices"
 	"strings"
+
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Kind is the type of an object in the REST tree.
@@ -55,21 +57,21 @@ var kindDetails = map[Kind]struct {
 	noun    string
 	newSpec func() Spec
 }{
-	KindCluster:         {"cluster", func() Spec { return &ClusterSpec{} }},
-	KindLogicalCloud:    {"logical cloud", func() Spec { return &LogicalCloudSpec{} }},
+	KindCluster:         {"cluster", func() Spec { return &v1.ClusterSpec{} }},
+	KindLogicalCloud:    {"logical cloud", func() Spec { return &v1.LogicalCloudSpec{} }},
 	KindGroup:           {"group", func() Spec { return &GroupSpec{} }},
 	KindTrafficGroup:    {"traffic group", func() Spec { return &TrafficGroupSpec{} }},
-	KindService:         {"service", func() Spec { return &ServiceSpec{} }},
+	KindService:         {"service", func() Spec { return &v1.ServiceSpec{} }},
 	KindClient:          {"client", func() Spec { return &ClientSpec{} }},
-	KindAccessPoint:     {"access point", func() Spec { return &AccessPointSpec{} }},
-	KindRoutingRule:     {"route", func() Spec { return &RoutingRuleSpec{} }},
-	KindExternalService: {"external service", func() Spec { return &ExternalServiceSpec{} }},
+	KindAccessPoint:     {"access point", func() Spec { return &v1.AccessPointSpec{} }},
+	KindRoutingRule:     {"route", func() Spec { return &v1.RouteSpec{} }},
+	KindExternalService: {"external service", func() Spec { return &v1.ExternalServiceSpec{} }},
 	KindIstioResource:   {"Istio resource", func() Spec { return &IstioResourceSpec{} }},
-	KindProject:         {"project", func() Spec { return &ProjectSpec{} }},
-	KindRoleBinding:     {"role binding", func() Spec { return &RoleBindingSpec{} }},
-	KindGenerator:       {"generator", func() Spec { return &GeneratorSpec{} }},
-	KindGeneratorResult: {"generator result", func() Spec { return &GeneratorResultSpec{} }},
-	KindAgentCA:         {"agent CA", func() Spec { return &AgentCASpec{} }},
+	KindProject:         {"project", func() Spec { return &v1.ProjectSpec{} }},
+	KindRoleBinding:     {"role binding", func() Spec { return &v1.RoleBindingSpec{} }},
+	KindGenerator:       {"generator", func() Spec { return &v1.GeneratorSpec{} }},
+	KindGeneratorResult: {"generator result", func() Spec { return &v1.GeneratorResultSpec{} }},
+	KindAgentCA:         {"agent CA", func() Spec { return &v1.AgentCASpec{} }},
 	KindAgent:           {"agent record", func() Spec { return &AgentSpec{} }},
 	KindSharedToken:     {"shared token", func() Spec { return &SharedTokenSpec{} }},
 	KindJoinRequest:     {"join request", func() Spec { return &JoinRequestSpec{} }},

@@ -27,21 +27,14 @@ type IssuingCA struct {
 	PrivateKey string `json:"privateKey,omitempty"` // PEM
 }
 
-func (*MeshCASpec) normalize() {}
+// Normalize implements [Spec].
+func (*MeshCASpec) Normalize() {}
 
-func (*MeshCASpec) validate(*field.Violations) {}
+// Validate implements [Spec].
+func (*MeshCASpec) Validate(*field.Violations) {}
 
 // MeshCASpec returns the spec of the mesh CA.
 func (o *Object) MeshCASpec() *MeshCASpec { return o.Spec.(*MeshCASpec) }
-
-// CASource specifies who provides the CA that a cluster's istiod uses to sign pod certificates.
-type CASource string
-
-// The sources of a cluster's mesh CA.
-const (
-	CAFromHub     CASource = "hub"     // the hub issues and renews the CA
-	CAFromCluster CASource = "cluster" // istiod uses a self-signed CA, or the cluster has its own PKI
-)
 
 // ZtunnelRejectsHubCA explains why a cluster with a CA from the hub can't have ambient pods.
 const ZtunnelRejectsHubCA = "ztunnel rejects the name constraints in a CA from the hub: first set `meshCA: cluster` and give the cluster a CA without constraints, as docs/tasks/ambient.md describes"

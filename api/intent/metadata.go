@@ -1,8 +1,10 @@
 package intent
 
-import "time"
+import (
+	"time"
+)
 
-// Metadata holds the fields that are common to all objects. Users write Name through Labels, and the store sets
+// Metadata holds the fields that are common to all objects. Users write Name through Annotations, and the store sets
 // the other fields.
 type Metadata struct {
 	Name        string            `json:"name"`
@@ -10,6 +12,7 @@ type Metadata struct {
 	UserData1   string            `json:"userData1,omitempty"`
 	UserData2   string            `json:"userData2,omitempty"`
 	Labels      map[string]string `json:"labels,omitempty"`
+	Annotations map[string]string `json:"annotations,omitempty"`
 
 	ResourceVersion string    `json:"resourceVersion,omitempty"` // revision that last changed the object
 	Generation      int64     `json:"generation,omitempty"`      // incremented on each spec change
@@ -17,6 +20,14 @@ type Metadata struct {
 	UpdatedAt       time.Time `json:"updatedAt,omitzero"`
 	QuarantinedAt   time.Time `json:"quarantinedAt,omitzero"` // clusters only; not affected by writes to the cluster record
 	RetiredAt       time.Time `json:"retiredAt,omitzero"`     // clusters only; never cleared by a write to the cluster record
+}
+
+// AddLabel sets a label. m must not belong to a stored object.
+func (m *Metadata) AddLabel(key, value string) {
+	if m.Labels == nil {
+		m.Labels = map[string]string{}
+	}
+	m.Labels[key] = value
 }
 
 // SetLabel is the label that names an object's apply set, such as the objects described by one directory of

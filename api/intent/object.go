@@ -6,16 +6,12 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Spec is the part of an object that depends on its kind: one of *ClusterSpec,
-// *LogicalCloudSpec, *GroupSpec, *TrafficGroupSpec, *ServiceSpec, *ClientSpec, *AccessPointSpec,
-// *RoutingRuleSpec, *ExternalServiceSpec, *IstioResourceSpec, *ProjectSpec, *RoleBindingSpec, *GeneratorSpec,
-// *GeneratorResultSpec, *AgentCASpec, *AgentSpec, *SharedTokenSpec, *JoinRequestSpec,
-// *RolloutSpec, *KeySetSpec, *MeshCASpec, *FormerDomainSpec and *DrainingRouteSpec.
+// Spec is the part of an object that depends on its kind. [NewSpec] returns the type for each kind.
 type Spec interface {
-	// normalize replaces alternative spellings and fills in defaults.
-	normalize()
-	// validate adds all violations that can be detected from the spec alone.
-	validate(v *field.Violations)
+	// Normalize replaces alternative spellings and fills in defaults.
+	Normalize()
+	// Validate adds all violations that can be detected from the spec alone.
+	Validate(v *field.Violations)
 }
 
 // Object is one object in the REST tree. Stored objects are shared between goroutines and must not be modified.
@@ -53,7 +49,7 @@ func (o *Object) Revision() Revision {
 
 // Normalize converts a decoded object's values to their canonical form and fills in defaults. Call it once,
 // before Validate.
-func (o *Object) Normalize() { o.Spec.normalize() }
+func (o *Object) Normalize() { o.Spec.Normalize() }
 
 // Validate checks the object in isolation and returns an [Error] of kind [Invalid] with all violations, or nil.
 // Call [Object.Normalize] first.
@@ -78,7 +74,8 @@ func (o *Object) Validate() error {
 		}
 	}
 	m.In("labels").CheckLabels(o.Metadata.Labels)
-	o.Spec.validate(v.In("spec"))
+	m.In("annotations").CheckAnnotations(o.Metadata.Annotations)
+	o.Spec.Validate(v.In("spec"))
 	err := ErrorOf(Invalid, &v, "the "+o.Kind().Noun()+" is invalid")
 	if err != nil {
 		err.(*Error).Path = o.Path

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
@@ -133,7 +134,7 @@ func TestEveryFieldHasRefusedCase(t *testing.T) {
 // leaves returns the JSON pointers of t's leaf fields, with * in place of an index or key.
 func leaves(pointer string, t reflect.Type) []string {
 	switch {
-	case t == reflect.TypeFor[json.RawMessage](), t == reflect.TypeFor[LegacyIstio]():
+	case t == reflect.TypeFor[json.RawMessage](), t == reflect.TypeFor[v1.LegacyIstio]():
 		return []string{pointer}
 	case t.Kind() == reflect.Pointer:
 		return leaves(pointer, t.Elem())
@@ -145,7 +146,7 @@ func leaves(pointer string, t reflect.Type) []string {
 	var out []string
 	for i := range t.NumField() {
 		name, _, _ := strings.Cut(t.Field(i).Tag.Get("json"), ",")
-		if name == "istio" && t == reflect.TypeFor[ServiceSpec]() {
+		if name == "istio" && t == reflect.TypeFor[v1.ServiceSpec]() {
 			continue // Normalize moves these fields, so they are validated at their new location
 		}
 		out = append(out, leaves(pointer+"/"+name, t.Field(i).Type)...)

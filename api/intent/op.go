@@ -1,5 +1,9 @@
 package intent
 
+import (
+	v1 "github.com/meshwright/meshwright/api/v1"
+)
+
 // MaxOps is the maximum number of operations in a POST /v2/transactions request, and in a batch that the hub
 // writes itself.
 const MaxOps = 1000
@@ -23,7 +27,7 @@ type Op struct {
 	IfNoneMatch bool     `json:"ifNoneMatch,omitempty"` // the object must not exist
 	Cascade     bool     `json:"cascade,omitempty"`     // also delete the object's descendants
 
-	State *ObjectState `json:"state,omitempty"` // exported state for an object that the operation creates
+	State *v1.ObjectState `json:"state,omitempty"` // exported state for an object that the operation creates
 }
 
 // PutOp returns the operation that creates or replaces an object whose only metadata is its name.
@@ -36,7 +40,7 @@ func (op Op) Retires() bool {
 	if op.Object == nil {
 		return false
 	}
-	spec, ok := op.Object.Spec.(*ClusterSpec)
+	spec, ok := op.Object.Spec.(*v1.ClusterSpec)
 	return ok && spec.Retired
 }
 

@@ -3,46 +3,35 @@ package intent
 import (
 	"slices"
 	"strings"
-)
 
-// Role is a set of permissions. The OpenAPI document lists the roles that each
-// path needs.
-type Role string
-
-// Valid values of [Role].
-const (
-	Viewer      Role = "viewer"    // reads a project
-	Editor      Role = "editor"    // reads and writes a project
-	Installer   Role = "installer" // submits a cluster record and installs the cluster's bundle
-	ClusterRole Role = "cluster"   // receives a cluster's configuration
-	Admin       Role = "admin"     // has all permissions
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // A list of required roles may also contain these entries.
 const (
 	// AnyRole allows every authenticated caller, even one without a role.
-	AnyRole Role = "any"
+	AnyRole v1.Role = "any"
 	// onAllProjects is a suffix that requires the role on all projects.
-	onAllProjects = ":" + AllProjects
+	onAllProjects = ":" + v1.AllProjects
 )
 
 // EditAllProjects requires that a caller may write to every project. A caller who does not meet this
 // requirement is a tenant, and is limited by the grants of their projects.
-var EditAllProjects = RoleRequirement{Roles: []Role{Admin, Editor + onAllProjects}}
+var EditAllProjects = RoleRequirement{Roles: []v1.Role{v1.Admin, v1.Editor + onAllProjects}}
 
 // ViewAllProjects requires that a caller may read every project.
-var ViewAllProjects = RoleRequirement{Roles: []Role{Admin, Editor + onAllProjects, Viewer + onAllProjects}}
+var ViewAllProjects = RoleRequirement{Roles: []v1.Role{v1.Admin, v1.Editor + onAllProjects, v1.Viewer + onAllProjects}}
 
 // RoleRequirement specifies which roles allow a request. The caller needs any one of Roles, bound to the
 // project or cluster that the request targets.
 type RoleRequirement struct {
-	Roles   []Role `json:"roles"`
-	Project string `json:"project,omitempty"`
-	Cluster string `json:"cluster,omitempty"` // provider/cluster
+	Roles   []v1.Role `json:"roles"`
+	Project string    `json:"project,omitempty"`
+	Cluster string    `json:"cluster,omitempty"` // provider/cluster
 }
 
 // RequireRole returns the requirement that the caller has one of roles for the object at p.
-func RequireRole(roles []Role, p Path) RoleRequirement {
+func RequireRole(roles []v1.Role, p Path) RoleRequirement {
 	q := RoleRequirement{Roles: roles}
 	switch {
 	case p.Kind() == KindCluster:
@@ -56,19 +45,19 @@ func RequireRole(roles []Role, p Path) RoleRequirement {
 // IsMetBy reports whether the role binding b meets the requirement. A viewer or editor of any project also has
 // that role for objects outside projects, such as clusters. Roles determines whether that role is sufficient
 // for the request.
-func (r RoleRequirement) IsMetBy(b *RoleBindingSpec) bool {
-	if b.Project == AllProjects && slices.Contains(r.Roles, b.Role+onAllProjects) {
+func (r RoleRequirement) IsMetBy(b *v1.RoleBindingSpec) bool {
+	if b.Project == v1.AllProjects && slices.Contains(r.Roles, b.Role+onAllProjects) {
 		return true
 	}
 	if !slices.Contains(r.Roles, b.Role) {
 		return false
 	}
 	switch b.Role {
-	case Admin:
+	case v1.Admin:
 		return true
-	case Viewer, Editor:
-		return r.Project == "" || b.Project == AllProjects || b.Project == r.Project
-	case Installer, ClusterRole:
+	case v1.Viewer, v1.Editor:
+		return r.Project == "" || b.Project == v1.AllProjects || b.Project == r.Project
+	case v1.Installer, v1.ClusterRole:
 		return r.Cluster != "" && b.Cluster == r.Cluster
 	}
 	return false
@@ -82,9 +71,9 @@ func (r RoleRequirement) String() string {
 		switch {
 		case allProjects:
 			name += " of all projects"
-		case r.Project != "" && (role == Viewer || role == Editor):
+		case r.Project != "" && (role == v1.Viewer || role == v1.Editor):
 			name += " of project " + r.Project
-		case role == Installer || role == ClusterRole:
+		case role == v1.Installer || role == v1.ClusterRole:
 			name += " of cluster " + FormatClusters(r.Cluster)
 		}
 		names = append(names, name)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // RolloutSpec is a write that is delivered to clusters in waves. The write is stored like any other write, and the
@@ -73,8 +74,8 @@ func (r *RolloutSpec) IsKnownProblem(hash uint32) bool {
 // versions while a rollout advances, and the aborted versions while it rolls back. A Hold is immutable, and is shared
 // by all versions of a rollout that hold the same objects.
 type Hold struct {
-	Versions []HeldVersion  `json:"versions"`       // in path order
-	VIPs     map[string]VIP `json:"vips,omitempty"` // reserved for the hosts of the held versions
+	Versions []HeldVersion     `json:"versions"`       // in path order
+	VIPs     map[string]v1.VIP `json:"vips,omitempty"` // reserved for the hosts of the held versions
 
 	// Keys is the write set of replacing the stored versions with the held versions, as a state.Keys.
 	Keys []uint64 `json:"keys"`
@@ -144,9 +145,11 @@ type Failures struct {
 	Objects []FailedObject `json:"objects"` // the first of the failed objects
 }
 
-func (*RolloutSpec) normalize() {}
+// Normalize implements [Spec].
+func (*RolloutSpec) Normalize() {}
 
-func (*RolloutSpec) validate(*field.Violations) {}
+// Validate implements [Spec].
+func (*RolloutSpec) Validate(*field.Violations) {}
 
 // RolloutPath returns the path of the rollout that started at a revision.
 func RolloutPath(start Revision) Path { return Path("/v2/rollouts/" + start.String()) }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Service intents in one group that have the same app and serviceName describe the same service, and are
@@ -24,7 +25,7 @@ func IsSameService(a, b *Object) bool {
 // MergeServiceSpecs merges the intents that describe one service. It merges their ports, TLS type and shared
 // fields, such as headless, scope and traffic policy. All other fields are taken from the first intent.
 // services must not be empty.
-func MergeServiceSpecs(services []*Object) *ServiceSpec {
+func MergeServiceSpecs(services []*Object) *v1.ServiceSpec {
 	first := services[0].ServiceSpec()
 	if len(services) == 1 {
 		return first
@@ -32,20 +33,20 @@ func MergeServiceSpecs(services []*Object) *ServiceSpec {
 	service := *first
 	service.Ports = slices.Clone(first.Ports)
 	for _, in := range services[1:] {
-		service.add(in.ServiceSpec())
+		mergeInto(&service, in.ServiceSpec())
 	}
 	return &service
 }
 
-// add merges another service intent of the same service into s. If one of the two requires
+// mergeInto merges another service intent of the same service into s. If one of the two requires
 // mutual TLS, callers inside the mesh use it on all ports.
-func (s *ServiceSpec) add(other *ServiceSpec) {
+func mergeInto(s, other *v1.ServiceSpec) {
 	for _, p := range other.AllPorts() {
-		if !slices.ContainsFunc(s.AllPorts(), p.hasSameNumber) {
+		if !slices.ContainsFunc(s.AllPorts(), p.HasSameNumber) {
 			s.Ports = append(s.Ports, p)
 		}
 	}
-	if other.TLSMode() == TLSMutual {
+	if other.TLSMode() == v1.TLSMutual {
 		s.Management = other.Management
 	}
 	mergeShared(reflect.ValueOf(s).Elem(), reflect.ValueOf(other).Elem(), "", &field.Violations{}, field.Mention{})
@@ -73,28 +74,14 @@ func mergeShared(ours, theirs reflect.Value, defaultRule string, v *field.Violat
 	}
 }
 
-// hasSameNumber reports whether two service ports have the same number and transport. A UDP port and a TCP port
-// with the same number are different ports.
-func (p ServicePort) hasSameNumber(other ServicePort) bool {
-	return p.Port == other.Port && (p.Protocol == "UDP") == (other.Protocol == "UDP")
-}
-
-// leadsToSamePort reports whether two service ports target the same pod port.
-func (p ServicePort) leadsToSamePort(other ServicePort) bool {
-	return p.PodPort() == other.PodPort() && (p.Protocol == "UDP") == (other.Protocol == "UDP")
-}
-
 // HaveCommonPort reports whether two services that select the same pods target a common pod port.
 func HaveCommonPort(a, b *Object) bool {
 	theirs := b.ServiceSpec().AllPorts()
-	return slices.ContainsFunc(a.ServiceSpec().AllPorts(), func(p ServicePort) bool { return slices.ContainsFunc(theirs, p.leadsToSamePort) })
+	return slices.ContainsFunc(a.ServiceSpec().AllPorts(), func(p v1.ServicePort) bool { return slices.ContainsFunc(theirs, p.LeadsToSamePort) })
 }
 
-// PodPort returns the pod port that p targets: TargetPort if it is set, and otherwise Port.
-func (p ServicePort) PodPort() int { return cmp.Or(p.TargetPort, p.Port) }
-
-// describe returns the properties of the port that the service intents of one service must agree on.
-func (p ServicePort) describe() string {
+// describePort returns the properties of the port that the service intents of one service must agree on.
+func describePort(p v1.ServicePort) string {
 	return fmt.Sprintf("%s, named %s, with target port %d", p.Protocol, p.Name, p.PodPort())
 }
 
@@ -115,28 +102,28 @@ func CheckAgreement(in, other *Object, otherName field.Mention, host, podLabels 
 		sidecar := map[bool]string{true: "yes", false: "no"}
 		same(v.In("management").In("sidecarProxy"), sidecar[spec.HasSidecar()], sidecar[theirs.HasSidecar()])
 	}
-	if ours, mode := spec.TLSMode(), theirs.TLSMode(); ours != mode && (ours == TLSSimple || mode == TLSSimple) {
+	if ours, mode := spec.TLSMode(), theirs.TLSMode(); ours != mode && (ours == v1.TLSSimple || mode == v1.TLSSimple) {
 		// With SIMPLE, the app itself terminates TLS. With the other modes, the app receives plaintext.
 		same(v.In("management").In("tlsType"), ours, mode)
 	}
-	spec.checkSamePorts(other, otherName, v)
+	checkSamePorts(spec, other, otherName, v)
 	merged := *spec
 	mergeShared(reflect.ValueOf(&merged).Elem(), reflect.ValueOf(theirs).Elem(), "", v, otherName)
-	MergeServiceSpecs([]*Object{in, other}).validateScope(v)
-	spec.checkSameCallers(other, otherName, v)
+	MergeServiceSpecs([]*Object{in, other}).ValidateScope(v)
+	checkSameCallers(spec, other, otherName, v)
 }
 
 // checkSamePorts rejects ports that another intent for the same service describes differently.
-func (s *ServiceSpec) checkSamePorts(other *Object, otherName field.Mention, v *field.Violations) {
+func checkSamePorts(s *v1.ServiceSpec, other *Object, otherName field.Mention, v *field.Violations) {
 	for i, p := range s.AllPorts() {
 		at := v.In("port")
 		if i > 0 {
 			at = v.In("ports").At(i - 1)
 		}
 		for _, theirs := range other.ServiceSpec().AllPorts() {
-			switch isSame := p.hasSameNumber(theirs); {
-			case isSame && p.describe() != theirs.describe():
-				at.Add("%s describes port %d of the same service as %s: use the same values", otherName, p.Port, theirs.describe())
+			switch isSame := p.HasSameNumber(theirs); {
+			case isSame && describePort(p) != describePort(theirs):
+				at.Add("%s describes port %d of the same service as %s: use the same values", otherName, p.Port, describePort(theirs))
 			case !isSame && p.Name == theirs.Name:
 				at.In("name").Add("%q is already the name of port %d of the same service in %s", p.Name, theirs.Port, otherName)
 			}
@@ -147,16 +134,16 @@ func (s *ServiceSpec) checkSamePorts(other *Object, otherName field.Mention, v *
 // checkSameCallers rejects an intent that opens a port to anyone while another intent for the same service
 // requires a declared client or a token on that port. It compares pod ports, because that is where Istio checks
 // callers.
-func (s *ServiceSpec) checkSameCallers(other *Object, otherName field.Mention, v *field.Violations) {
+func checkSameCallers(s *v1.ServiceSpec, other *Object, otherName field.Mention, v *field.Violations) {
 	theirs := other.ServiceSpec()
-	i := slices.IndexFunc(s.AllPorts(), func(p ServicePort) bool { return slices.ContainsFunc(theirs.AllPorts(), p.leadsToSamePort) })
+	i := slices.IndexFunc(s.AllPorts(), func(p v1.ServicePort) bool { return slices.ContainsFunc(theirs.AllPorts(), p.LeadsToSamePort) })
 	if i < 0 {
 		return
 	}
 	shared := s.AllPorts()[i].PodPort()
 	areBothExposed := s.ExternalSupport && theirs.ExternalSupport
-	switch isOpen := s.Authorization == AuthorizeOpen; {
-	case isOpen != (theirs.Authorization == AuthorizeOpen):
+	switch isOpen := s.Authorization == v1.AuthorizeOpen; {
+	case isOpen != (theirs.Authorization == v1.AuthorizeOpen):
 		v.In("authorization").Add("%s also targets port %d of the same pods, with authorization %q: either both or neither must be open", otherName, shared, theirs.Authorization)
 	case s.IsAudited() != theirs.IsAudited():
 		v.In("authorization").Add("%s also targets port %d of the same pods, with authorization %q: either both or neither must be audited", otherName, shared, theirs.Authorization)

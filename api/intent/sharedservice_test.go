@@ -6,17 +6,17 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // TestSharedFields merges two intents that describe the same service. Only fields tagged "service" are merged,
 // and neither input may be modified.
 func TestSharedFields(t *testing.T) {
-	balancing, breaking := &routing.LoadBalancing{}, &routing.CircuitBreaking{}
-	specs := func() []ServiceSpec {
-		return []ServiceSpec{
-			{Port: 80, TrafficPolicy: &routing.TrafficPolicy{LoadBalancing: balancing}},
-			{Port: 80, Headless: true, ExternalName: "shop.example.com", TrafficPolicy: &routing.TrafficPolicy{CircuitBreaking: breaking}},
+	balancing, breaking := &v1.LoadBalancing{}, &v1.CircuitBreaking{}
+	specs := func() []v1.ServiceSpec {
+		return []v1.ServiceSpec{
+			{Port: 80, TrafficPolicy: &v1.TrafficPolicy{LoadBalancing: balancing}},
+			{Port: 80, Headless: true, ExternalName: "shop.example.com", TrafficPolicy: &v1.TrafficPolicy{CircuitBreaking: breaking}},
 		}
 	}
 	given := specs()
@@ -27,7 +27,7 @@ func TestSharedFields(t *testing.T) {
 	if len(v.All()) > 0 {
 		t.Errorf("inbounds that give different fields contradict each other: %v", v.All())
 	}
-	want := &ServiceSpec{Port: 80, Headless: true, TrafficPolicy: &routing.TrafficPolicy{LoadBalancing: balancing, CircuitBreaking: breaking}}
+	want := &v1.ServiceSpec{Port: 80, Headless: true, TrafficPolicy: &v1.TrafficPolicy{LoadBalancing: balancing, CircuitBreaking: breaking}}
 	if diff := cmp.Diff(want, MergeServiceSpecs([]*Object{one, other})); diff != "" {
 		t.Errorf("the service (-want +got):\n%s", diff)
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // SharedTokensPath is the collection of all shared tokens.
@@ -16,13 +17,15 @@ type SharedTokenSpec struct {
 	Provider          string            `json:"provider"`
 	Labels            map[string]string `json:"labels,omitempty"`
 	TrustDomainSuffix string            `json:"trustDomainSuffix,omitempty"`
-	MeshCA            CASource          `json:"meshCA,omitempty"` // the CA source that the token's script assumes
+	MeshCA            v1.CASource       `json:"meshCA,omitempty"` // the CA source that the token's script assumes
 	ExpiresAt         time.Time         `json:"expiresAt"`
 }
 
-func (*SharedTokenSpec) normalize() {}
+// Normalize implements [Spec].
+func (*SharedTokenSpec) Normalize() {}
 
-func (t *SharedTokenSpec) validate(v *field.Violations) {
+// Validate implements [Spec].
+func (t *SharedTokenSpec) Validate(v *field.Violations) {
 	v.In("provider").Check(field.CheckName(t.Provider))
 	v.In("labels").CheckLabels(t.Labels)
 	if t.TrustDomainSuffix != "" {
@@ -33,8 +36,8 @@ func (t *SharedTokenSpec) validate(v *field.Violations) {
 // Cluster returns the cluster record for a cluster that joins with the token under the given name. The name is
 // also used as the cluster's network. The record is not validated.
 func (t *SharedTokenSpec) Cluster(name string) *Object {
-	spec := &ClusterSpec{Network: name, TrustDomain: name + "." + t.TrustDomainSuffix, MeshCA: t.MeshCA}
-	spec.normalize()
+	spec := &v1.ClusterSpec{Network: name, TrustDomain: name + "." + t.TrustDomainSuffix, MeshCA: t.MeshCA}
+	spec.Normalize()
 	return &Object{Path: ClusterPath(t.Provider, name), Metadata: Metadata{Name: name, Labels: t.Labels}, Spec: spec}
 }
 

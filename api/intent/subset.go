@@ -3,14 +3,14 @@ package intent
 import (
 	"maps"
 
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // A Subset selects the instances of a service that receive a share of the calls, by version, by cluster, or
 // both. The zero value selects all instances.
 type Subset struct {
-	Version *routing.Version `json:"version,omitempty"`
-	Cluster string           `json:"cluster,omitempty"` // provider/cluster, OtherClusters or OtherClustersFirst
+	Version *v1.Version `json:"version,omitempty"`
+	Cluster string      `json:"cluster,omitempty"` // provider/cluster, OtherClusters or OtherClustersFirst
 }
 
 // These values of [Subset.Cluster] stand for several clusters. They can't collide with cluster names, which
@@ -28,8 +28,8 @@ func (s Subset) Equal(other Subset) bool {
 	return s.Cluster == other.Cluster && maps.Equal(s.Version.Labels, other.Version.Labels)
 }
 
-// Subsets returns the subsets that the route refers to. The result may contain duplicates.
-func (r *RoutingRuleSpec) Subsets() (out []Subset) {
+// SubsetsOf returns the subsets that a route refers to. The result may contain duplicates.
+func SubsetsOf(r *v1.RouteSpec) (out []Subset) {
 	for _, s := range r.Split {
 		out = append(out, Subset{s.Version, s.Cluster})
 	}

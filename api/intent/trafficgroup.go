@@ -7,6 +7,8 @@ import (
 // TrafficGroupSpec is a named set of traffic intents. It has no fields.
 type TrafficGroupSpec struct{}
 
-func (*TrafficGroupSpec) normalize() {}
+// Normalize implements [Spec].
+func (*TrafficGroupSpec) Normalize() {}
 
-func (*TrafficGroupSpec) validate(*field.Violations) {}
+// Validate implements [Spec].
+func (*TrafficGroupSpec) Validate(*field.Violations) {}

@@ -22,9 +22,11 @@ type FormerDomainSpec struct {
 	ExpiresAt   time.Time `json:"expiresAt"`           // when the domain's last mesh CA is guaranteed to have expired
 }
 
-func (*FormerDomainSpec) normalize() {}
+// Normalize implements [Spec].
+func (*FormerDomainSpec) Normalize() {}
 
-func (*FormerDomainSpec) validate(*field.Violations) {}
+// Validate implements [Spec].
+func (*FormerDomainSpec) Validate(*field.Violations) {}
 
 // FormerDomainSpec returns the spec of a former trust domain.
 func (o *Object) FormerDomainSpec() *FormerDomainSpec { return o.Spec.(*FormerDomainSpec) }

@@ -3,7 +3,7 @@ package response
 import (
 	"time"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Caller describes the identity and roles of a request's sender.
@@ -16,7 +16,7 @@ type Caller struct {
 
 // CallerRole is a role that the caller has, for a project or a cluster.
 type CallerRole struct {
-	Role    intent.Role `json:"role"`
-	Project string      `json:"project,omitempty"`
-	Cluster string      `json:"cluster,omitempty"`
+	Role    v1.Role `json:"role"`
+	Project string  `json:"project,omitempty"`
+	Cluster string  `json:"cluster,omitempty"`
 }

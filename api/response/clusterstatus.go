@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // ClusterStatus compares a cluster's current configuration with what the cluster has reported.
@@ -12,7 +13,7 @@ type ClusterStatus struct {
 	Sync     Condition       `json:"sync"`
 	Health   Condition       `json:"health"`
 	Revision intent.Revision `json:"revision"` // when the cluster's configuration last changed
-	Delivery intent.Delivery `json:"delivery"`
+	Delivery v1.Delivery     `json:"delivery"`
 	XDSStatus
 	Installer     *InstallerStatus `json:"installer,omitempty"`     // nil if no installer has reported
 	Agent         *AgentStatus     `json:"agent,omitempty"`         // nil if no agent has reported

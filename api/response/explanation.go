@@ -1,19 +1,22 @@
 package response
 
-import "github.com/meshwright/meshwright/api/intent"
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+)
 
 // An Explanation says whether one call succeeds, and why. Each cluster is evaluated using the configuration
 // that it has acknowledged.
 type Explanation struct {
-	Client   string          `json:"client"`             // the app, as project/group/app
-	Identity string          `json:"identity,omitempty"` // as in a [Call]
-	Cluster  string          `json:"cluster"`            // the client's cluster
-	Service  intent.Path     `json:"service,omitempty"`  // the service or external service; empty for an undeclared host
-	Host     string          `json:"host"`               // the name that the client calls
-	Port     int             `json:"port"`
-	Protocol intent.Protocol `json:"protocol"`
-	Method   string          `json:"method,omitempty"`
-	Path     string          `json:"path,omitempty"`
+	Client   string      `json:"client"`             // the app, as project/group/app
+	Identity string      `json:"identity,omitempty"` // as in a [Call]
+	Cluster  string      `json:"cluster"`            // the client's cluster
+	Service  intent.Path `json:"service,omitempty"`  // the service or external service; empty for an undeclared host
+	Host     string      `json:"host"`               // the name that the client calls
+	Port     int         `json:"port"`
+	Protocol v1.Protocol `json:"protocol"`
+	Method   string      `json:"method,omitempty"`
+	Path     string      `json:"path,omitempty"`
 
 	Outcome
 	// Document is a YAML document that, if applied, would allow the call. It does not revoke any existing

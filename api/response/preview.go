@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Preview is the result of a dry run, or the difference between two revisions.
@@ -54,8 +55,8 @@ type ClusterDiff struct {
 
 // DeliveryChange reports that a cluster's delivery channel changes.
 type DeliveryChange struct {
-	From intent.Delivery `json:"from"`
-	To   intent.Delivery `json:"to"`
+	From v1.Delivery `json:"from"`
+	To   v1.Delivery `json:"to"`
 }
 
 // ObjectPatch is the change to a generated object, as a JSON merge patch (RFC 7396).

@@ -1,6 +1,9 @@
 package response
 
-import "github.com/meshwright/meshwright/api/intent"
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+)
 
 // Traffic is the call graph: callers, services, and the calls between them. Any list of clusters in the graph
 // may include names from ClusterGroups.
@@ -50,14 +53,14 @@ type TrafficNode struct {
 
 // Call describes the calls from one node to a port of another.
 type Call struct {
-	From     string          `json:"from"`               // a node ID
-	Identity string          `json:"identity,omitempty"` // the callers' identity: namespace/account, or namespace/* for any account
-	To       string          `json:"to"`
-	Host     string          `json:"host"` // the name that callers use; it begins with [AnyInstance] for per-cluster names
-	Port     int             `json:"port"`
-	Protocol intent.Protocol `json:"protocol"`
-	Intent   intent.Path     `json:"intent"` // the service or external service that is called
-	Ways     []Way           `json:"ways"`   // access and routing, which may vary by the caller's cluster
+	From     string      `json:"from"`               // a node ID
+	Identity string      `json:"identity,omitempty"` // the callers' identity: namespace/account, or namespace/* for any account
+	To       string      `json:"to"`
+	Host     string      `json:"host"` // the name that callers use; it begins with [AnyInstance] for per-cluster names
+	Port     int         `json:"port"`
+	Protocol v1.Protocol `json:"protocol"`
+	Intent   intent.Path `json:"intent"` // the service or external service that is called
+	Ways     []Way       `json:"ways"`   // access and routing, which may vary by the caller's cluster
 }
 
 // Way describes access and routing for the callers in a set of clusters.
@@ -108,10 +111,10 @@ type Audit struct {
 
 // Permission matches calls. An empty field matches all calls.
 type Permission struct {
-	Methods []string           `json:"methods,omitempty"`
-	Paths   []string           `json:"paths,omitempty"` // as in an access point
-	Users   []string           `json:"users,omitempty"` // issuer/subject; the call's token must match one of them
-	When    []intent.Condition `json:"when,omitempty"`  // all conditions must hold
+	Methods []string       `json:"methods,omitempty"`
+	Paths   []string       `json:"paths,omitempty"` // as in an access point
+	Users   []string       `json:"users,omitempty"` // issuer/subject; the call's token must match one of them
+	When    []v1.Condition `json:"when,omitempty"`  // all conditions must hold
 }
 
 // Route is the destination of the calls that match it and no earlier route.

@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/meshca"
 	"github.com/meshwright/meshwright/internal/meshca/meshcatest"
@@ -60,7 +61,7 @@ func newRig(t *testing.T) *rig {
 	r.Renewer = &Renewer{Secrets: &oneSecret{stored: empty}, Namespace: "istio-system", Logger: slog.New(slog.DiscardHandler)}
 	r.connect(fleettest.NewMemoryStore())
 	r.setCA(&intent.MeshCASpec{Current: r.newCA("first")})
-	r.setRecord(intent.ClusterSpec{})
+	r.setRecord(v1.ClusterSpec{})
 	r.expect("renewed, trusts first")
 	return r
 }
@@ -85,7 +86,7 @@ func (r *rig) setCA(spec *intent.MeshCASpec) {
 	r.store.MustApply(r.t, intent.PutOp(intent.MeshCAPath, spec))
 }
 
-func (r *rig) setRecord(spec intent.ClusterSpec) {
+func (r *rig) setRecord(spec v1.ClusterSpec) {
 	r.store.MustApply(r.t, fleettest.PutOp(r.t, shop, &spec))
 }
 
@@ -175,16 +176,16 @@ func TestRotation(t *testing.T) {
 
 func TestRecordChanges(t *testing.T) {
 	r := newRig(t)
-	r.setRecord(intent.ClusterSpec{Region: "north"})
+	r.setRecord(v1.ClusterSpec{Region: "north"})
 	r.expect("kept, trusts first")
-	r.setRecord(intent.ClusterSpec{Istio: &intent.IstioInstall{Revision: "blue"}})
+	r.setRecord(v1.ClusterSpec{Istio: &v1.IstioInstall{Revision: "blue"}})
 	r.expect("renewed, trusts first")
 	r.observed.Kubernetes = &intent.KubernetesFacts{Istiods: []intent.IstiodFacts{{Revision: "default"}, {Revision: "green"}}}
 	r.expect("renewed, trusts first")
 	r.expect("kept, trusts first")
 
 	r.observed = intent.ClusterFacts{Meshes: []intent.MeshFacts{{TrustDomain: "shop-1.mesh.internal"}}}
-	r.setRecord(intent.ClusterSpec{TrustDomain: "other.example"})
+	r.setRecord(v1.ClusterSpec{TrustDomain: "other.example"})
 	r.expect("kept, trusts first; the cluster record specifies the new trust domain other.example, but no istiod uses it")
 	r.observed.Meshes[0].TrustDomain = "other.example"
 	r.expect("renewed, trusts first")

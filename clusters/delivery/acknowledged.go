@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -95,7 +96,7 @@ func (p *storedProgress) isSettled(cluster intent.Path) bool {
 	isSettled, isKnown := p.known[key]
 	if !isKnown {
 		installer := newInstallerReport(p.state, summary)
-		hasOnlyInstaller := installer != nil && (xds.Version == "" && installer.hasAll || summary.Delivery == intent.DeliverBundle)
+		hasOnlyInstaller := installer != nil && (xds.Version == "" && installer.hasAll || summary.Delivery == v1.DeliverBundle)
 		isSettled = (installer == nil || installer.State == response.StateInSync) && (hasOnlyInstaller || xds.Version == summary.XDSHash())
 		p.known[key] = isSettled
 	}
@@ -123,7 +124,7 @@ func (e *evidence) usesXDS() bool {
 // matter only while an istiod is still connected directly to the hub, because its xDS copies of objects shadow
 // the copies in the API server. An agent detects such copies by reading them back from istiod instead.
 func (e *evidence) expectsXDS() bool {
-	return e.summary.Delivery != intent.DeliverBundle || e.xds.Connectivity == response.Connected && !e.xds.ViaAgent
+	return e.summary.Delivery != v1.DeliverBundle || e.xds.Connectivity == response.Connected && !e.xds.ViaAgent
 }
 
 // xdsRevision returns the revision of the last snapshot that all istiods acknowledged in full, or 0.
@@ -137,7 +138,7 @@ func (e *evidence) xdsRevision() intent.Revision {
 
 // ignoresBundle reports whether istiod does not use objects that the agent has applied to the API server.
 func (e *evidence) ignoresBundle() bool {
-	return e.summary.Delivery == intent.DeliverBundle && e.agent != nil && e.agent.UnusedCount() > 0
+	return e.summary.Delivery == v1.DeliverBundle && e.agent != nil && e.agent.UnusedCount() > 0
 }
 
 // bundleRevision returns the revision of the installer's bundle if the whole bundle is in use, or 0.
@@ -155,7 +156,7 @@ func (e *evidence) acknowledgedRevision(h *history) intent.Revision {
 	if e.usesXDS() && !hasCurrentXDS {
 		revision = min(revision, e.xdsRevision())
 	}
-	needsInstaller := e.summary.Delivery == intent.DeliverBundle || e.summary.HasAmbientPods()
+	needsInstaller := e.summary.Delivery == v1.DeliverBundle || e.summary.HasAmbientPods()
 	lacksInstaller := e.installer == nil && needsInstaller
 	isBundleBehind := e.installer != nil && (e.installer.State != response.StateInSync || e.ignoresBundle())
 	if lacksInstaller || isBundleBehind {

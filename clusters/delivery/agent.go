@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -40,7 +41,7 @@ func newAgentReport(st *state.State, cluster intent.Path) *agentReport {
 // cluster that is not connected, any record of an agent in the store counts.
 func (e *evidence) isViaAgent() bool {
 	hasAgent := e.xds.ViaAgent || e.xds.Connectivity != response.Connected && e.state.HasAgent(e.summary.Cluster)
-	return hasAgent && e.summary.Delivery != intent.DeliverBundle
+	return hasAgent && e.summary.Delivery != v1.DeliverBundle
 }
 
 // mayHaveChangedSinceReport reports whether the agent may have received a different configuration since its

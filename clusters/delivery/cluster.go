@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -149,7 +150,7 @@ func (e *evidence) dataPlaneWarnings() (out []plan.Problem) {
 	}
 	switch {
 	case e.agent == nil:
-	case e.agent.DataPlane == intent.Sidecar && isAmbient:
+	case e.agent.DataPlane == v1.Sidecar && isAmbient:
 		warn("the intents declare ambient pods on the cluster, but no ztunnel is connected to its istiods: install ambient mode, or correct dataPlane")
 	case e.agent.DataPlane.HasZtunnel() && !isAmbient:
 		warn("the cluster runs ztunnel, but the intents declare that all apps have sidecars: set dataPlane for apps without sidecars, or they are unprotected")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -40,7 +41,7 @@ func TestClusterStates(t *testing.T) {
 		r.acknowledgeAll(c, c0)
 	}
 	withoutGateway := func(r *rig) { // the client on c0 can't reach its service
-		r.put(fleettest.ClusterPath(2), &intent.ClusterSpec{})
+		r.put(fleettest.ClusterPath(2), &v1.ClusterSpec{})
 		r.put(fleettest.GroupPath(0), fleettest.GroupSpec("shop", 2, 0))
 	}
 	for name, test := range map[string]struct {
@@ -63,7 +64,7 @@ func TestClusterStates(t *testing.T) {
 			c := agent(r)
 			r.agentReports(used)
 			c.Close()
-			r.put(fleettest.ClusterPath(2), &intent.ClusterSpec{})
+			r.put(fleettest.ClusterPath(2), &v1.ClusterSpec{})
 			agent(r)
 			r.agentReports(used)
 		}, time.Hour, "InSync ", "InSync"},
@@ -101,7 +102,7 @@ func TestClusterStates(t *testing.T) {
 		}, 0, "Unverified " + unreported, "InSync"},
 		"an istiod of a cluster that takes only bundles": {func(r *rig) {
 			spec := fleettest.ClusterSpec(0)
-			spec.Delivery = intent.DeliverBundle
+			spec.Delivery = v1.DeliverBundle
 			r.put(c0, spec)
 			r.acknowledgeAll(r.connect(c0, "sotw"), c0)
 		}, 0, "Unverified " + unreported, "Pending"},
@@ -110,7 +111,7 @@ func TestClusterStates(t *testing.T) {
 		"an installer that has not pruned its copies": {func(r *rig) {
 			r.install()
 			spec := fleettest.ClusterSpec(0)
-			spec.Delivery = intent.DeliverXDS
+			spec.Delivery = v1.DeliverXDS
 			r.put(c0, spec)
 			r.acknowledgeAll(r.connect(c0, "sotw"), c0)
 		}, 0, "Pending ", "InSync"},
@@ -190,7 +191,7 @@ func TestReplicas(t *testing.T) {
 // TestIgnoredBundle checks that objects in the API server count as delivered only if istiod uses them.
 func TestIgnoredBundle(t *testing.T) {
 	r, spec := newRig(t), fleettest.ClusterSpec(0)
-	spec.Delivery = intent.DeliverBundle
+	spec.Delivery = v1.DeliverBundle
 	r.put(c0, spec)
 	r.acknowledgeAll(r.connect(c0, clusters.AgentProtocol), c0)
 	r.install()
@@ -208,7 +209,7 @@ func TestIgnoredBundle(t *testing.T) {
 // prefers its xDS copies.
 func TestBundleBesideXDS(t *testing.T) {
 	r, spec := newRig(t), fleettest.ClusterSpec(0)
-	spec.Delivery = intent.DeliverBundle
+	spec.Delivery = v1.DeliverBundle
 	r.put(c0, spec)
 	istiod := r.connect(c0, "sotw")
 	r.confirmAll(istiod, c0)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -24,7 +25,7 @@ func (v *view) disconnectedAt(cluster intent.Path, xds *response.XDSStatus) time
 	if xds.Connectivity != response.Disconnected || record == nil || record.IsShutOut() {
 		return time.Time{}
 	}
-	if record.ClusterSpec().Delivery == intent.DeliverBundle && !v.state.HasJoinedAgent(cluster) {
+	if record.ClusterSpec().Delivery == v1.DeliverBundle && !v.state.HasJoinedAgent(cluster) {
 		return time.Time{}
 	}
 	if reportedAt := v.state.AgentStatus(cluster).At; reportedAt.After(xds.Since) { // a node forgets its connections when it restarts

@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -159,7 +160,7 @@ func (e *evidence) removalScope(o *resource.Resource, then *snapshot.Snapshot) s
 	// The snapshot may contain only one intent's objects, so it may not reveal ambient pods.
 	needsBundle := then.Summary().NeedsBundle(o.Type) || e.summary.NeedsBundle(o.Type) && e.installer != nil
 	hasOwnInstaller := e.installer != nil && !e.state.InstallerStatus(e.summary.Cluster).IsFromAgent
-	mayBeInstalled := !e.usesXDS() || hasOwnInstaller && e.summary.Delivery != intent.DeliverXDS
+	mayBeInstalled := !e.usesXDS() || hasOwnInstaller && e.summary.Delivery != v1.DeliverXDS
 	// After a policy is removed over xDS, istiod uses the agent's copy in the API server until that copy is
 	// deleted too.
 	mayBeCopied := e.installer != nil && o.ControlsAccess() && (then.Summary().HasPolicyCopies() || e.summary.HasPolicyCopies())

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/fleettest"
@@ -100,9 +101,9 @@ func TestDeletionInBundle(t *testing.T) {
 // the Kubernetes API server. Revoking access completes only when the agent has also deleted that copy. A cluster
 // that uses only xDS has no copy, so the hub does not wait for one to be deleted.
 func TestDeletionOfCopy(t *testing.T) {
-	for delivery, want := range map[intent.Delivery]map[string]string{
-		intent.DeliverBoth: {"edge/c0": "Pending AuthorizationPolicy"},
-		intent.DeliverXDS:  {},
+	for delivery, want := range map[v1.Delivery]map[string]string{
+		v1.DeliverBoth: {"edge/c0": "Pending AuthorizationPolicy"},
+		v1.DeliverXDS:  {},
 	} {
 		r, spec := newRig(t), fleettest.ClusterSpec(0)
 		spec.Delivery = delivery
@@ -152,7 +153,7 @@ func TestRevocationWithOfflineCaller(t *testing.T) {
 		client, service := map[string]string{}, map[string]string{"edge/c0": "InSync"}
 		if isOpen { // the service allows all callers, so the caller's routes still work
 			spec := fleettest.ServiceSpec(0)
-			spec.Authorization = intent.AuthorizeOpen
+			spec.Authorization = v1.AuthorizeOpen
 			r.MustApply(t, fleettest.RemoveOp(accessPath), fleettest.PutOp(t, servicePath, spec))
 			client["edge/c1"], service["edge/c1"] = "Disconnected", "Disconnected"
 		}
@@ -175,7 +176,7 @@ func TestRevocationAwaitsProxies(t *testing.T) {
 	report := func(proxies ...intent.ProxyProblem) {
 		k := &intent.KubernetesFacts{}
 		for _, w := range new(health.Cache).Watchlist(r.State(), c0).Workloads {
-			f := intent.WorkloadFacts{Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{{DataPlane: intent.Sidecar}}}
+			f := intent.WorkloadFacts{Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{{DataPlane: v1.Sidecar}}}
 			if !w.IsGateway {
 				f.Proxies = proxies
 			}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -124,7 +125,7 @@ func (r *rig) agentReports(report intent.AgentReport) {
 // installBesideXDS sets "delivery: xds", and installs the bundle that this results in.
 func (r *rig) installBesideXDS() {
 	spec := fleettest.ClusterSpec(0)
-	spec.Delivery = intent.DeliverXDS
+	spec.Delivery = v1.DeliverXDS
 	r.put(c0, spec)
 	r.install()
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
@@ -92,7 +93,7 @@ func (e *evidence) rolloutSync(a *attribution) response.Condition {
 		s.overXDS = resource.XDSTypes
 	}
 	acknowledged, _ := e.latestRevisions()
-	isXDSEnough := e.summary.Delivery != intent.DeliverBundle && !e.summary.HasAmbientPods()
+	isXDSEnough := e.summary.Delivery != v1.DeliverBundle && !e.summary.HasAmbientPods()
 	hasAnswered := isConnected || s.isRecent(acknowledged)
 	if e.installer != nil {
 		s.inBundle = resource.Types[:]

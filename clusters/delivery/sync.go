@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -85,7 +86,7 @@ func (e *evidence) sync(s scope) obstacles {
 	if len(s.inBundle) > 0 {
 		j.checkInstaller()
 	}
-	agentReadsBackBundle := e.summary.Delivery == intent.DeliverBundle && e.xds.ViaAgent && e.agent != nil
+	agentReadsBackBundle := e.summary.Delivery == v1.DeliverBundle && e.xds.ViaAgent && e.agent != nil
 	if agentReadsBackBundle && len(s.inBundle) > 0 && !s.ignoresIstiod {
 		j.checkBundleReadBack()
 	}
@@ -126,7 +127,7 @@ func (j *judgment) checkAcknowledgment(typ *resource.Type) bool {
 	case j.isRemoval && j.xds.Connectivity == response.Disconnected: // the cluster may have received the object even though no acknowledgment arrived
 		j.add(response.StateDisconnected, "the cluster is disconnected and has not acknowledged the removal")
 	case j.isRemoval && j.xds.Connectivity == response.NeverSeen:
-		if j.summary.Delivery != intent.DeliverXDS {
+		if j.summary.Delivery != v1.DeliverXDS {
 			j.add(response.StateNeverSeen, "the cluster has never reported, but may have applied a bundle")
 		}
 	case j.isRemoval && t.Wanted == "":
@@ -210,7 +211,7 @@ func (j *judgment) checkInstaller() {
 	switch i := j.installer; {
 	case i == nil && (j.isWhole || j.isRemoval):
 		j.add(response.StateUnverified, j.explainMissingInstaller())
-	case i == nil && j.summary.Delivery == intent.DeliverBundle:
+	case i == nil && j.summary.Delivery == v1.DeliverBundle:
 		j.add(response.StatePending, "the cluster receives only bundles, and its installer has not reported")
 	case i == nil:
 		var kinds []string

@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -20,7 +21,7 @@ type wantedVersion struct {
 // wantedKey holds everything that wanted versions depend on.
 type wantedKey struct {
 	view     snapshot.ViewID
-	delivery intent.Delivery
+	delivery v1.Delivery
 }
 
 // wantedVersions returns the current version of each type. Equivalent clusters share the result.
@@ -29,7 +30,7 @@ func (v *view) wantedVersions(summary *snapshot.Summary) []wantedVersion {
 	if v.wanted[key] == nil {
 		for _, t := range resource.XDSTypes {
 			version, objects := summary.XDSVersion(t.ID)
-			v.wanted[key] = append(v.wanted[key], wantedVersion{t.GroupKind(), version, objects > 0 && summary.Delivery != intent.DeliverBundle})
+			v.wanted[key] = append(v.wanted[key], wantedVersion{t.GroupKind(), version, objects > 0 && summary.Delivery != v1.DeliverBundle})
 		}
 	}
 	return v.wanted[key]

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 )
@@ -21,8 +22,8 @@ func TestRecordsWaitForRollout(t *testing.T) {
 	const name = "shop.example.com"
 	cluster := func(address string) intent.Op {
 		spec := fleettest.ClusterSpec(0)
-		spec.DNS = &intent.DNSZone{Provider: "rfc2136", Zone: "example.com"}
-		spec.Gateways = []intent.Gateway{{Name: "ingress", Role: "ingress", Addresses: []string{address}}}
+		spec.DNS = &v1.DNSZone{Provider: "rfc2136", Zone: "example.com"}
+		spec.Gateways = []v1.Gateway{{Name: "ingress", Role: "ingress", Addresses: []string{address}}}
 		return fleettest.PutOp(t, fleettest.ClusterPath(0), spec)
 	}
 	store := fleettest.Fleet(t, 2)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/istiod"
 )
 
@@ -148,7 +149,7 @@ func activePods(pods []*pod) []*pod {
 // Kubernetes node.
 func (c *cluster) proxiesOf(pods []*pod) (out []*pod) {
 	for _, p := range pods {
-		if p.facts.DataPlane == intent.Ambient {
+		if p.facts.DataPlane == v1.Ambient {
 			out = append(out, c.ztunnels[p.node]...)
 		} else {
 			out = append(out, p)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // outageOf returns the outage of a proxy with the given replicas, or "" if a replica is ready.
@@ -41,7 +42,7 @@ func (c *cluster) ztunnelOutage(pods []*pod, now time.Time) intent.Outage {
 	}
 	has := map[intent.Outage]bool{}
 	for _, p := range pods {
-		if p.isReady && p.facts.DataPlane == intent.Ambient {
+		if p.isReady && p.facts.DataPlane == v1.Ambient {
 			has[outageOf(ztunnels[p.node], now)] = true
 		} else if p.isReady {
 			has[""] = true

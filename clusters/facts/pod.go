@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 const (
@@ -72,7 +73,7 @@ func (p *pod) bypassesProxy(port int) bool {
 		return strings.Contains(","+strings.ReplaceAll(list, " ", "")+",", ","+strconv.Itoa(port)+",")
 	}
 	switch {
-	case p.facts.DataPlane != intent.Sidecar || port == 0:
+	case p.facts.DataPlane != v1.Sidecar || port == 0:
 		return false
 	case p.includedPorts == "*": // Istio applies exclusions only to the wildcard
 		return isIn(p.excludedPorts)
@@ -197,10 +198,10 @@ func (p podObject) facts() intent.PodFacts {
 		HasInjectionLabel: labels["sidecar.istio.io/inject"] == "true" || labels[revisionLabel] != "",
 	}
 	if proxy, ok := p.container(proxyContainer); ok {
-		out.DataPlane, out.DNSCapture = intent.Sidecar, isTrue(proxy.variable(dnsCaptureVariable))
+		out.DataPlane, out.DNSCapture = v1.Sidecar, isTrue(proxy.variable(dnsCaptureVariable))
 		out.AcceptsHBONE = labels[tunnelLabel] == "http"
 	} else if p.Metadata.Annotations.Redirection == "enabled" {
-		out.DataPlane = intent.Ambient
+		out.DataPlane = v1.Ambient
 	}
 	return out
 }

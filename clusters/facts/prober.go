@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -230,7 +231,7 @@ func (n *namespace) canProbe(ref intent.PortRef) bool {
 	hasReadyPod := false
 	for _, p := range n.selectPods(newSelector(s.Spec.Selector)) {
 		target := p.portNumber(s.Spec.Ports[i].TargetPort)
-		if p.facts.DataPlane != intent.Sidecar || p.isProxyless || p.bypassesProxy(target) || !n.isHTTPPort(p, target) {
+		if p.facts.DataPlane != v1.Sidecar || p.isProxyless || p.bypassesProxy(target) || !n.isHTTPPort(p, target) {
 			return false
 		}
 		hasReadyPod = hasReadyPod || p.isReady

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // service contains the fields of a Service that facts depend on.
@@ -36,7 +37,7 @@ type servicePort struct {
 
 // PortProtocol returns the protocol that Istio derives from a Service port, or "" if Istio has to detect the
 // protocol automatically.
-func PortProtocol(portName, appProtocol string) intent.Protocol {
+func PortProtocol(portName, appProtocol string) v1.Protocol {
 	name := strings.ToUpper(cmp.Or(appProtocol, portName))
 	switch {
 	case name == "KUBERNETES.IO/H2C":
@@ -48,8 +49,8 @@ func PortProtocol(portName, appProtocol string) intent.Protocol {
 	case strings.HasPrefix(name, "GRPC-WEB"):
 		return "GRPC-WEB"
 	}
-	if prefix, _, _ := strings.Cut(name, "-"); intent.Protocol(prefix).IsKnown() {
-		return intent.Protocol(prefix)
+	if prefix, _, _ := strings.Cut(name, "-"); v1.Protocol(prefix).IsKnown() {
+		return v1.Protocol(prefix)
 	}
 	return ""
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
@@ -24,7 +25,7 @@ func newChain(t testing.TB, shops int) *fleettest.MemoryStore {
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), spec, "tier", "shop"))
 	}
 	group := fleettest.GroupSpec("shop", 0, 0)
-	group.Placements[1] = intent.Placement{App: "client", Selector: &intent.Selector{MatchLabels: map[string]string{"tier": "shop"}}}
+	group.Placements[1] = intent.Placement{App: "client", Selector: &v1.Selector{MatchLabels: map[string]string{"tier": "shop"}}}
 	m.MustApply(t, fleettest.GroupOps(t, 0, group)...)
 	for i := range 10 {
 		m.MustApply(t, fleettest.ServiceOps(t, 0, i)...)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/traffic"
@@ -156,7 +157,7 @@ func (c *examinedCall) selectAtClient() {
 		case checkZtunnel:
 			e.failsAll = f.isTotal
 		case checkDNSCapture:
-			lacksCapture := func(p intent.PodFacts) bool { return !p.DNSCapture && p.DataPlane == intent.Sidecar }
+			lacksCapture := func(p intent.PodFacts) bool { return !p.DNSCapture && p.DataPlane == v1.Sidecar }
 			if c.UsesKubernetesService || len(pods) > 0 && !slices.ContainsFunc(pods, lacksCapture) {
 				continue
 			}
@@ -234,8 +235,8 @@ func (c *examinedCall) selectAtServer() {
 			e.hops, e.failsAll = []response.HopKind{response.HopTLS, response.HopPolicy}, f.isTotal && c.isRemote
 		case checkHBONE, checkWaypoint: // only the calls of ambient pods are affected
 			callers := c.client.podsOf(intent.Workload{Namespace: c.Namespace, Selector: c.AppLabel})
-			applies = applies && !c.isRemote && !c.hasSidecars() && !all(callers, func(p intent.PodFacts) bool { return p.DataPlane == intent.Sidecar })
-			e.failsAll = f.isTotal && all(callers, func(p intent.PodFacts) bool { return p.DataPlane == intent.Ambient })
+			applies = applies && !c.isRemote && !c.hasSidecars() && !all(callers, func(p intent.PodFacts) bool { return p.DataPlane == v1.Sidecar })
+			e.failsAll = f.isTotal && all(callers, func(p intent.PodFacts) bool { return p.DataPlane == v1.Ambient })
 		case checkServiceAccount:
 			applies = applies && c.isRemote
 		case checkService:
@@ -262,8 +263,8 @@ func (c *examinedCall) selectAmbientPods() {
 	if !c.State.MayUseAmbient() || c.NeedsWaypoint == nil || c.State.Get(c.Service.Path) == nil {
 		return
 	}
-	isAmbient := func(p intent.PodFacts) bool { return p.DataPlane == intent.Ambient }
-	hasSidecar := func(p intent.PodFacts) bool { return p.DataPlane == intent.Sidecar }
+	isAmbient := func(p intent.PodFacts) bool { return p.DataPlane == v1.Ambient }
+	hasSidecar := func(p intent.PodFacts) bool { return p.DataPlane == v1.Sidecar }
 	service := intent.Workload{Namespace: c.State.Namespace(c.Service.Path), Selector: c.State.PodLabels(c.Service), Service: c.Service.ServiceSpec().ServiceName}
 	servers, callers := c.server.podsOf(service), c.client.podsOf(intent.Workload{Namespace: c.Namespace, Selector: c.AppLabel})
 	if !slices.ContainsFunc(servers, isAmbient) {
@@ -293,11 +294,11 @@ var (
 )
 
 func (c *examinedCall) hasSidecars() bool {
-	return c.State.DataPlane(c.Group, c.App, c.State.Get(c.From)) == intent.Sidecar
+	return c.State.DataPlane(c.Group, c.App, c.State.Get(c.From)) == v1.Sidecar
 }
 
 // passes reports whether the call goes through gateway g.
-func (c *examinedCall) passes(g *intent.Gateway) bool {
+func (c *examinedCall) passes(g *v1.Gateway) bool {
 	dialed := dialedGateway(c.State.Get(c.To).ClusterSpec())
 	return dialed != nil && c.isRemote && c.hasSidecars() && dialed.Name == g.Name && dialed.Namespace == g.Namespace
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Keys returns a string for each of clusters. If two clusters have the same configuration and equal keys, their
@@ -62,7 +63,7 @@ func (r *Report) callKey() string {
 	}
 	for _, w := range r.facts.Kubernetes.Workloads {
 		for _, p := range w.Pods {
-			if p.DataPlane == intent.Ambient {
+			if p.DataPlane == v1.Ambient {
 				fmt.Fprintln(&key, w.Workload, len(w.Pods))
 			}
 		}

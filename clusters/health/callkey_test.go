@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
@@ -18,7 +19,7 @@ func TestCallKeys(t *testing.T) {
 	}{
 		"healthy":         {func(*intent.PodFacts) {}, true},
 		"no sidecar":      {func(p *intent.PodFacts) { p.DataPlane = "" }, false},
-		"ambient":         {func(p *intent.PodFacts) { p.DataPlane = intent.Ambient }, false},
+		"ambient":         {func(p *intent.PodFacts) { p.DataPlane = v1.Ambient }, false},
 		"another account": {func(p *intent.PodFacts) { p.ServiceAccount = "other" }, false},
 	} {
 		m := newStore(t, func(i *intents) {

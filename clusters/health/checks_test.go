@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -31,7 +32,7 @@ func healthyFacts(st *state.State, cluster intent.Path) *intent.ClusterFacts {
 		Namespaces: []intent.NamespaceFacts{{Name: "shop", Injection: "enabled"}},
 	}
 	for _, w := range new(health.Cache).Watchlist(st, cluster).Workloads {
-		f := intent.WorkloadFacts{Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{{ServiceAccount: "client", DataPlane: intent.Sidecar, DNSCapture: true, AcceptsHBONE: true}}}
+		f := intent.WorkloadFacts{Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{{ServiceAccount: "client", DataPlane: v1.Sidecar, DNSCapture: true, AcceptsHBONE: true}}}
 		switch {
 		case w.IsGateway:
 			f.Service = &intent.ServiceFacts{Addresses: record.Gateways[0].Addresses, Ports: []intent.PortFacts{{Port: 15443}, {Port: 80}, {Port: 443}}}
@@ -43,7 +44,7 @@ func healthyFacts(st *state.State, cluster intent.Path) *intent.ClusterFacts {
 	}
 	return &intent.ClusterFacts{Kubernetes: k, Meshes: []intent.MeshFacts{{
 		Release: "1.30.1", HasXDSSource: true, TrustDomain: record.TrustDomain, RootNamespace: "istio-system",
-		DNSCapture: true, DNSRefreshRate: "2s", PathNormalization: intent.DecodeAndMergeSlashes,
+		DNSCapture: true, DNSRefreshRate: "2s", PathNormalization: v1.DecodeAndMergeSlashes,
 	}}}
 }
 
@@ -70,9 +71,9 @@ func reportOf(st *state.State, cluster intent.Path) *health.Report {
 
 // intents holds the intents for a service on cluster 0 with a client on cluster 1.
 type intents struct {
-	server, client *intent.ClusterSpec
+	server, client *v1.ClusterSpec
 	group          *intent.GroupSpec
-	service        *intent.ServiceSpec
+	service        *v1.ServiceSpec
 	more           []intent.Op
 }
 
@@ -104,12 +105,12 @@ func newStore(t testing.TB, change func(*intents)) *fleettest.MemoryStore {
 // file. A second golden file records the effect on an allowed call and a forbidden call.
 func TestFindings(t *testing.T) {
 	local := func(i *intents) { i.group.Placements[1].Clusters = fleettest.ClusterRefs(0) }
-	migrating := func(i *intents) { local(i); i.group.DataPlane = intent.Mixed }
+	migrating := func(i *intents) { local(i); i.group.DataPlane = v1.Mixed }
 	otherDomain := func(i *intents) { i.client.TrustDomain = "b.example" }
-	nodePort := func(i *intents) { i.server.Gateways[0].Ports = &intent.GatewayPorts{TLS: 31443} }
+	nodePort := func(i *intents) { i.server.Gateways[0].Ports = &v1.GatewayPorts{TLS: 31443} }
 	noTargetPort := func(i *intents) { i.service.TargetPort = 0 }
-	isOpen := func(i *intents) { i.service.Authorization = intent.AuthorizeOpen }
-	onlyGET := fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c/access-points/get", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{}, Access: []string{"GET"}})
+	isOpen := func(i *intents) { i.service.Authorization = v1.AuthorizeOpen }
+	onlyGET := fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c/access-points/get", &v1.AccessPointSpec{Action: v1.Allow, URL: []string{}, Access: []string{"GET"}})
 	migratingWithRule := func(i *intents) { migrating(i); i.more = []intent.Op{onlyGET} }
 	proxy := func(s intent.ProxyState) []intent.ProxyProblem {
 		return []intent.ProxyProblem{{State: s, Pod: "pod-1", Message: "bad route"}}
@@ -128,7 +129,7 @@ func TestFindings(t *testing.T) {
 	}
 	ingress := func(i *intents) {
 		local(i)
-		i.server.Gateways[0].Role, i.service.ExternalSupport, i.service.ExternalName = intent.Ingress, true, "shop.example"
+		i.server.Gateways[0].Role, i.service.ExternalSupport, i.service.ExternalName = v1.Ingress, true, "shop.example"
 	}
 	withPort := func(port, target int) func(*facts) {
 		return func(f *facts) {
@@ -138,7 +139,7 @@ func TestFindings(t *testing.T) {
 	opens := func(ports ...int) func(*intents) { return func(i *intents) { i.service.OpenPorts = ports } }
 	ambient := func(change func(*facts)) func(*facts) {
 		return func(f *facts) {
-			f.service.Pods[0].DataPlane, f.caller.Pods[0].DataPlane = intent.Ambient, intent.Ambient
+			f.service.Pods[0].DataPlane, f.caller.Pods[0].DataPlane = v1.Ambient, v1.Ambient
 			change(f)
 		}
 	}
@@ -159,22 +160,22 @@ func TestFindings(t *testing.T) {
 			f.server.Meshes, f.k.Istiods, f.k.IsIstiodDown, f.server.Errors = nil, nil, true, []string{"no pod is running"}
 		}},
 		{"no istiod for the client", nil, func(f *facts) { f.client.Kubernetes.IsIstiodDown = true }},
-		{"an older release", func(i *intents) { i.server.Istio = &intent.IstioInstall{Version: "1.31.0"} }, func(*facts) {}},
-		{"a newer release", func(i *intents) { i.server.Istio = &intent.IstioInstall{Version: "1.29.0"} }, func(*facts) {}},
-		{"another revision", func(i *intents) { i.server.Istio = &intent.IstioInstall{Revision: "canary"} }, func(*facts) {}},
+		{"an older release", func(i *intents) { i.server.Istio = &v1.IstioInstall{Version: "1.31.0"} }, func(*facts) {}},
+		{"a newer release", func(i *intents) { i.server.Istio = &v1.IstioInstall{Version: "1.29.0"} }, func(*facts) {}},
+		{"another revision", func(i *intents) { i.server.Istio = &v1.IstioInstall{Revision: "canary"} }, func(*facts) {}},
 		{"no configuration source", nil, func(f *facts) { f.mesh.HasXDSSource = false }},
-		{"no configuration source, with bundles", func(i *intents) { i.server.Delivery = intent.DeliverBundle }, func(f *facts) { f.mesh.HasXDSSource = false }},
+		{"no configuration source, with bundles", func(i *intents) { i.server.Delivery = v1.DeliverBundle }, func(f *facts) { f.mesh.HasXDSSource = false }},
 		{"no DNS capture", nil, func(f *facts) { f.client.Meshes[0].DNSCapture, f.caller.Pods[0].DNSCapture = false, false }},
 		{"pods that are older than DNS capture", nil, func(f *facts) { f.caller.Pods[0].DNSCapture, f.service.Pods[0].DNSCapture = false, false }},
 		{"a slow DNS refresh", nil, func(f *facts) { f.mesh.DNSRefreshRate = "60s" }},
 		{"no path normalization", nil, func(f *facts) { f.mesh.PathNormalization = "" }},
-		{"no path normalization for ambient pods", func(i *intents) { i.server.DataPlane = intent.Mixed }, func(f *facts) { f.mesh.PathNormalization = "" }},
+		{"no path normalization for ambient pods", func(i *intents) { i.server.DataPlane = v1.Mixed }, func(f *facts) { f.mesh.PathNormalization = "" }},
 		{"the record's path normalization", func(i *intents) {
-			i.server.DataPlane, i.server.Istio = intent.Mixed, &intent.IstioInstall{PathNormalization: "DEFAULT"}
+			i.server.DataPlane, i.server.Istio = v1.Mixed, &v1.IstioInstall{PathNormalization: "DEFAULT"}
 		}, func(f *facts) { f.mesh.PathNormalization = "" }},
 		{"another root namespace", nil, func(f *facts) { f.mesh.RootNamespace = "mesh" }},
 		{"another cluster domain", nil, func(f *facts) { f.k.Istiods[0].ClusterDomain = "shop.internal" }},
-		{"no dual stack", func(i *intents) { i.server.IPFamilies = []intent.IPFamily{intent.IPv4, intent.IPv6} }, func(f *facts) { f.mesh.DualStack = true }},
+		{"no dual stack", func(i *intents) { i.server.IPFamilies = []v1.IPFamily{v1.IPv4, v1.IPv6} }, func(f *facts) { f.mesh.DualStack = true }},
 		{"another network", nil, func(f *facts) { f.k.Network = "" }},
 		{"a clock that is ahead", nil, func(f *facts) { f.clockSkew = 5 * time.Minute }},
 		{"a clock that is a little behind", nil, func(f *facts) { f.clockSkew = -4 * time.Minute }},
@@ -214,9 +215,9 @@ func TestFindings(t *testing.T) {
 		{"an ingress gateway without a port", ingress, func(f *facts) { f.gateway.Service.Ports = []intent.PortFacts{{Port: 443}} }},
 		{"an egress gateway without a ready pod", func(i *intents) {
 			local(i)
-			i.server.Gateways[0].Role = intent.Egress
+			i.server.Gateways[0].Role = v1.Egress
 			i.more = []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg/outbound-intents/pay",
-				&intent.ExternalServiceSpec{App: "server", ExternalServiceName: "pay.example", Port: 443, Protocol: "TLS", EgressGateway: true})}
+				&v1.ExternalServiceSpec{App: "server", ExternalServiceName: "pay.example", Port: 443, Protocol: "TLS", EgressGateway: true})}
 		}, func(f *facts) { f.gateway.HasReadyPod = false }},
 
 		{"no pods", nil, func(f *facts) { f.service.Pods, f.caller.Pods = nil, nil }},
@@ -231,18 +232,18 @@ func TestFindings(t *testing.T) {
 		{"no sidecars", nil, func(f *facts) {
 			f.k.Namespaces[0].Injection, f.service.Pods[0].DataPlane, f.caller.Pods[0].DataPlane = "", "", ""
 		}},
-		{"no sidecars, as intended", func(i *intents) { local(i); i.service.Management = &intent.Management{SidecarProxy: "no"} }, func(f *facts) { f.service.Pods[0].DataPlane = "" }},
-		{"sidecars in ambient mode", func(i *intents) { local(i); i.group.Placements[0].DataPlane = intent.Ambient }, func(*facts) {}},
-		{"both data planes", func(i *intents) { i.group.Placements[0].DataPlane = intent.Mixed }, func(f *facts) { f.service.Pods[0].DataPlane = intent.Ambient }},
+		{"no sidecars, as intended", func(i *intents) { local(i); i.service.Management = &v1.Management{SidecarProxy: "no"} }, func(f *facts) { f.service.Pods[0].DataPlane = "" }},
+		{"sidecars in ambient mode", func(i *intents) { local(i); i.group.Placements[0].DataPlane = v1.Ambient }, func(*facts) {}},
+		{"both data planes", func(i *intents) { i.group.Placements[0].DataPlane = v1.Mixed }, func(f *facts) { f.service.Pods[0].DataPlane = v1.Ambient }},
 		{"no HBONE, and no ambient mode", local, func(f *facts) { f.service.Pods[0].AcceptsHBONE = false }},
-		{"no HBONE, and no ambient client", func(i *intents) { i.server.DataPlane = intent.Mixed }, func(f *facts) { f.service.Pods[0].AcceptsHBONE = false }},
+		{"no HBONE, and no ambient client", func(i *intents) { i.server.DataPlane = v1.Mixed }, func(f *facts) { f.service.Pods[0].AcceptsHBONE = false }},
 		{"no HBONE for a client that still has a sidecar", migrating, func(f *facts) { f.service.Pods[0].AcceptsHBONE = false }},
-		{"no HBONE for an ambient client", migrating, func(f *facts) { f.service.Pods[0].AcceptsHBONE, f.caller.Pods[0].DataPlane = false, intent.Ambient }},
-		{"HBONE for an ambient client", migrating, func(f *facts) { f.caller.Pods[0].DataPlane = intent.Ambient }},
-		{"a sidecar calls ambient pods", migrating, func(f *facts) { f.service.Pods[0].DataPlane = intent.Ambient }},
-		{"a sidecar calls ambient pods with an HTTP rule", migratingWithRule, func(f *facts) { f.service.Pods[0].DataPlane = intent.Ambient }},
+		{"no HBONE for an ambient client", migrating, func(f *facts) { f.service.Pods[0].AcceptsHBONE, f.caller.Pods[0].DataPlane = false, v1.Ambient }},
+		{"HBONE for an ambient client", migrating, func(f *facts) { f.caller.Pods[0].DataPlane = v1.Ambient }},
+		{"a sidecar calls ambient pods", migrating, func(f *facts) { f.service.Pods[0].DataPlane = v1.Ambient }},
+		{"a sidecar calls ambient pods with an HTTP rule", migratingWithRule, func(f *facts) { f.service.Pods[0].DataPlane = v1.Ambient }},
 		{"ambient pods call ambient pods with an HTTP rule", migratingWithRule, func(f *facts) {
-			f.service.Pods[0].DataPlane, f.caller.Pods[0].DataPlane = intent.Ambient, intent.Ambient
+			f.service.Pods[0].DataPlane, f.caller.Pods[0].DataPlane = v1.Ambient, v1.Ambient
 		}},
 		{"a waypoint without a ready pod", migratingWithRule, ambient(func(f *facts) { f.service.Waypoint = intent.OutageTotal })},
 		{"a waypoint that is restarting", migratingWithRule, ambient(func(f *facts) { f.service.Waypoint = intent.OutageStarting })},
@@ -256,7 +257,7 @@ func TestFindings(t *testing.T) {
 		}},
 		{"another account of the client", nil, func(f *facts) { f.caller.Pods[0].ServiceAccount = "default" }},
 		{"another account of some of the client's pods", nil, func(f *facts) {
-			f.caller.Pods = append(f.caller.Pods, intent.PodFacts{ServiceAccount: "default", DataPlane: intent.Sidecar, DNSCapture: true})
+			f.caller.Pods = append(f.caller.Pods, intent.PodFacts{ServiceAccount: "default", DataPlane: v1.Sidecar, DNSCapture: true})
 		}},
 		{"another account of the client of an open service", func(i *intents) { i.service.Authorization = "open" }, func(f *facts) { f.caller.Pods[0].ServiceAccount = "default" }},
 		{"another account of the client, reported long ago", nil, func(f *facts) { f.caller.Pods[0].ServiceAccount, f.clientAge = "default", 3*time.Hour }},
@@ -285,7 +286,7 @@ func TestFindings(t *testing.T) {
 		{"a port that bypasses the sidecar", nil, func(f *facts) { f.service.Service.Ports[0].BypassesProxy = true }},
 		{"a port that the intent closes", nil, withPort(443, 9443)},
 		{"a port that an open service closes to plaintext", isOpen, withPort(443, 9443)},
-		{"another port of an audited service", func(i *intents) { i.service.Authorization = intent.AuthorizeAudit }, withPort(443, 9443)},
+		{"another port of an audited service", func(i *intents) { i.service.Authorization = v1.AuthorizeAudit }, withPort(443, 9443)},
 		{"an open port", opens(9443), withPort(443, 9443)},
 		{"an open port with the Service's number", opens(443), withPort(443, 9443)},
 		{"an open port with both numbers", opens(443, 9443), withPort(443, 9443)},
@@ -301,7 +302,7 @@ func TestFindings(t *testing.T) {
 		{"an app that runs where it is not placed", nil, runsUnplaced},
 		{"an open service that runs where it is not placed", isOpen, runsUnplaced},
 		{"an app that runs outside its placement's selector", func(i *intents) {
-			i.group.Placements[0] = intent.Placement{App: "server", Selector: &intent.Selector{MatchLabels: map[string]string{"tier": "center"}}}
+			i.group.Placements[0] = intent.Placement{App: "server", Selector: &v1.Selector{MatchLabels: map[string]string{"tier": "center"}}}
 			i.more = []intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(0), i.server, "tier", "center")}
 		}, runsUnplaced},
 		{"too many Services", nil, func(f *facts) { f.k.OmitsServices = true }},
@@ -330,7 +331,7 @@ func TestFindings(t *testing.T) {
 		{"a DENY policy for an admin port", nil, policies(onPort("DENY", 9090, false))},
 		{"a DENY policy for an open port", opens(9090), policies(onPort("DENY", 9090, false))},
 		{"an ALLOW policy for a metrics port of an open service", isOpen, policies(onPort("ALLOW", 9090, false))},
-		{"a default-deny policy at an audited service", func(i *intents) { i.service.Authorization = intent.AuthorizeAudit }, policies(defaultDeny)},
+		{"a default-deny policy at an audited service", func(i *intents) { i.service.Authorization = v1.AuthorizeAudit }, policies(defaultDeny)},
 		{"a default-deny policy, and an ALLOW policy for all callers of an open service", isOpen, policies(defaultDeny, onPort("ALLOW", 8080, true))},
 		{"a default-deny policy, and an ALLOW policy for some callers of an open service", isOpen, policies(defaultDeny, onPort("ALLOW", 8080, false))},
 		{"a default-deny policy, and a managed ALLOW policy for an open service", isOpen, func(f *facts) {

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/traffic"
@@ -102,7 +103,7 @@ func (e *checks) matchOutgoing(st *state.State, c *failedCall, a *app) {
 				continue
 			}
 			c.service = service.Path
-			if !slices.ContainsFunc(service.ServiceSpec().AllPorts(), func(p intent.ServicePort) bool { return p.Port == c.Port }) {
+			if !slices.ContainsFunc(service.ServiceSpec().AllPorts(), func(p v1.ServicePort) bool { return p.Port == c.Port }) {
 				continue
 			}
 			c.port, c.allowedBy, c.servers = c.Port, client, out.visibility.ServersFor(e.cluster)
@@ -138,7 +139,7 @@ func (e *checks) matchIncoming(st *state.State, c *failedCall, a *app) {
 	}
 	if peer != nil {
 		c.client = peer.name
-		hasSidecar := func(p intent.PodFacts) bool { return p.DataPlane == intent.Sidecar }
+		hasSidecar := func(p intent.PodFacts) bool { return p.DataPlane == v1.Sidecar }
 		c.byAddress = c.Reason == intent.FailurePlaintext && all(cmp.Or(e.workloads[w.Workload], &intent.WorkloadFacts{}).Pods, hasSidecar)
 	}
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
@@ -41,7 +42,7 @@ func TestFailedCalls(t *testing.T) {
 	noEndpoint := sent("NoEndpoint", global, 8080)
 	local := func(i *intents) { i.group.Placements[1].Clusters = fleettest.ClusterRefs(0) }
 	onlyGET := func(i *intents) {
-		i.more = []intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c/access-points/get", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/", "/items/*"}, Access: []string{"GET"}})}
+		i.more = []intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c/access-points/get", &v1.AccessPointSpec{Action: v1.Allow, URL: []string{"/", "/items/*"}, Access: []string{"GET"}})}
 	}
 
 	checkEvidence(t, "testdata/failedcalls.txt", []evidenceCase{

@@ -7,12 +7,13 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // checkGateways checks the gateways that calls pass through.
 func (e *checks) checkGateways() {
-	if len(e.callers.clusters) > 0 && e.record.Gateway(intent.EastWest) == nil {
+	if len(e.callers.clusters) > 0 && e.record.Gateway(v1.EastWest) == nil {
 		e.add(response.LevelError, checkGateway, nil, "Add an east-west gateway to the cluster record, and install it.", "Other clusters call this cluster, but its cluster record has no east-west gateway.").intents = e.callers.intents
 	}
 	for _, g := range e.gateways {
@@ -25,12 +26,12 @@ func (e *checks) checkGateways() {
 }
 
 // gatewayPorts returns the ports at which callers reach a gateway.
-func gatewayPorts(g *intent.Gateway) []int {
+func gatewayPorts(g *v1.Gateway) []int {
 	ports := []int{g.Ports.HTTPS}
 	switch g.Role {
-	case intent.EastWest:
+	case v1.EastWest:
 		ports = []int{g.Ports.TLS}
-	case intent.Ingress:
+	case v1.Ingress:
 		ports = append(ports, g.Ports.HTTP)
 		for _, m := range g.TCPPorts {
 			ports = append(ports, m.Port)
@@ -47,7 +48,7 @@ func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
 	case !f.HasReadyPod:
 		e.add(unreadyLevel(f), checkGateway, w, install, "Gateway %s has no ready pod with the label %s, so calls through it fail.", name, f.Workload.Selector)
 		return
-	case g.Role != intent.Egress && slices.ContainsFunc(f.Pods, func(p intent.PodFacts) bool { return p.UsesHostNetwork }):
+	case g.Role != v1.Egress && slices.ContainsFunc(f.Pods, func(p intent.PodFacts) bool { return p.UsesHostNetwork }):
 		return // callers reach the pods without the Service
 	case f.Service == nil:
 		e.add(response.LevelError, checkGateway, w, install, "Gateway %s has no Service, so calls through it fail.", name)
@@ -59,14 +60,14 @@ func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
 	for _, port := range gatewayPorts(g) {
 		i := slices.IndexFunc(f.Service.Ports, func(p intent.PortFacts) bool { return p.Port == port || p.NodePort == port })
 		// An east-west gateway also listens on the default port, to which a router may forward the recorded port.
-		if i < 0 && g.Role == intent.EastWest && slices.ContainsFunc(f.Service.Ports, func(p intent.PortFacts) bool { return p.Port == plan.DefaultTLSPort }) {
+		if i < 0 && g.Role == v1.EastWest && slices.ContainsFunc(f.Service.Ports, func(p intent.PortFacts) bool { return p.Port == plan.DefaultTLSPort }) {
 			e.add(response.LevelWarning, checkGateway, w, install, "The Service of gateway %s has no port %d, so calls fail unless that port is forwarded to port %d.", name, port, plan.DefaultTLSPort).isGuess = true
 		} else if i < 0 { // an ingress gateway may need only some of its ports
-			e.add(errorIf(g.Role != intent.Ingress), checkGateway, w, install, "The Service of gateway %s has no port %d, so calls to that port fail.", name, port)
+			e.add(errorIf(g.Role != v1.Ingress), checkGateway, w, install, "The Service of gateway %s has no port %d, so calls to that port fail.", name, port)
 		}
 		usesNodePort = usesNodePort || i >= 0 && f.Service.Ports[i].NodePort == port
 	}
-	if g.Role != intent.Egress {
+	if g.Role != v1.Egress {
 		e.checkAddresses(w, f.Service, usesNodePort)
 	}
 }
@@ -78,7 +79,7 @@ func (e *checks) checkAddresses(w *workload, s *intent.ServiceFacts, usesNodePor
 	g, name, actual := w.gateway, w.Namespace+"/"+w.Service, slices.Concat(s.Addresses, s.NodeAddresses)
 	others := slices.DeleteFunc(slices.Clone(g.Addresses), func(a string) bool { return net.ParseIP(a) == nil || slices.Contains(actual, a) })
 	switch {
-	case len(g.Addresses) == 0 && g.Role == intent.EastWest:
+	case len(g.Addresses) == 0 && g.Role == v1.EastWest:
 		e.add(response.LevelError, checkGatewayAddress, w, correctRecord, "The cluster record has no address for gateway %s, so other clusters can't call it.", name)
 	case len(actual) == 0 && usesNodePort:
 	case len(actual) == 0:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -20,7 +21,7 @@ const (
 )
 
 // istio returns the cluster record's Istio settings, which may be empty.
-func (n *needs) istio() *intent.IstioInstall { return cmp.Or(n.record.Istio, &intent.IstioInstall{}) }
+func (n *needs) istio() *v1.IstioInstall { return cmp.Or(n.record.Istio, &v1.IstioInstall{}) }
 
 // hasSidecars reports whether the cluster's pods, or those of one of its apps, may have sidecars.
 func (n *needs) hasSidecars() bool {
@@ -34,11 +35,11 @@ func (n *needs) hasAmbientPods() bool {
 // checkMesh checks the release and the mesh configuration of an istiod.
 func (e *checks) checkMesh(m intent.MeshFacts) {
 	stated, isStated := e.istio().MinorRelease()
-	if running, isKnown := (&intent.IstioInstall{Version: m.Release}).MinorRelease(); isStated && isKnown && running < stated {
+	if running, isKnown := (&v1.IstioInstall{Version: m.Release}).MinorRelease(); isStated && isKnown && running < stated {
 		e.add(response.LevelWarning, checkRelease, nil, "Correct istio.version in the cluster record, or upgrade Istio.",
 			"istiod is version %s, but the cluster record specifies %s, so istiod may receive fields that it ignores.", m.Release, e.istio().Version)
 	}
-	if !m.HasXDSSource && e.record.Delivery != intent.DeliverBundle {
+	if !m.HasXDSSource && e.record.Delivery != v1.DeliverBundle {
 		e.add(response.LevelError, checkConfigSource, nil, upgradeIstiod, "Meshwright is not listed in istiod's configSources, so istiod does not load the configuration when it starts.")
 	}
 	if !m.DNSCapture && e.hasSidecars() {
@@ -48,8 +49,8 @@ func (e *checks) checkMesh(m intent.MeshFacts) {
 	if rate, err := time.ParseDuration(m.DNSRefreshRate); err == nil && rate > maxDNSRefreshRate {
 		e.add(response.LevelWarning, checkDNSRefreshRate, nil, upgradeIstiod, "dnsRefreshRate is %s, so it can take that long before other clusters can reach a new Service.", m.DNSRefreshRate)
 	}
-	if want, got := normalization(cmp.Or(e.istio().PathNormalization, intent.DecodeAndMergeSlashes)), normalization(m.PathNormalization); got != want && e.hasAmbientPods() {
-		e.add(errorIf(want == intent.DecodeAndMergeSlashes), checkPathNormalization, nil, upgradeIstiodOrRecord,
+	if want, got := normalization(cmp.Or(e.istio().PathNormalization, v1.DecodeAndMergeSlashes)), normalization(m.PathNormalization); got != want && e.hasAmbientPods() {
+		e.add(errorIf(want == v1.DecodeAndMergeSlashes), checkPathNormalization, nil, upgradeIstiodOrRecord,
 			"Path normalization is %s, but the policies for ambient pods assume %s, so a call may bypass the path restrictions in a client's rules.", got, want)
 	}
 	if want := plan.RootNamespace(e.record); m.RootNamespace != want {

@@ -7,13 +7,14 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // needs describes everything that the intents require of one cluster.
 type needs struct {
 	cluster  intent.Path
-	record   *intent.ClusterSpec
+	record   *v1.ClusterSpec
 	apps     []placedApp
 	gateways []*workload // the gateways that calls pass through
 
@@ -41,7 +42,7 @@ func (p *peers) add(own intent.Path, c *call, list []intent.Path) {
 
 type placedApp struct {
 	*app
-	dataPlane intent.DataPlane
+	dataPlane v1.DataPlane
 }
 
 // app describes an app's requirements that are the same on all of its clusters.
@@ -49,8 +50,8 @@ type app struct {
 	name               appName
 	workloads          []*workload
 	incoming, outgoing []*call
-	viaGateway         map[intent.GatewayRole][]intent.Path // the intents that need an ingress or an egress gateway
-	called             map[[2]string]intent.Path            // a client intent for each service that the app calls, by namespace and name
+	viaGateway         map[v1.GatewayRole][]intent.Path // the intents that need an ingress or an egress gateway
+	called             map[[2]string]intent.Path        // a client intent for each service that the app calls, by namespace and name
 }
 
 // workload is a service, a client or a gateway.
@@ -65,10 +66,10 @@ type workload struct {
 	// identity is checked.
 	hasNoCalls bool
 
-	gateway *intent.Gateway
+	gateway *v1.Gateway
 
 	// These fields are set only for a service.
-	ports      []intent.ServicePort
+	ports      []v1.ServicePort
 	openPorts  []int
 	isHeadless bool
 	isEnforced bool // its policies refuse callers that are not clients
@@ -86,7 +87,7 @@ type call struct {
 type callKey struct {
 	serverGroup, clientGroup intent.Path
 	serverApp, clientApp     string
-	scope                    intent.Scope
+	scope                    v1.Scope
 }
 
 // appCache lets clusters share their apps' requirements. It is keyed by State because, during a rollout, some
@@ -124,19 +125,19 @@ func (c *Cache) Watchlist(st *state.State, cluster intent.Path) intent.Watchlist
 	return intent.Watchlist{Workloads: out[:min(len(out), intent.MaxFactWorkloads)], Gateways: n.probeTargets(intents.state.ForCluster(cluster), st)}
 }
 
-func gatewayWorkload(g *intent.Gateway) intent.Workload {
+func gatewayWorkload(g *v1.Gateway) intent.Workload {
 	return intent.Workload{Namespace: g.Namespace, Selector: labels.Set(g.Selector).String(), Service: g.Name, IsGateway: true}
 }
 
 // needsOf returns what the intents require of cluster. Its cost does not depend on the size of the fleet.
 func (c appCache) needsOf(st *state.State, cluster intent.Path) *needs {
 	st = st.ForCluster(cluster)
-	n, object := &needs{cluster: cluster, record: &intent.ClusterSpec{}}, st.Get(cluster)
+	n, object := &needs{cluster: cluster, record: &v1.ClusterSpec{}}, st.Get(cluster)
 	if object == nil {
 		return n
 	}
 	n.record = object.ClusterSpec()
-	viaGateway, isSeen := map[intent.GatewayRole][][]intent.Path{}, map[intent.Path]bool{}
+	viaGateway, isSeen := map[v1.GatewayRole][][]intent.Path{}, map[intent.Path]bool{}
 	for o := range st.SelectingCluster(cluster) {
 		group, isGroup := o.Spec.(*intent.GroupSpec)
 		if !isGroup || isSeen[o.Path] {
@@ -169,10 +170,10 @@ func (c appCache) needsOf(st *state.State, cluster intent.Path) *needs {
 		}
 	}
 
-	viaGateway[intent.EastWest] = n.callers.intents
+	viaGateway[v1.EastWest] = n.callers.intents
 	for i := range n.record.Gateways {
 		g := &n.record.Gateways[i]
-		isSpare := g.Role == intent.Egress && g != n.record.Gateway(intent.Egress)
+		isSpare := g.Role == v1.Egress && g != n.record.Gateway(v1.Egress)
 		if len(viaGateway[g.Role]) > 0 && !isSpare {
 			n.gateways = append(n.gateways, &workload{Workload: gatewayWorkload(g), intents: viaGateway[g.Role], gateway: g})
 		}
@@ -192,7 +193,7 @@ func keyOf(list []intent.Path) listKey { return listKey{&list[0], len(list)} }
 func appsOf(st *state.State, group *intent.Object) map[string]*app {
 	apps := map[string]*app{}
 	for _, p := range group.GroupSpec().Placements {
-		apps[p.App] = &app{name: appName{group.Path, p.App}, viaGateway: map[intent.GatewayRole][]intent.Path{}, called: map[[2]string]intent.Path{}}
+		apps[p.App] = &app{name: appName{group.Path, p.App}, viaGateway: map[v1.GatewayRole][]intent.Path{}, called: map[[2]string]intent.Path{}}
 	}
 
 	for in := range st.List(intent.KindService, group.Path) {
@@ -202,7 +203,7 @@ func appsOf(st *state.State, group *intent.Object) map[string]*app {
 			continue
 		}
 		if spec.ExternalSupport {
-			a.viaGateway[intent.Ingress] = append(a.viaGateway[intent.Ingress], in.Path)
+			a.viaGateway[v1.Ingress] = append(a.viaGateway[v1.Ingress], in.Path)
 		}
 		a.workloads = append(a.workloads, serviceWorkload(st, group, in))
 		for client := range st.List(intent.KindClient, in.Path) {
@@ -237,7 +238,7 @@ func appsOf(st *state.State, group *intent.Object) map[string]*app {
 			continue
 		}
 		if spec.EgressGateway {
-			a.viaGateway[intent.Egress] = append(a.viaGateway[intent.Egress], o.Path)
+			a.viaGateway[v1.Egress] = append(a.viaGateway[v1.Egress], o.Path)
 		}
 		a.addCaller(o.Path, workload{Workload: intent.Workload{Namespace: st.Namespace(o.Path), Selector: st.AppLabels(group.Path, spec.App)}, group: group.Path, isInMesh: true})
 	}
@@ -273,8 +274,8 @@ func serviceWorkload(st *state.State, group, service *intent.Object) *workload {
 		Workload: intent.Workload{Namespace: st.Namespace(service.Path), Selector: st.PodLabels(service), Service: spec.ServiceName},
 		intents:  [][]intent.Path{{service.Path}}, group: group.Path, account: group.GroupSpec().ServiceAccounts[spec.App], isInMesh: spec.HasSidecar(),
 		ports: spec.AllPorts(), openPorts: spec.OpenPorts, isHeadless: intent.MergeServiceSpecs(st.IntentsOfService(service)).Headless,
-		isEnforced: spec.Authorization != intent.AuthorizeOpen && spec.Authorization != intent.AuthorizeAudit,
-		isStrict:   spec.HasSidecar() && spec.TLSMode() == intent.TLSMutual && !spec.IsAudited(),
+		isEnforced: spec.Authorization != v1.AuthorizeOpen && spec.Authorization != v1.AuthorizeAudit,
+		isStrict:   spec.HasSidecar() && spec.TLSMode() == v1.TLSMutual && !spec.IsAudited(),
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -56,11 +57,11 @@ func unplacedServices(st *state.State, cluster intent.Path, facts *intent.Cluste
 }
 
 // isGranted reports whether a project may use a namespace of a cluster. A project without grants has no tenants.
-func isGranted(project *intent.ProjectSpec, cluster *intent.Object, namespace string) bool {
+func isGranted(project *v1.ProjectSpec, cluster *intent.Object, namespace string) bool {
 	if project == nil {
 		return true
 	}
-	isListed := slices.Contains(project.Clusters, intent.AllClusters) || slices.Contains(project.Clusters, cluster.Path.ClusterName())
+	isListed := slices.Contains(project.Clusters, v1.AllClusters) || slices.Contains(project.Clusters, cluster.Path.ClusterName())
 	return (isListed || project.ClusterSelector.Matches(cluster.Metadata.Labels)) && slices.Contains(project.Namespaces, namespace)
 }
 

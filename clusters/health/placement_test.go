@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
@@ -21,7 +22,7 @@ func addUnplacedServer(f *intent.ClusterFacts) {
 // TestUnplacedApp checks which projects' apps are looked for on a cluster where no app is placed.
 func TestUnplacedApp(t *testing.T) {
 	cluster, service := fleettest.ClusterPath(2), fleettest.ServicePath(0, 0)
-	grant := func(project intent.ProjectSpec) []intent.Op {
+	grant := func(project v1.ProjectSpec) []intent.Op {
 		return []intent.Op{fleettest.PutOp(t, service.Project(), &project)}
 	}
 	shop := []string{"shop"}
@@ -30,11 +31,11 @@ func TestUnplacedApp(t *testing.T) {
 		isFound bool
 	}{
 		"an admin's project":        {nil, true},
-		"a grant for the cluster":   {grant(intent.ProjectSpec{Namespaces: shop, Clusters: []string{cluster.ClusterName()}}), true},
-		"a grant for all clusters":  {grant(intent.ProjectSpec{Namespaces: shop, Clusters: []string{intent.AllClusters}}), true},
-		"a grant by label":          {grant(intent.ProjectSpec{Namespaces: shop, ClusterSelector: &intent.Selector{MatchLabels: map[string]string{"tier": "shop"}}}), true},
-		"no grant for the cluster":  {grant(intent.ProjectSpec{Namespaces: shop, Clusters: []string{"edge/c0", "edge/c1"}}), false},
-		"no grant of the namespace": {grant(intent.ProjectSpec{Clusters: []string{intent.AllClusters}}), false},
+		"a grant for the cluster":   {grant(v1.ProjectSpec{Namespaces: shop, Clusters: []string{cluster.ClusterName()}}), true},
+		"a grant for all clusters":  {grant(v1.ProjectSpec{Namespaces: shop, Clusters: []string{v1.AllClusters}}), true},
+		"a grant by label":          {grant(v1.ProjectSpec{Namespaces: shop, ClusterSelector: &v1.Selector{MatchLabels: map[string]string{"tier": "shop"}}}), true},
+		"no grant for the cluster":  {grant(v1.ProjectSpec{Namespaces: shop, Clusters: []string{"edge/c0", "edge/c1"}}), false},
+		"no grant of the namespace": {grant(v1.ProjectSpec{Clusters: []string{v1.AllClusters}}), false},
 	} {
 		m := newStore(t, func(i *intents) {
 			i.more = append(c.ops, fleettest.PutOp(t, cluster, fleettest.ClusterSpec(2), "tier", "shop"))

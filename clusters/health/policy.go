@@ -5,13 +5,14 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // checkForeignPolicies reports the security policies that are not managed by Meshwright, if they can change the
 // result of a call to a workload. The hub knows only the ports on which their rules can match. See
 // https://istio.io/latest/docs/reference/config/security/authorization-policy/.
 func (e *checks) checkForeignPolicies(w *workload, f *intent.WorkloadFacts) {
-	if len(f.ForeignPolicies) == 0 || w.gateway != nil && w.gateway.Role == intent.EastWest { // Istio applies no policy to AUTO_PASSTHROUGH
+	if len(f.ForeignPolicies) == 0 || w.gateway != nil && w.gateway.Role == v1.EastWest { // Istio applies no policy to AUTO_PASSTHROUGH
 		return
 	}
 	const deleteOrImport = "Delete the policy, or manage it with Meshwright: see `meshwright import --help`."

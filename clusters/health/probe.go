@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -28,13 +29,13 @@ const probeGrace = 90 * time.Second
 // A calledGateway is the east-west gateway of another cluster that a cluster's apps call.
 type calledGateway struct {
 	cluster intent.Path
-	record  *intent.ClusterSpec
+	record  *v1.ClusterSpec
 	clients [][]intent.Path
 }
 
 // dialedGateway returns the east-west gateway that other clusters connect to, or nil.
-func dialedGateway(record *intent.ClusterSpec) *intent.Gateway {
-	for _, g := range record.GatewaysOf(intent.EastWest) {
+func dialedGateway(record *v1.ClusterSpec) *v1.Gateway {
+	for _, g := range record.GatewaysOf(v1.EastWest) {
 		if len(g.Addresses) > 0 {
 			return g
 		}
@@ -43,7 +44,7 @@ func dialedGateway(record *intent.ClusterSpec) *intent.Gateway {
 }
 
 // probedAddresses returns the host:port addresses at which other clusters probe a cluster.
-func probedAddresses(record *intent.ClusterSpec) (out []string) {
+func probedAddresses(record *v1.ClusterSpec) (out []string) {
 	if g := dialedGateway(record); g != nil && record.HasProbes() {
 		for _, host := range g.Addresses {
 			out = append(out, net.JoinHostPort(host, strconv.Itoa(plan.TLSPort(g))))
@@ -123,7 +124,7 @@ func (n *needs) probeTargets(st, reported *state.State) (out []intent.ProbeTarge
 func httpPorts(st *state.State, service *intent.Object) (out []intent.PortRef) {
 	spec := service.ServiceSpec()
 	for _, port := range spec.AllPorts() {
-		if port.Protocol.IsHTTP() && spec.TLSMode() == intent.TLSMutual {
+		if port.Protocol.IsHTTP() && spec.TLSMode() == v1.TLSMutual {
 			out = append(out, intent.PortRef{Namespace: st.Namespace(service.Path), Service: spec.ServiceName, Port: port.Port})
 		}
 	}
@@ -188,7 +189,7 @@ func (e *checks) checkLocalProbes() {
 				return isLocalFailure(p) && p.Port.Namespace == w.Namespace && p.Port.Service == w.Service
 			})
 			isCause := func(f *finding) bool {
-				isOnPath := f.workload == nil || f.workload == w || f.workload.IsGateway && f.workload.gateway.Role == intent.EastWest
+				isOnPath := f.workload == nil || f.workload == w || f.workload.IsGateway && f.workload.gateway.Role == v1.EastWest
 				return f.affectsHealth() && f.check.hop != "" && f.check != checkDNSCapture && !f.isGuess && isOnPath
 			}
 			if p == nil || w.Service == "" || slices.ContainsFunc(known, isCause) {

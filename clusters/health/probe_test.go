@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/golden"
@@ -111,7 +112,7 @@ func TestProbes(t *testing.T) {
 	}
 	gateway := func(e *evidence) *intent.WorkloadFacts { return &e.server.Kubernetes.Workloads[0] }
 	behindNAT := func(e *evidence) { gateway(e).Service.Addresses = []string{"192.168.0.7"} }
-	forwarded := func(i *intents) { i.server.Gateways[0].Ports = &intent.GatewayPorts{TLS: 30001} }
+	forwarded := func(i *intents) { i.server.Gateways[0].Ports = &v1.GatewayPorts{TLS: 30001} }
 
 	checkEvidence(t, "testdata/probes.txt", []evidenceCase{
 		{"both probes succeed", nil, results("Verified", "Verified")},
@@ -160,8 +161,8 @@ func TestProbeTargets(t *testing.T) {
 		"a port that only the intent calls HTTP": {nil, false, []intent.ProbeTarget{withPort(own), remote}},
 		"a port that only Kubernetes calls HTTP": {func(i *intents) { i.service.Protocol = "TCP" }, true, []intent.ProbeTarget{own, remote}},
 		"a local client":                         {func(i *intents) { i.group.Placements[1].Clusters = fleettest.ClusterRefs(0) }, true, nil},
-		"probes disabled at the caller":          {func(i *intents) { i.client.Probes = intent.ProbesDisabled }, true, []intent.ProbeTarget{withPort(own)}},
-		"probes disabled at the server":          {func(i *intents) { i.server.Probes = intent.ProbesDisabled }, true, nil},
+		"probes disabled at the caller":          {func(i *intents) { i.client.Probes = v1.ProbesDisabled }, true, []intent.ProbeTarget{withPort(own)}},
+		"probes disabled at the server":          {func(i *intents) { i.server.Probes = v1.ProbesDisabled }, true, nil},
 		"a service on many clusters": {func(i *intents) {
 			for n := 2; n < 20; n++ {
 				i.more = append(i.more, fleettest.PutOp(t, fleettest.ClusterPath(n), fleettest.ClusterSpec(n)))

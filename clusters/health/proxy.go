@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // checkProxies checks that the proxies of a workload use istiod's configuration.
@@ -12,7 +13,7 @@ func (e *checks) checkProxies(w *workload, f *intent.WorkloadFacts) {
 	for _, p := range f.Proxies {
 		pod := w.Namespace + "/" + p.Pod
 		readLog := fmt.Sprintf("Check that the pod can reach port 15012 of istiod, and read `kubectl -n %s logs %s -c istio-proxy`.", w.Namespace, p.Pod)
-		if all(f.Pods, func(p intent.PodFacts) bool { return p.DataPlane == intent.Ambient }) { // all projects share the ztunnel
+		if all(f.Pods, func(p intent.PodFacts) bool { return p.DataPlane == v1.Ambient }) { // all projects share the ztunnel
 			pod, p.Message, readLog = p.Pod, "see the ztunnel's log.", "Check that ztunnel's log."
 		}
 		switch p.State {
@@ -32,7 +33,7 @@ func (e *checks) checkProxies(w *workload, f *intent.WorkloadFacts) {
 }
 
 // checkAmbientProxies checks that the proxies that run outside a workload's pods are ready.
-func (e *checks) checkAmbientProxies(w *workload, f *intent.WorkloadFacts, plane intent.DataPlane) {
+func (e *checks) checkAmbientProxies(w *workload, f *intent.WorkloadFacts, plane v1.DataPlane) {
 	add := func(outage intent.Outage, c *check, fix, format string, args ...any) {
 		switch outage {
 		case "":

@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // trust holds the fingerprints of a mesh's own root certificates, and of the other roots that it accepts.
@@ -113,7 +114,7 @@ const caRenewalPeriod = 30 * 24 * time.Hour
 
 func (e *checks) checkCAExpiry(now time.Time) {
 	renew := "Renew the certificate in the cacerts Secret."
-	if e.record.MeshCA == intent.CAFromHub {
+	if e.record.MeshCA == v1.CAFromHub {
 		renew = "The agent renews the mesh CA when it can reach the hub. Check when the issuing CA expires with `meshwright ca status`."
 	}
 	for _, m := range e.facts.Meshes {
@@ -135,7 +136,7 @@ const caReloadTime = 5 * time.Minute
 // checkCARenewal checks that istiod uses the given version of the hub-issued mesh CA.
 func (e *checks) checkCARenewal(version string, now time.Time) {
 	switch ca := e.facts.MeshCA; {
-	case e.record.MeshCA != intent.CAFromHub:
+	case e.record.MeshCA != v1.CAFromHub:
 	case version == "":
 		e.add(response.LevelWarning, checkMeshCA, nil, "Restore a backup of the hub, or run `meshwright ca init`.", "The hub has no issuing CA, so it can't renew the mesh CA.")
 	case ca != nil && ca.Message != "":

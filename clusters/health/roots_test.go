@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -25,7 +26,7 @@ func TestCARenewal(t *testing.T) {
 		{"2", &intent.MeshCAFacts{Version: "2", IssuedAt: now.Add(-time.Hour), ExpiresAt: other}, "Warning istiod is not using the mesh CA in the cacerts Secret."},
 	} {
 		e := checks{
-			needs: &needs{record: &intent.ClusterSpec{MeshCA: intent.CAFromHub}},
+			needs: &needs{record: &v1.ClusterSpec{MeshCA: v1.CAFromHub}},
 			facts: &intent.ClusterFacts{MeshCA: test.ca, Meshes: []intent.MeshFacts{{CAExpiry: loaded}}},
 		}
 		e.checkCARenewal(test.version, now)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // describePods names the pods of a workload in a message.
@@ -26,7 +27,7 @@ func unreadyLevel(f *intent.WorkloadFacts) response.Level {
 }
 
 // checkWorkload checks the pods of a service or a client. For a service, it also checks the Kubernetes Service.
-func (e *checks) checkWorkload(w *workload, plane intent.DataPlane) {
+func (e *checks) checkWorkload(w *workload, plane v1.DataPlane) {
 	if w.hasNoCalls {
 		e.checkAccounts(w, cmp.Or(e.workloads[w.Workload], &intent.WorkloadFacts{}).Pods)
 		return
@@ -63,7 +64,7 @@ func (e *checks) checkWorkload(w *workload, plane intent.DataPlane) {
 }
 
 // checkInjection checks that the pods of a workload are in the mesh, and that its next pods will be.
-func (e *checks) checkInjection(w *workload, pods []intent.PodFacts, plane intent.DataPlane) {
+func (e *checks) checkInjection(w *workload, pods []intent.PodFacts, plane v1.DataPlane) {
 	namespaces := e.facts.Kubernetes.Namespaces
 	i := slices.IndexFunc(namespaces, func(n intent.NamespaceFacts) bool { return n.Name == w.Namespace })
 	if i < 0 {
@@ -72,12 +73,12 @@ func (e *checks) checkInjection(w *workload, pods []intent.PodFacts, plane inten
 	// The revision label may name a revision tag, so accept any value.
 	injects := namespaces[i].Injection == "enabled" || namespaces[i].Injection == "" && namespaces[i].Revision != ""
 	hasWrongPlane := slices.ContainsFunc(pods, func(p intent.PodFacts) bool {
-		return p.DataPlane == "" || plane != intent.Mixed && p.DataPlane != plane
+		return p.DataPlane == "" || plane != v1.Mixed && p.DataPlane != plane
 	})
 	isOutside := all(pods, func(p intent.PodFacts) bool { return p.DataPlane == "" })
 	needsLabel := len(pods) == 0 || slices.ContainsFunc(pods, func(p intent.PodFacts) bool { return !p.HasInjectionLabel })
 	switch {
-	case hasWrongPlane && plane == intent.Ambient:
+	case hasWrongPlane && plane == v1.Ambient:
 		e.add(response.LevelError, checkInjection, w, "Set the label istio.io/dataplane-mode=ambient and remove any sidecar, or correct dataPlane.",
 			"Pods with the label %s are not in ambient mode, so the generated policies don't work for them.", describePods(w.Workload)).isTotal = isOutside
 	case hasWrongPlane:
@@ -86,10 +87,10 @@ func (e *checks) checkInjection(w *workload, pods []intent.PodFacts, plane inten
 			fix = e.injectionFix(w.Namespace) + " Then restart the pods."
 		}
 		e.add(response.LevelError, checkInjection, w, fix, "Pods with the label %s have no sidecar, so they don't enforce policies and can't reach other clusters.", describePods(w.Workload)).isTotal = isOutside
-	case plane == intent.Sidecar && !injects && needsLabel:
+	case plane == v1.Sidecar && !injects && needsLabel:
 		e.add(response.LevelWarning, checkInjection, w, e.injectionFix(w.Namespace), "Namespace %s is not labeled for sidecar injection, so new pods will not have a sidecar.", w.Namespace)
 	}
-	lacksCapture := func(p intent.PodFacts) bool { return p.DataPlane == intent.Sidecar && !p.DNSCapture }
+	lacksCapture := func(p intent.PodFacts) bool { return p.DataPlane == v1.Sidecar && !p.DNSCapture }
 	isOff := slices.ContainsFunc(e.facts.Meshes, func(m intent.MeshFacts) bool { return !m.DNSCapture }) // reported by a separate finding
 	if w.Service == "" && !isOff && slices.ContainsFunc(pods, lacksCapture) {
 		e.add(response.LevelError, checkDNSCapture, w, "Restart the pods: a sidecar reads the setting only when its pod is created.",
@@ -99,9 +100,9 @@ func (e *checks) checkInjection(w *workload, pods []intent.PodFacts, plane inten
 
 // checkHBONE looks for a service's sidecars that started before ambient mode was installed. ztunnel sends
 // plaintext to such sidecars.
-func (e *checks) checkHBONE(w *workload, pods []intent.PodFacts, plane intent.DataPlane) {
-	lacksHBONE := func(p intent.PodFacts) bool { return p.DataPlane == intent.Sidecar && !p.AcceptsHBONE }
-	if plane == intent.Ambient || !slices.ContainsFunc(pods, lacksHBONE) || !e.hasAmbientPods() {
+func (e *checks) checkHBONE(w *workload, pods []intent.PodFacts, plane v1.DataPlane) {
+	lacksHBONE := func(p intent.PodFacts) bool { return p.DataPlane == v1.Sidecar && !p.AcceptsHBONE }
+	if plane == v1.Ambient || !slices.ContainsFunc(pods, lacksHBONE) || !e.hasAmbientPods() {
 		return
 	}
 	hasAmbientClient := slices.ContainsFunc(e.apps, func(a placedApp) bool {
@@ -206,7 +207,7 @@ func (e *checks) checkClosedPorts(w *workload, service string, ports []intent.Po
 // listsPort reports whether the workload's intent declares or opens a port of a Service, which has the given target.
 func (w *workload) listsPort(service string, port, target int) bool {
 	return slices.Contains(w.openPorts, target) ||
-		slices.ContainsFunc(w.ports, func(p intent.ServicePort) bool {
+		slices.ContainsFunc(w.ports, func(p v1.ServicePort) bool {
 			return p.PodPort() == target || w.Service == service && p.Port == port
 		})
 }
@@ -248,7 +249,7 @@ func (e *checks) checkLabels(w *workload, service string, f *intent.WorkloadFact
 	}
 }
 
-func (e *checks) checkPort(w *workload, service string, want intent.ServicePort, got intent.PortFacts) {
+func (e *checks) checkPort(w *workload, service string, want v1.ServicePort, got intent.PortFacts) {
 	const correctTarget = "Set targetPort to the same port in the Service and in the intent."
 	switch i := slices.IndexFunc(got.TargetPorts, func(port int) bool { return port != want.PodPort() }); {
 	case i < 0:
@@ -274,7 +275,7 @@ func (e *checks) checkPort(w *workload, service string, want intent.ServicePort,
 	if got.Protocol != "" && !isWrong {
 		return
 	}
-	fix := "Name the port " + intent.PortName(want.Protocol, want.Port) + ", or set its appProtocol."
+	fix := "Name the port " + v1.PortName(want.Protocol, want.Port) + ", or set its appProtocol."
 	if got.Protocol == "" {
 		e.add(response.LevelWarning, checkPortName, w, fix,
 			"Port %d of Service %s declares no protocol, so Istio detects it automatically, which stalls server-first protocols.", want.Port, service)

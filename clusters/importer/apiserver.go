@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -30,7 +30,7 @@ func (c *Cluster) findObstacle(t *resource.Type, o *unstructured.Unstructured) s
 	// The release doesn't matter, because the object must keep working after Istio is upgraded.
 	limitation := resource.XDSLimitation(&resource.Config{Type: t, Labels: o.GetLabels(), Annotations: o.GetAnnotations(), Spec: spec}, math.MaxInt)
 
-	isNotHTTP := func(p *networking.ServicePort) bool { return !intent.Protocol(strings.ToUpper(p.Protocol)).IsHTTP() }
+	isNotHTTP := func(p *networking.ServicePort) bool { return !v1.Protocol(strings.ToUpper(p.Protocol)).IsHTTP() }
 	isRolloutController := func(f metav1.ManagedFieldsEntry) bool { return slices.Contains(rolloutControllers, f.Manager) }
 	switch {
 	case limitation != "" && !worksWithoutAddress:
@@ -51,7 +51,7 @@ func (c *Cluster) findReader(o *unstructured.Unstructured, parents map[objectKey
 	isForDNS := func(key string) bool { return strings.HasPrefix(key, "external-dns.alpha.kubernetes.io/") }
 	t, _ := typeOf(o)
 	switch isDeclared := c.Spec.DataPlane.HasZtunnel(); {
-	case !t.IsXDS() || c.Spec.Delivery == intent.DeliverBundle:
+	case !t.IsXDS() || c.Spec.Delivery == v1.DeliverBundle:
 		return "where `meshwright install` keeps it up to date"
 	case plan.IsForZtunnel(o.GetKind()) && isDeclared:
 		return "because ztunnel is configured only from there"

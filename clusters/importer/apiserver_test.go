@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // TestObjectsNeededInAPIServer checks which objects are left alone, and which are imported but keep their originals.
@@ -32,23 +32,23 @@ func TestObjectsNeededInAPIServer(t *testing.T) {
 		"HTTP to endpoints":        {entry + ", uid: u" + http + ", endpoints: [{address: 192.0.2.1}]" + allocated, nil, "leave istiod allocates addresses only"},
 		"TLS by DNS":               {entry + ", uid: u" + strings.Replace(http, "HTTP", "TLS", 1) + allocated, nil, "leave it would lose the address"},
 		"TLS without allocation":   {entry + ", uid: u" + strings.Replace(http, "HTTP", "TLS", 1) + "}}", nil, "take "},
-		"a WasmPlugin before 1.30": {"{apiVersion: extensions.istio.io/v1alpha1, kind: WasmPlugin, metadata: {name: a, namespace: shop}}", func(c *Cluster) { c.Spec.Istio = &intent.IstioInstall{Version: "1.29"} }, "leave istiod reads WasmPlugins"},
+		"a WasmPlugin before 1.30": {"{apiVersion: extensions.istio.io/v1alpha1, kind: WasmPlugin, metadata: {name: a, namespace: shop}}", func(c *Cluster) { c.Spec.Istio = &v1.IstioInstall{Version: "1.29"} }, "leave istiod reads WasmPlugins"},
 		"a hidden address":         {entry + ", uid: u" + tcp + allocated, func(c *Cluster) { c.Bundle = parseObjects(t, entry+tcp+"}}") }, "refuse istiod allocates addresses only"},
 		"health checks":            {"{apiVersion: networking.istio.io/v1, kind: WorkloadEntry, metadata: {name: a, namespace: shop, annotations: {proxy.istio.io/health-checks-enabled: 'true'}}}", nil, "leave istiod records"},
 		"Argo Rollouts":            {route + ", managedFields: [{manager: rollouts-controller}]}}", nil, "leave a rollout controller"},
 		"a policy for sidecars":    {strict, nil, "take "},
 		"a policy for ztunnel":     {strict, withZtunnel, "take keep the original in the API server, because ztunnel is configured only from there: set the cluster's dataPlane"},
-		"a record with ambient":    {strict, func(c *Cluster) { c.Spec.DataPlane = intent.Mixed }, "take keep the original in the API server, because ztunnel is configured only from there"},
+		"a record with ambient":    {strict, func(c *Cluster) { c.Spec.DataPlane = v1.Mixed }, "take keep the original in the API server, because ztunnel is configured only from there"},
 		"a route in ambient mode":  {route + "}}", withZtunnel, "take "},
 		"ExternalDNS":              {route + ", annotations: {external-dns.alpha.kubernetes.io/target: a.example}}}", nil, "take keep the original in the API server, where ExternalDNS"},
 		"an unknown release":       {entry + http + "}}", func(c *Cluster) { c.Spec.Istio = nil }, "take keep the original in the API server, until the cluster's istio.version is 1.30"},
-		"delivery by bundle":       {route + "}}", func(c *Cluster) { c.Spec.Delivery = intent.DeliverBundle }, "take keep the original in the API server, where `meshwright install`"},
+		"delivery by bundle":       {route + "}}", func(c *Cluster) { c.Spec.Delivery = v1.DeliverBundle }, "take keep the original in the API server, where `meshwright install`"},
 		"a finalizer":              {route + ", finalizers: [example.com/a]}}", nil, "take keep the original in the API server, where the controller"},
 		"the parent of some route": {entry + http + "}}\n---\n{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: a, namespace: shop}, spec: {parentRefs: [{group: networking.istio.io, kind: ServiceEntry, name: a}]}}", nil, "take keep the original in the API server, where Gateway API routes"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cluster := testCluster()
-			cluster.Spec.Istio = &intent.IstioInstall{Version: "1.30"}
+			cluster.Spec.Istio = &v1.IstioInstall{Version: "1.30"}
 			if c.change != nil {
 				c.change(&cluster)
 			}

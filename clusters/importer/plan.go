@@ -14,6 +14,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/installer"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -22,7 +23,7 @@ import (
 // Cluster is Meshwright's view of the cluster that the objects are imported from.
 type Cluster struct {
 	Path   intent.Path
-	Spec   *intent.ClusterSpec
+	Spec   *v1.ClusterSpec
 	Bundle []unstructured.Unstructured // the objects that it currently receives, on either channel
 
 	HasZtunnel bool // the cluster shows signs of ambient mode, regardless of its cluster record
@@ -254,8 +255,8 @@ const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 
 // State returns the state for the object's IstioResource. It preserves the object's creation time, because
 // istiod prefers the older of two conflicting objects.
-func (i *Item) State() *intent.ObjectState {
-	return &intent.ObjectState{CreatedAt: i.Object.GetCreationTimestamp().Time}
+func (i *Item) State() *v1.ObjectState {
+	return &v1.ObjectState{CreatedAt: i.Object.GetCreationTimestamp().Time}
 }
 
 // ResourceSpec returns the spec of the IstioResource for item.
@@ -265,9 +266,9 @@ func (c *Cluster) ResourceSpec(item Item) intent.IstioResourceSpec {
 	delete(annotations, lastApplied)
 	return intent.IstioResourceSpec{
 		Clusters: intent.ClusterSelector{Clusters: []intent.ClusterRef{{ClusterProvider: c.Path.Segment(2), Cluster: c.Path.Name()}}},
-		Resource: intent.KubernetesObject{
+		Resource: v1.KubernetesObject{
 			APIVersion: o.GetAPIVersion(), Kind: o.GetKind(), Spec: specOf(o),
-			Metadata: intent.KubernetesMetadata{Name: o.GetName(), Namespace: o.GetNamespace(), Labels: o.GetLabels(), Annotations: annotations},
+			Metadata: v1.KubernetesMetadata{Name: o.GetName(), Namespace: o.GetNamespace(), Labels: o.GetLabels(), Annotations: annotations},
 		},
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // parseObjects parses YAML objects separated by "---" lines.
@@ -29,7 +30,7 @@ func parseObjects(t *testing.T, text string) (out []unstructured.Unstructured) {
 const group = "/v2/projects/imported/composite-apps/edge/v1/deployment-intent-groups/shop-1"
 
 func testCluster() Cluster {
-	return Cluster{Path: "/v2/cluster-providers/edge/clusters/shop-1", Spec: &intent.ClusterSpec{ClusterDomain: "cluster.local"}}
+	return Cluster{Path: "/v2/cluster-providers/edge/clusters/shop-1", Spec: &v1.ClusterSpec{ClusterDomain: "cluster.local"}}
 }
 
 // TestPlan checks the decision for an object, given the cluster's bundle.

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/backoff"
 )
 
@@ -35,7 +36,7 @@ var (
 
 // waypointOf returns the name of the generated waypoint that an object is attached to, or "".
 func waypointOf(kind string, o metav1.Object) string {
-	if name := o.GetLabels()[useWaypointLabel]; (kind == "Service" || kind == "ServiceEntry") && strings.HasPrefix(name, intent.GeneratedPrefix) {
+	if name := o.GetLabels()[useWaypointLabel]; (kind == "Service" || kind == "ServiceEntry") && strings.HasPrefix(name, v1.GeneratedPrefix) {
 		return name
 	}
 	return ""

@@ -4,13 +4,14 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/kubetest"
 )
 
 // serviceLabels attaches an app's own Service to a waypoint.
 const serviceLabels = `{apiVersion: v1, kind: Service, metadata: {name: web, namespace: shop, labels: {istio.io/use-waypoint: ` + waypointName + `}}}`
 
-const waypointName = intent.GeneratedPrefix + "prod"
+const waypointName = v1.GeneratedPrefix + "prod"
 
 func (r *rig) startWaypoint() {
 	r.Set("gateways/"+waypointName, r.parse(`{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, status: {addresses: [{value: 10.0.0.9}]}}`))

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/clusters/istiod/istiodtest"
 	"github.com/meshwright/meshwright/snapshot"
@@ -68,7 +69,7 @@ func TestAppliedObjects(t *testing.T) {
 	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
 	serving := recordedPages(t, snap)
 	serving["/debug/configz"] = "[]"
-	snap = snap.WithDescription(snapshot.Description{Delivery: intent.DeliverBundle})
+	snap = snap.WithDescription(snapshot.Description{Delivery: v1.DeliverBundle})
 	for name, test := range map[string]struct {
 		istiod          pages
 		isApplied       bool
@@ -91,7 +92,7 @@ func TestIstiodCatchesUp(t *testing.T) {
 	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
 	synced := recordedPages(t, snap)
 	empty := synced.with("/debug/configz", synced["/debug/configz"], "[]")
-	target := istiod.Target{Snapshot: snap.WithDescription(snapshot.Description{Delivery: intent.DeliverBundle}), IsApplied: true}
+	target := istiod.Target{Snapshot: snap.WithDescription(snapshot.Description{Delivery: v1.DeliverBundle}), IsApplied: true}
 	want := compareTarget(t, target, synced).Report
 
 	c := istiod.DefaultConfig()

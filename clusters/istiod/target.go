@@ -1,7 +1,7 @@
 package istiod
 
 import (
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -23,13 +23,13 @@ type Target struct {
 
 // IsFromAPIServer reports whether the istiods are expected to have read all objects from the API server.
 func (t Target) IsFromAPIServer() bool {
-	return t.IsApplied && t.Snapshot.Delivery == intent.DeliverBundle
+	return t.IsApplied && t.Snapshot.Delivery == v1.DeliverBundle
 }
 
 // types returns the types whose resources the istiods must have. With delivery: bundle, they
 // need none until the agent has applied the bundle.
 func (t Target) types() []*resource.Type {
-	if t.Snapshot.Delivery == intent.DeliverBundle && !t.IsApplied {
+	if t.Snapshot.Delivery == v1.DeliverBundle && !t.IsApplied {
 		return nil
 	}
 	return resource.XDSTypes

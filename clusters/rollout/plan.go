@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -224,7 +225,7 @@ func (i *impact) candidates() []intent.Path {
 // namedClusters returns the clusters that the wave w lists or selects, in path order. An unknown name is an
 // error, because a typo would silently make a later wave larger.
 func namedClusters(st *state.State, w waves.Wave) ([]intent.Path, error) {
-	out := slices.Clone(st.SelectClusters(intent.ClusterSelector{Selector: &intent.Selector{MatchLabels: w.MatchLabels}}))
+	out := slices.Clone(st.SelectClusters(intent.ClusterSelector{Selector: &v1.Selector{MatchLabels: w.MatchLabels}}))
 	if len(w.MatchLabels) > 0 && len(out) == 0 {
 		return nil, errors.New("selects labels that no cluster has")
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -34,9 +34,9 @@ func place(t *testing.T, servers, clients []int) intent.Op {
 
 // split returns a write of a route that splits traffic evenly between versions.
 func split(t *testing.T, versions ...string) intent.Op {
-	spec := &intent.RoutingRuleSpec{}
+	spec := &v1.RouteSpec{}
 	for _, v := range versions {
-		spec.Split = append(spec.Split, routing.Split{Weight: 100 / len(versions), Version: &routing.Version{Labels: map[string]string{"version": v}}})
+		spec.Split = append(spec.Split, v1.Split{Weight: 100 / len(versions), Version: &v1.Version{Labels: map[string]string{"version": v}}})
 	}
 	return fleettest.PutOp(t, rulePath, spec)
 }
@@ -85,7 +85,7 @@ func TestPlan(t *testing.T) {
 	center, shops := []int{0}, []int{1, 2, 3}
 	star, half := place(t, center, shops), waves.Strategy{Waves: []waves.Wave{{Percent: 25}, {Percent: 50}}}
 	fleetWide := fleettest.ServiceSpec(1)
-	fleetWide.Scope = intent.ScopeFleet
+	fleetWide.Scope = v1.ScopeFleet
 	renamed := fleettest.ServiceSpec(0)
 	renamed.ServiceName = "new"
 	const moved = ", so that clients and the services that they call change in a safe order"
@@ -178,7 +178,7 @@ func TestPlanWhileDraining(t *testing.T) {
 func TestVerifyJudgesCalls(t *testing.T) {
 	service := fleettest.ServicePath(0, 0)
 	scoped := fleettest.ServiceSpec(0)
-	scoped.Scope = intent.ScopeCluster
+	scoped.Scope = v1.ScopeCluster
 	const lost = "the rollout's author has not confirmed this loss: on c1: calls from client to svc0.shop.mesh.internal would fail: the client's calls fail, " +
 		"because the service's scope is cluster and the service does not run on this cluster: place app server on this cluster, or widen the scope"
 	for confirmed, want := range map[intent.Path]string{service + "/clients/c": "<nil>", service + "/clients/other": lost, service: lost} {
@@ -245,7 +245,7 @@ func TestOtherTenantsHaveNoSay(t *testing.T) {
 		store := fleettest.Fleet(t, 5)
 		rollout := start(t, store, firstWave("c2"), place(t, []int{0}, []int{1, 2}))
 		if hasTenants {
-			store.MustApply(t, fleettest.PutOp(t, intent.ProjectPath("games"), &intent.ProjectSpec{}))
+			store.MustApply(t, fleettest.PutOp(t, intent.ProjectPath("games"), &v1.ProjectSpec{}))
 		}
 		store.MustApply(t, fleettest.PutOp(t, group, fleettest.GroupSpec("games", 1, 1)), fleettest.PutOp(t, group+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}),
 			fleettest.PutOp(t, service, fleettest.ServiceSpec(0)), fleettest.PutOp(t, service+"/clients/c", client))

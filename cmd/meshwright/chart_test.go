@@ -20,7 +20,7 @@ import (
 	policy "k8s.io/api/policy/v1"
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/internal/testing/golden"
@@ -259,7 +259,7 @@ func TestAgentChartReceivesFailedCalls(t *testing.T) {
 		const name = "failed-calls"
 		var got []string
 		for _, port := range r.service.Spec.Ports {
-			if port.Port == intent.FailedCallsPort && port.TargetPort.StrVal == name {
+			if port.Port == v1.FailedCallsPort && port.TargetPort.StrVal == name {
 				got = append(got, "Service port "+port.Name)
 			}
 		}

@@ -146,7 +146,7 @@ func TestSchemaDescribesFields(t *testing.T) {
 		for name, p := range properties {
 			text, _ := p.(map[string]any)["description"].(string)
 			if len(strings.Fields(text)) < 2 || !strings.HasSuffix(text, ".") || unfit.MatchString(text) {
-				t.Errorf("%s.%s needs a description in intentapi/openapi/openapi.yaml, and has %q", place, name, text)
+				t.Errorf("%s.%s needs a comment in api/v1, and has %q", place, name, text)
 			}
 			check(place+"."+name, p.(map[string]any))
 		}
@@ -162,7 +162,8 @@ func TestSchemaDescribesFields(t *testing.T) {
 		check(form.Name, schema)
 
 		spec, _ := schema["properties"].(map[string]any)["spec"].(map[string]any)["properties"].(map[string]any)
-		if diff := cmp.Diff(slices.Compact(slices.Sorted(slices.Values(form.SpecFields()))), slices.Sorted(maps.Keys(spec))); diff != "" {
+		decoded := document.FieldsOf(document.FieldsOf(form.Type)["spec"].Type)
+		if diff := cmp.Diff(slices.Sorted(maps.Keys(decoded)), slices.Sorted(maps.Keys(spec))); diff != "" {
 			t.Errorf("the fields of %s.spec (-decoder +schema):\n%s", form.Name, diff)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access"
 )
 
@@ -86,7 +87,7 @@ func SharedScript(token *intent.SharedTokenSpec, in Invitation) (string, error) 
 	return s.render("", record, in)
 }
 
-func (s script) render(name string, record *intent.ClusterSpec, in Invitation) (string, error) {
+func (s script) render(name string, record *v1.ClusterSpec, in Invitation) (string, error) {
 	istiod, err := IstiodValues(name, record, ConfigSource{Address: agentService})
 	if err != nil {
 		return "", err
@@ -94,7 +95,7 @@ func (s script) render(name string, record *intent.ClusterSpec, in Invitation) (
 	s.IstiodValues, s.AgentValues, s.ExpiresAt = istiod.yaml(), agentValues(record, in.Hubs).yaml(), in.ExpiresAt.UTC().Format(time.RFC3339)
 	s.MeshRoots, s.IsAmbient = in.MeshRoots, record.DataPlane.HasZtunnel()
 	if record.ReportFailedCalls {
-		s.ReportingReleases = intent.ReportingReleases
+		s.ReportingReleases = v1.ReportingReleases
 	}
 	var text strings.Builder
 	if err := scriptTemplate.Execute(&text, s); err != nil {
@@ -105,10 +106,10 @@ func (s script) render(name string, record *intent.ClusterSpec, in Invitation) (
 
 // agentValues returns the values for the agent's chart, with the least permissions that the
 // record needs.
-func agentValues(record *intent.ClusterSpec, hubs []string) Values {
+func agentValues(record *v1.ClusterSpec, hubs []string) Values {
 	values := Values{"hubs": hubs, "joinToken": "join-token"}
 	switch {
-	case record.Delivery == intent.DeliverBundle:
+	case record.Delivery == v1.DeliverBundle:
 		values.set("permissions", "all")
 	case record.DataPlane.HasZtunnel():
 		values.set("permissions", "ambient")

@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 )
 
@@ -16,11 +17,11 @@ func TestAgentValuesMatchSchema(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, record := range map[string]*intent.ClusterSpec{
+	for name, record := range map[string]*v1.ClusterSpec{
 		"default":  {},
-		"revision": {Istio: &intent.IstioInstall{Revision: "canary"}},
-		"bundle":   {Delivery: intent.DeliverBundle},
-		"ambient":  {DataPlane: intent.Ambient},
+		"revision": {Istio: &v1.IstioInstall{Revision: "canary"}},
+		"bundle":   {Delivery: v1.DeliverBundle},
+		"ambient":  {DataPlane: v1.Ambient},
 	} {
 		var values any
 		if err := yaml.Unmarshal([]byte(agentValues(record, []string{"hub.example:15012"}).yaml()), &values); err != nil {
@@ -33,10 +34,10 @@ func TestAgentValuesMatchSchema(t *testing.T) {
 }
 
 func TestScriptWithRevision(t *testing.T) {
-	cluster := &intent.Object{Path: intent.ClusterPath("edge", "depot"), Metadata: intent.Metadata{Name: "depot"}, Spec: &intent.ClusterSpec{
+	cluster := &intent.Object{Path: intent.ClusterPath("edge", "depot"), Metadata: intent.Metadata{Name: "depot"}, Spec: &v1.ClusterSpec{
 		TrustDomain: "depot.example",
-		Istio:       &intent.IstioInstall{Revision: "canary"},
-		Gateways:    []intent.Gateway{{Name: "eastwestgateway", Role: intent.EastWest}},
+		Istio:       &v1.IstioInstall{Revision: "canary"},
+		Gateways:    []v1.Gateway{{Name: "eastwestgateway", Role: v1.EastWest}},
 	}}
 	cluster.Normalize()
 	text, err := Script(cluster, Invitation{Token: "TOKEN", Hubs: []string{"hub.example:15012"}, MeshRoots: "ROOTS\n"})

@@ -9,7 +9,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/deploy/istiod"
 )
 
@@ -37,12 +37,12 @@ func (v Values) set(key string, value any) {
 
 // IstiodValues returns the values for the istiod chart: the shared settings, overridden by the values from the
 // cluster record.
-func IstiodValues(name string, record *intent.ClusterSpec, source ConfigSource) (Values, error) {
+func IstiodValues(name string, record *v1.ClusterSpec, source ConfigSource) (Values, error) {
 	values := Values{}
 	if err := yaml.Unmarshal([]byte(istiod.MeshValues), &values); err != nil {
 		return nil, fmt.Errorf("read the shared settings: %w", err)
 	}
-	if record.Delivery != intent.DeliverBundle {
+	if record.Delivery != v1.DeliverBundle {
 		// If two sources have the same object, istiod uses the first source's copy.
 		values.set("meshConfig.configSources", []any{source.entry(), Values{"address": "k8s://"}})
 	}
@@ -69,7 +69,7 @@ func IstiodValues(name string, record *intent.ClusterSpec, source ConfigSource) 
 	return values, nil
 }
 
-func isDualStack(record *intent.ClusterSpec) bool { return len(record.IPFamilies) > 1 }
+func isDualStack(record *v1.ClusterSpec) bool { return len(record.IPFamilies) > 1 }
 
 // ConfigSource is the hub or the agent from which istiod pulls its configuration.
 type ConfigSource struct {
@@ -88,7 +88,7 @@ func (s ConfigSource) entry() Values {
 }
 
 // GatewayValues returns the values for the gateway chart.
-func GatewayValues(record *intent.ClusterSpec, name string) (Values, error) {
+func GatewayValues(record *v1.ClusterSpec, name string) (Values, error) {
 	var names []string
 	for _, g := range record.Gateways {
 		names = append(names, g.Name)
@@ -110,7 +110,7 @@ func GatewayValues(record *intent.ClusterSpec, name string) (Values, error) {
 	}
 	ports := []servicePort{newServicePort("status-port", 15021, 15021)}
 	switch g.Role {
-	case intent.EastWest:
+	case v1.EastWest:
 		tls := newServicePort("tls", g.Ports.TLS, 15443)
 		ports = append(ports, tls)
 		// The chart's networkGateway value would set the same label and variable, but it also exposes istiod's
@@ -120,12 +120,12 @@ func GatewayValues(record *intent.ClusterSpec, name string) (Values, error) {
 			labels["networking.istio.io/gatewayPort"] = strconv.Itoa(tls.Port)
 			values.set("env.ISTIO_META_REQUESTED_NETWORK_VIEW", record.Network)
 		}
-	case intent.Ingress:
+	case v1.Ingress:
 		ports = append(ports, newServicePort("http2", g.Ports.HTTP, 80), newServicePort("https", g.Ports.HTTPS, 443))
 		for _, m := range g.TCPPorts {
-			ports = append(ports, servicePort{Name: intent.PortName("TCP", m.Port), Port: m.Port, TargetPort: m.TargetPort})
+			ports = append(ports, servicePort{Name: v1.PortName("TCP", m.Port), Port: m.Port, TargetPort: m.TargetPort})
 		}
-	case intent.Egress:
+	case v1.Egress:
 		ports = append(ports, servicePort{Name: "https", Port: g.Ports.HTTPS, TargetPort: g.Ports.HTTPS})
 		values.set("service.type", "ClusterIP")
 	}
@@ -147,7 +147,7 @@ type servicePort struct {
 // newServicePort returns the Service port for a gateway's external port. If port is a node port, it forwards to
 // the port usual, as the generated Gateways expect.
 func newServicePort(name string, port, usual int) servicePort {
-	if slices.Contains(intent.ListenerPorts(port, usual), usual) && port != usual {
+	if slices.Contains(v1.ListenerPorts(port, usual), usual) && port != usual {
 		return servicePort{Name: name, Port: usual, TargetPort: usual, NodePort: port}
 	}
 	return servicePort{Name: name, Port: port, TargetPort: port}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
@@ -38,5 +39,5 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(cluster.Metadata.ResourceVersion, cluster.Spec.(*intent.ClusterSpec).Gateways)
+	fmt.Println(cluster.Metadata.ResourceVersion, cluster.Spec.(*v1.ClusterSpec).Gateways)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// GetObject returns the object at a path. Its Spec has the type of its kind, such as *[intent.ServiceSpec].
+// GetObject returns the object at a path. Its Spec has the type of its kind, such as *[v1.ServiceSpec].
 func (c *Client) GetObject(ctx context.Context, path intent.Path) (response.Object, error) {
 	object := response.Object{Spec: intent.NewSpec(path.Kind())}
 	err := c.Get(ctx, string(path), nil, &object)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // fieldAliases maps the spec field names that EMCO's clients use to Meshwright's field names.
@@ -71,7 +72,7 @@ func replaceAliases(k intent.Kind, body any) (aliasNames, []field.Violation) {
 	if k == intent.KindService {
 		replaceBoolean(spec["management"], "sidecarProxy", "yes", "no")
 		replaceBoolean(spec["istio"], "sidecar-proxy", "yes", "no")
-		replaceBoolean(spec["istio"], "mutualTLS", intent.TLSMutual, intent.TLSNone)
+		replaceBoolean(spec["istio"], "mutualTLS", v1.TLSMutual, v1.TLSNone)
 	}
 	if k == intent.KindService || k == intent.KindExternalService {
 		convertPort(spec)

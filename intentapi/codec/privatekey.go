@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -48,9 +49,9 @@ func SealKeys(o *intent.Object, seal func(key string) (string, error)) (*intent.
 // withKey returns a copy of o whose private key is replaced with text.
 func withKey(o *intent.Object, text string) *intent.Object {
 	switch spec := o.Spec.(type) {
-	case *intent.AgentCASpec:
-		return withSpec(o, &intent.AgentCASpec{Certificate: spec.Certificate, PrivateKey: text})
-	case *intent.ServiceSpec:
+	case *v1.AgentCASpec:
+		return withSpec(o, &v1.AgentCASpec{Certificate: spec.Certificate, PrivateKey: text})
+	case *v1.ServiceSpec:
 		certs := *spec.External.ExternalCerts
 		certs.ServicePrivateKey = text
 		external := *spec.External
@@ -58,13 +59,13 @@ func withKey(o *intent.Object, text string) *intent.Object {
 		open := *spec
 		open.External = &external
 		return withSpec(o, &open)
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		tls := *spec.TLS
 		tls.ClientPrivateKey = text
 		open := *spec
 		open.TLS = &tls
 		return withSpec(o, &open)
-	case *intent.GeneratorSpec:
+	case *v1.GeneratorSpec:
 		tls := *spec.TLS
 		tls.ClientPrivateKey = text
 		open := *spec
@@ -111,6 +112,14 @@ func RestoreKey(stored *intent.Object, body any) {
 	}
 }
 
+// WithStoredKey is like [RestoreKey] for a decoded object. It does not modify o.
+func WithStoredKey(stored, o *intent.Object) *intent.Object {
+	if key := privateKey(stored); key != "" && privateKey(o) == intent.KeyFingerprint(key) {
+		return withKey(o, key)
+	}
+	return o
+}
+
 // RestoreKeys calls RestoreKey for each operation in a transaction whose object the caller may read. For other
 // objects, the result would reveal whether a fingerprint matches the object's key.
 func RestoreKeys(st *state.State, body any, canRead func(intent.Path) bool) {
@@ -131,19 +140,19 @@ func privateKey(o *intent.Object) string {
 		return ""
 	}
 	switch spec := o.Spec.(type) {
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		if spec.External != nil && spec.External.ExternalCerts != nil {
 			return spec.External.ExternalCerts.ServicePrivateKey
 		}
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		if spec.TLS != nil {
 			return spec.TLS.ClientPrivateKey
 		}
-	case *intent.GeneratorSpec:
+	case *v1.GeneratorSpec:
 		if spec.TLS != nil {
 			return spec.TLS.ClientPrivateKey
 		}
-	case *intent.AgentCASpec:
+	case *v1.AgentCASpec:
 		return spec.PrivateKey
 	}
 	return ""

@@ -58,6 +58,12 @@ type Document struct {
 	State  any             // the server-assigned state of an exported object, or nil
 	Place  Place
 
+	// Decoded is set for a document with apiVersion and kind. It replaces State, and its object is more exact than
+	// Body, which omits empty lists.
+	Decoded *document.Decoded
+	// Violations are the faults that make the object malformed, with their positions.
+	Violations []field.Violation
+
 	IsWhole   bool // delete the stored child objects that no document describes
 	IsImplied bool // a traffic group that a short document implies, and that the user did not write
 }
@@ -168,23 +174,28 @@ func (d *parser) add(place Place) {
 
 // addShort adds the objects of a document with apiVersion and kind.
 func (d *parser) addShort(place Place, fields map[string]any) error {
+	if spec, ok := fields["spec"].(map[string]any); ok && fields["kind"] == document.FormOf(intent.KindIstioResource).Name {
+		manifest.DropServerFields(spec["resource"])
+	}
 	objects, violations := document.Decode(fields)
 	for _, v := range violations {
 		d.reject(place, v.Field, v.Message)
 	}
 	for _, o := range objects {
-		place.source, place.defaults = o.Source, o.Defaults
-		doc := Document{Action: Put, Path: o.Path, IsWhole: o.IsWhole, IsImplied: o.IsImplied, Place: place}
+		doc := Document{Action: Put, Path: o.Object.Path, Decoded: o, IsWhole: o.IsWhole, IsImplied: o.IsImplied, Place: place}
+		doc.Place.source, doc.Place.defaults = o.Source, o.Defaults
+		for _, v := range o.Violations {
+			doc.Violations = append(doc.Violations, place.Violation(v.Field, v.Message))
+		}
 		if o.IsImplied {
 			doc.Action = CreateIfAbsent
 		}
 		if o.DefaultsToTCP() {
-			d.defaultsToTCP[o.Path] = true
-		} else if o.NeedsHTTP() {
+			d.defaultsToTCP[doc.Path] = true
+		} else if o.NeedsHTTP() && o.Violations == nil {
 			d.httpRules = append(d.httpRules, doc)
 		}
-		doc.State = o.State
-		if err := d.addObject(doc, o.Metadata, o.Spec); err != nil {
+		if err := d.addWithBody(doc, o.Object); err != nil {
 			return err
 		}
 	}
@@ -278,6 +289,11 @@ func (d *parser) addObject(doc Document, metadata map[string]any, spec any) erro
 	if !d.spend(metadata) || !d.spend(spec) {
 		return manifest.ErrTooLarge
 	}
+	return d.addWithBody(doc, map[string]any{"metadata": metadata, "spec": spec})
+}
+
+// addWithBody adds doc with the JSON encoding of value as its body.
+func (d *parser) addWithBody(doc Document, value any) error {
 	if doc.Action == Put {
 		if first, isRepeated := d.described[doc.Path]; isRepeated {
 			d.reject(doc.Place, "", fmt.Sprintf("%s is already described at %s", document.Name(doc.Path), first))
@@ -286,11 +302,11 @@ func (d *parser) addObject(doc Document, metadata map[string]any, spec any) erro
 		d.described[doc.Path] = doc.Place
 	}
 
-	body, err := json.Marshal(map[string]any{"metadata": metadata, "spec": spec})
+	body, err := json.Marshal(value)
 	if err != nil {
 		return fmt.Errorf("cannot be encoded as JSON: %w", err)
 	}
-	if len(body) > MaxDocumentBytes {
+	if len(body) > document.MaxBytes || doc.Decoded != nil && !d.spend(string(body)) {
 		return manifest.ErrTooLarge
 	}
 	doc.Body = body
@@ -304,7 +320,7 @@ func decodeFields(node *yaml.Node) (map[string]any, error) {
 	if node.Kind != yaml.MappingNode {
 		return nil, errors.New("must be an object with apiVersion, kind, metadata and spec")
 	}
-	value, err := manifest.DecodeYAML(node, MaxDocumentBytes)
+	value, err := manifest.DecodeYAML(node, document.MaxBytes)
 	if err != nil {
 		return nil, err
 	}

@@ -13,9 +13,6 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// MaxDocumentBytes limits one document, and each object in it, as JSON.
-const MaxDocumentBytes = 1 << 20
-
 // Limits bounds the files of one request.
 type Limits struct {
 	Bytes   int64

@@ -8,8 +8,8 @@ import (
 	"go.yaml.in/yaml/v3"
 	jsonyaml "sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Document is the OpenAPI document. It is immutable.
@@ -22,8 +22,8 @@ type Document struct {
 
 // Operation describes one method of one path.
 type Operation struct {
-	Query []string      // the names of its query parameters
-	Roles []intent.Role // the roles that may call it
+	Query []string  // the names of its query parameters
+	Roles []v1.Role // the roles that may call it
 }
 
 // Load returns the document. It is parsed once per process.
@@ -51,7 +51,7 @@ func parseDocument(text []byte) (*Document, error) {
 	var source struct {
 		Paths map[string]map[string]struct {
 			Parameters []parameter
-			Roles      []intent.Role `yaml:"x-roles"`
+			Roles      []v1.Role `yaml:"x-roles"`
 		}
 		Components struct {
 			Parameters map[string]parameter
@@ -67,7 +67,7 @@ func parseDocument(text []byte) (*Document, error) {
 	}
 	d := &Document{operations: map[string]Operation{}, schemas: schemas}
 	d.page, d.jsonSchema = sync.OnceValues(d.renderPage), sync.OnceValues(d.renderJSONSchema)
-	d.yaml = sync.OnceValues(func() ([]byte, error) { return d.addDerivedSchemas(text) })
+	d.yaml = sync.OnceValues(func() ([]byte, error) { return addDerivedSchemas(text) })
 	d.json = sync.OnceValues(func() ([]byte, error) {
 		whole, err := d.YAML()
 		if err != nil {
@@ -80,7 +80,7 @@ func parseDocument(text []byte) (*Document, error) {
 		for method, given := range methods {
 			operation := Operation{Query: []string{}, Roles: given.Roles}
 			if len(operation.Roles) == 0 {
-				operation.Roles = []intent.Role{intent.Admin}
+				operation.Roles = []v1.Role{v1.Admin}
 			}
 			for _, p := range given.Parameters {
 				if name, isRef := strings.CutPrefix(p.Ref, "#/components/parameters/"); isRef {
@@ -109,6 +109,9 @@ func (d *Document) JSON() ([]byte, error) { return d.json() }
 func (d *Document) Operation(method, template string) Operation {
 	return d.operations[method+" "+template]
 }
+
+// DocumentSchema returns the schema of the documents of a kind, such as Service, or nil if the kind is unknown.
+func (d *Document) DocumentSchema(kind string) *Schema { return d.schemas[kind+"Document"] }
 
 // Check validates the structure of value, as returned by manifest.DecodeJSON, against the named schema, and
 // returns the violations.

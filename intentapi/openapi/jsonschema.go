@@ -7,9 +7,10 @@ import (
 	"unicode"
 
 	"github.com/meshwright/meshwright/api/document"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
-// JSONSchema returns the schema of all short documents, for editors.
+// JSONSchema returns the schema of all documents, for editors.
 func (d *Document) JSONSchema() ([]byte, error) { return d.jsonSchema() }
 
 // renderJSONSchema uses draft 7, which is the newest that all releases of yaml-language-server read. With if and then,
@@ -17,15 +18,11 @@ func (d *Document) JSONSchema() ([]byte, error) { return d.jsonSchema() }
 func (d *Document) renderJSONSchema() ([]byte, error) {
 	var kinds []string
 	var cases []object
-	for i, form := range document.Forms {
-		s, err := d.ShortForm(&document.Forms[i])
-		if err != nil {
-			return nil, err
-		}
+	for _, form := range document.Forms {
 		kinds = append(kinds, form.Name)
 		cases = append(cases, object{
 			"if":   object{"required": []string{"kind"}, "properties": object{"kind": object{"const": form.Name}}},
-			"then": s.keywords(),
+			"then": d.DocumentSchema(form.Name).keywords(),
 		})
 	}
 	text, err := json.MarshalIndent(object{
@@ -34,7 +31,7 @@ func (d *Document) renderJSONSchema() ([]byte, error) {
 		"type":     "object",
 		"required": []string{"apiVersion", "kind"},
 		"properties": object{
-			"apiVersion": object{"enum": []string{document.APIVersion}, "description": "The version of the document format."},
+			"apiVersion": object{"enum": []string{v1.APIVersion}, "description": "The version of the document format."},
 			"kind":       object{"enum": kinds, "description": "The kind of the document."},
 		},
 		"allOf": cases,
@@ -58,7 +55,7 @@ func (s *Schema) keywords() map[string]any {
 	put("required", s.Required, len(s.Required) > 0)
 	put("enum", s.Enum, len(s.Enum) > 0)
 	put("pattern", s.Pattern, s.Pattern != "")
-	for keyword, number := range map[string]string{"minimum": s.Minimum, "maximum": s.Maximum, "maxLength": s.MaxLength, "minItems": s.MinItems, "minProperties": s.MinProperties} {
+	for keyword, number := range map[string]string{"minimum": s.Minimum, "maximum": s.Maximum, "minLength": s.MinLength, "maxLength": s.MaxLength, "minItems": s.MinItems, "minProperties": s.MinProperties} {
 		put(keyword, json.Number(number), number != "")
 	}
 	if slices.Contains(s.Types, "string") {

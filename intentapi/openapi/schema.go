@@ -3,6 +3,7 @@ package openapi
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -19,13 +20,14 @@ type Schema struct {
 	PropertyNames []string           `yaml:"-"` // in the order of the document
 	Required      []string
 	Items         *Schema   `yaml:"-"` // the schema of a list's items
-	AnyOf         []*Schema `yaml:"-"` // used only in the short form, which Check does not validate
+	AnyOf         []*Schema `yaml:"-"` // used only in documents, which Check does not validate
 
 	Description, Pattern      string
 	Enum                      []string
 	AnyCase                   []string `yaml:"x-any-case"` // like Enum, but case-insensitive
 	Default, Minimum, Maximum string
 	MaxLength                 string `yaml:"maxLength"`
+	MinLength                 string `yaml:"minLength"`
 	MinItems                  string `yaml:"minItems"`
 	MinProperties             string `yaml:"minProperties"`
 	ReadOnly                  bool   `yaml:"readOnly"`
@@ -52,7 +54,6 @@ func (s *Schema) MapValues() *Schema {
 type schemaReader struct {
 	definitions map[string]yaml.Node
 	named       map[string]*Schema
-	allowsAnyOf bool
 }
 
 // readSchemas reads all definitions. The error names an unsupported keyword or a broken reference.
@@ -122,14 +123,15 @@ func (r schemaReader) read(node *yaml.Node, s *Schema) (*Schema, error) {
 		case "items":
 			s.Items, err = r.read(value, &Schema{})
 		case "anyOf":
-			if !r.allowsAnyOf {
-				err = errors.New("the keyword anyOf is not supported")
-			}
 			s.AnyOf = make([]*Schema, len(value.Content))
 			for j := 0; j < len(value.Content) && err == nil; j++ {
 				s.AnyOf[j], err = r.read(value.Content[j], &Schema{})
 			}
-		case "allOf", "oneOf", "not", "patternProperties", "unevaluatedProperties":
+		case "oneOf": // only the union of all documents uses it
+			if !slices.ContainsFunc(node.Content, func(key *yaml.Node) bool { return key.Value == "discriminator" }) {
+				err = errors.New("the keyword oneOf requires a discriminator")
+			}
+		case "allOf", "not", "patternProperties", "unevaluatedProperties":
 			err = fmt.Errorf("the keyword %s is not supported", keyword)
 		}
 	}

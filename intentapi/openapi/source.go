@@ -13,13 +13,27 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// The document has two sources: the template of its paths, and plain YAML for the rest.
+// The sources of the document.
 var (
 	//go:embed paths.yaml.tmpl
 	pathsTemplate string
 	//go:embed openapi.yaml
 	baseYAML string
+	//go:embed documents.yaml
+	documentsYAML string
 )
+
+// documentsPlaceholder is the line of openapi.yaml that documents.yaml replaces.
+const documentsPlaceholder = "    # The schemas in documents.yaml are inserted here.\n"
+
+// indentSchemas indents YAML to the level of the entries in components/schemas.
+func indentSchemas(text string) string {
+	var indented strings.Builder
+	for line := range strings.Lines(text) {
+		indented.WriteString("    " + line)
+	}
+	return indented.String()
+}
 
 // expandSources returns the document as YAML, without the derived schemas.
 func expandSources() ([]byte, error) {
@@ -34,8 +48,9 @@ func expandSources() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, base, _ := strings.Cut(baseYAML, "\n") // the first line is a comment for editors
-	out := bytes.NewBufferString(base)
+	_, base, _ := strings.Cut(baseYAML, "\n") // the first line of each file is a comment for editors
+	_, documents, _ := strings.Cut(documentsYAML, "\n")
+	out := bytes.NewBufferString(strings.Replace(base, documentsPlaceholder, indentSchemas(documents), 1))
 	err = t.Execute(out, nil)
 	return out.Bytes(), err
 }

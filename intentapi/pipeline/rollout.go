@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/rollout"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -118,7 +119,7 @@ func checkHeldStates(ctx context.Context, w *write) error {
 
 // addsDenial reports whether c writes a DENY rule, which can also refuse callers that other policies allow.
 func addsDenial(c state.Change) bool {
-	return c.New != nil && c.Path.Kind() == intent.KindAccessPoint && c.New.AccessPointSpec().Action == intent.Deny
+	return c.New != nil && c.Path.Kind() == intent.KindAccessPoint && c.New.AccessPointSpec().Action == v1.Deny
 }
 
 func (w *write) checkHeldState(ctx context.Context, d *diff.Diff, changes []state.Change) error {

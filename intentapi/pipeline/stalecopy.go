@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -40,7 +41,7 @@ func warnOfStaleCopies(ctx context.Context, w *write) ([]string, error) {
 func (w *write) mayHaveStaleCopies(cluster intent.Path) bool {
 	st := w.diff.New
 	record := st.Get(cluster)
-	if record == nil || record.IsShutOut() || record.ClusterSpec().Delivery != intent.DeliverBoth {
+	if record == nil || record.IsShutOut() || record.ClusterSpec().Delivery != v1.DeliverBoth {
 		return false
 	}
 	// An istiod that has a credential, or that connects to a hub on loopback, doesn't need allowUnauthenticated.
@@ -67,7 +68,7 @@ func warnOfLeftoverCopies(_ context.Context, w *write) ([]string, error) {
 		if c.Path.Kind() != intent.KindCluster || c.Old == nil || c.New == nil || w.diff.New.HasJoinedAgent(c.Path) {
 			continue
 		}
-		if c.Old.ClusterSpec().Delivery != intent.DeliverXDS && c.New.ClusterSpec().Delivery == intent.DeliverXDS {
+		if c.Old.ClusterSpec().Delivery != v1.DeliverXDS && c.New.ClusterSpec().Delivery == v1.DeliverXDS {
 			clusters = append(clusters, c.Path)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 )
@@ -16,7 +17,7 @@ func staleCopyWarning(clusters string) []string {
 }
 
 // directCluster returns the operation that prepares cluster i for an istiod that connects directly to the hub.
-func (h hub) directCluster(i int, delivery intent.Delivery) intent.Op {
+func (h hub) directCluster(i int, delivery v1.Delivery) intent.Op {
 	spec := fleettest.ClusterSpec(i)
 	spec.Delivery, spec.Authorities, spec.AllowUnauthenticated = delivery, []string{fmt.Sprintf("c%d.example", i)}, true
 	return fleettest.PutOp(h.t, fleettest.ClusterPath(i), spec, "index", fmt.Sprint(i))
@@ -39,21 +40,21 @@ var (
 
 // TestStaleCopyWarningByCluster revokes a rule of the service on c0.
 func TestStaleCopyWarningByCluster(t *testing.T) {
-	direct := func(i int, delivery intent.Delivery) func(hub) {
+	direct := func(i int, delivery v1.Delivery) func(hub) {
 		return func(h hub) { h.MustApply(h.t, h.directCluster(i, delivery)) }
 	}
 	for name, test := range map[string]struct {
 		prepare func(hub)
 		want    []string
 	}{
-		"delivery both":        {direct(0, intent.DeliverBoth), staleCopyWarning("c0")},
-		"delivery xds":         {direct(0, intent.DeliverXDS), nil},
-		"delivery bundle":      {direct(0, intent.DeliverBundle), nil},
-		"the client's cluster": {direct(1, intent.DeliverBoth), nil},
+		"delivery both":        {direct(0, v1.DeliverBoth), staleCopyWarning("c0")},
+		"delivery xds":         {direct(0, v1.DeliverXDS), nil},
+		"delivery bundle":      {direct(0, v1.DeliverBundle), nil},
+		"the client's cluster": {direct(1, v1.DeliverBoth), nil},
 		"no direct istiod":     {func(hub) {}, nil},
 		"an istiod that needs no allowUnauthenticated": {func(h hub) { h.acknowledge(fromIstiod) }, staleCopyWarning("c0")},
 		"an agent": {func(h hub) {
-			direct(0, intent.DeliverBoth)(h)
+			direct(0, v1.DeliverBoth)(h)
 			h.acknowledge(fromAgent)
 		}, nil},
 	} {
@@ -70,7 +71,7 @@ func TestStaleCopyWarningByCluster(t *testing.T) {
 // TestFirstClientRevokesNothing adds a client to a service that has none. That deletes the policy that denied all calls.
 func TestFirstClientRevokesNothing(t *testing.T) {
 	h := newHub(t)
-	h.MustApply(t, h.directCluster(0, intent.DeliverBoth), intent.Op{Method: intent.Delete, Path: service + "/clients/c", Cascade: true})
+	h.MustApply(t, h.directCluster(0, v1.DeliverBoth), intent.Op{Method: intent.Delete, Path: service + "/clients/c", Cascade: true})
 	if got := h.mustSubmit(confirmed, fleettest.PutOp(t, service+"/clients/c", fleettest.ClientSpec())).Warnings; len(got) > 0 {
 		t.Errorf("got the warnings %q, want none", got)
 	}
@@ -94,7 +95,7 @@ func TestStaleCopyWarningByWrite(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHub(t)
-			h.MustApply(t, h.directCluster(0, intent.DeliverBoth), fleettest.PutOp(t, external, &intent.ExternalServiceSpec{
+			h.MustApply(t, h.directCluster(0, v1.DeliverBoth), fleettest.PutOp(t, external, &v1.ExternalServiceSpec{
 				App: "server", AppLabel: "app=server0", ExternalServiceName: "pay.example.com", Port: 443, Protocol: "TLS",
 			}))
 			if got := h.mustSubmit(test.options, test.op).Warnings; !slices.Equal(got, test.want) {
@@ -111,7 +112,7 @@ func TestLeftoverCopyWarning(t *testing.T) {
 			"allowing access that you revoke later; see docs/integrations/istiod.md#remove-copies-from-the-api-server"}
 	}
 	h := newHub(t)
-	check := func(what string, want []string, first, count int, delivery intent.Delivery) {
+	check := func(what string, want []string, first, count int, delivery v1.Delivery) {
 		t.Helper()
 		var ops []intent.Op
 		for i := range count {
@@ -121,12 +122,12 @@ func TestLeftoverCopyWarning(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", what, got, want)
 		}
 	}
-	check("from both", warning("c0"), 0, 1, intent.DeliverXDS)
-	check("again", nil, 0, 1, intent.DeliverXDS)
-	check("to bundle", nil, 0, 1, intent.DeliverBundle)
+	check("from both", warning("c0"), 0, 1, v1.DeliverXDS)
+	check("again", nil, 0, 1, v1.DeliverXDS)
+	check("to bundle", nil, 0, 1, v1.DeliverBundle)
 	h.acknowledge(fromAgent)
-	check("with an agent", nil, 0, 1, intent.DeliverXDS)
-	check("new clusters", nil, 10, 50, intent.DeliverXDS)
-	check("many to bundle", nil, 10, 50, intent.DeliverBundle)
-	check("many from bundle", warning("50 clusters (c10 and others)"), 10, 50, intent.DeliverXDS)
+	check("with an agent", nil, 0, 1, v1.DeliverXDS)
+	check("new clusters", nil, 10, 50, v1.DeliverXDS)
+	check("many to bundle", nil, 10, 50, v1.DeliverBundle)
+	check("many from bundle", warning("50 clusters (c10 and others)"), 10, 50, v1.DeliverXDS)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -184,7 +185,7 @@ func (w *write) hideOtherProjects(err error) error {
 		return err
 	}
 	isUnreadable := func(m field.Mention) bool {
-		required := intent.RequireRole([]intent.Role{intent.Viewer, intent.Editor, intent.Admin}, intent.Path(m.Path))
+		required := intent.RequireRole([]v1.Role{v1.Viewer, v1.Editor, v1.Admin}, intent.Path(m.Path))
 		return required.Project != "" && !w.caller.HasRole(w.state, required)
 	}
 

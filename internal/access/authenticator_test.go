@@ -21,6 +21,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/state"
@@ -288,7 +289,7 @@ func TestAuthorization(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	bundle := intent.RoleRequirement{Roles: []intent.Role{intent.ClusterRole, intent.Admin}, Cluster: "acme/a"}
+	bundle := intent.RoleRequirement{Roles: []v1.Role{v1.ClusterRole, v1.Admin}, Cluster: "acme/a"}
 	for name, test := range map[string]struct {
 		certificate x509.Certificate
 		required    intent.RoleRequirement
@@ -361,7 +362,7 @@ func FuzzCertificate(f *testing.F) {
 			return
 		}
 		for _, name := range append([]string{who.Name}, who.Groups...) {
-			if name == "" || intent.CheckSubject(name) != "" || strings.Contains(name, "://") && !strings.HasPrefix(name, "spiffe://") {
+			if name == "" || v1.CheckSubject(name) != "" || strings.Contains(name, "://") && !strings.HasPrefix(name, "spiffe://") {
 				t.Errorf("the certificate with %q, %q, %q has the name %q", common, organization, id, name)
 			}
 		}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -61,7 +62,7 @@ func NewCA(now time.Time) (*CA, error) {
 }
 
 // ParseCA parses a stored agent CA.
-func ParseCA(spec *intent.AgentCASpec) (*CA, error) {
+func ParseCA(spec *v1.AgentCASpec) (*CA, error) {
 	certificates, key, err := spec.Parse()
 	if err != nil {
 		return nil, fmt.Errorf("parse the agent CA: %w", err)
@@ -70,7 +71,7 @@ func ParseCA(spec *intent.AgentCASpec) (*CA, error) {
 }
 
 // Spec returns the CA in the form that an admin writes. It includes only the first certificate's key.
-func (a *CA) Spec() (*intent.AgentCASpec, error) {
+func (a *CA) Spec() (*v1.AgentCASpec, error) {
 	var certificates strings.Builder
 	for _, certificate := range a.Certificates {
 		certificates.Write(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Raw}))
@@ -79,7 +80,7 @@ func (a *CA) Spec() (*intent.AgentCASpec, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode the agent CA's key: %w", err)
 	}
-	return &intent.AgentCASpec{Certificate: certificates.String(), PrivateKey: string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}))}, nil
+	return &v1.AgentCASpec{Certificate: certificates.String(), PrivateKey: string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}))}, nil
 }
 
 // CACache caches a store's parsed agent CA, so that each version is parsed only once.

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -103,7 +104,7 @@ func TestParseCA(t *testing.T) {
 	now := time.Now()
 	spec, earlier := accesstest.SpecOf(t, accesstest.NewAgentCA(t, now)), accesstest.NewAgentCA(t, now)
 	certificate, key := spec.Certificate, spec.PrivateKey
-	both, err := access.ParseCA(&intent.AgentCASpec{Certificate: certificate + accesstest.SpecOf(t, earlier).Certificate, PrivateKey: key})
+	both, err := access.ParseCA(&v1.AgentCASpec{Certificate: certificate + accesstest.SpecOf(t, earlier).Certificate, PrivateKey: key})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -127,7 +128,7 @@ func TestParseCA(t *testing.T) {
 		"that of an agent":   {clusterPEM, pemOf("PRIVATE KEY", clusterKeyDER), "certificate 0 is not a CA certificate"},
 		"an agent's as well": {certificate + clusterPEM, key, "certificate 1 is not a CA certificate"},
 	} {
-		if _, err := access.ParseCA(&intent.AgentCASpec{Certificate: test.certificates, PrivateKey: test.key}); err == nil || !strings.Contains(err.Error(), test.want) {
+		if _, err := access.ParseCA(&v1.AgentCASpec{Certificate: test.certificates, PrivateKey: test.key}); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%s: %v, want %q", name, err, test.want)
 		}
 	}
@@ -171,7 +172,7 @@ func TestRevocation(t *testing.T) {
 		}
 		return changed
 	}
-	putCluster := intent.Op{Method: intent.Put, Path: cluster, Object: &intent.Object{Metadata: intent.Metadata{Name: "a"}, Spec: &intent.ClusterSpec{}}}
+	putCluster := intent.Op{Method: intent.Put, Path: cluster, Object: &intent.Object{Metadata: intent.Metadata{Name: "a"}, Spec: &v1.ClusterSpec{}}}
 	created := apply(state.New(), now, putCluster)
 	revoked := apply(created, now.Add(time.Hour), intent.PutOp(intent.AgentPath(cluster), &intent.AgentSpec{CertificatesValidFrom: now.Add(time.Hour)}))
 	deleted := apply(revoked, now.Add(2*time.Hour), intent.Op{Method: intent.Delete, Path: cluster})

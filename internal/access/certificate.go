@@ -9,6 +9,7 @@ import (
 	"github.com/spiffe/go-spiffe/v2/spiffeid"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // clusterIDPrefix is the path prefix of SPIFFE IDs that grant the cluster role for a cluster: spiffe://<any
@@ -48,7 +49,7 @@ func identityFromCertificate(cert *x509.Certificate) (*Identity, error) {
 // isPlainName reports whether a name in a certificate is valid and can't be mistaken
 // for a name from a token, or for a SPIFFE ID.
 func isPlainName(name string) bool {
-	return name != "" && intent.CheckSubject(name) == "" && !strings.Contains(name, "://")
+	return name != "" && v1.CheckSubject(name) == "" && !strings.Contains(name, "://")
 }
 
 // ClaimedCluster returns the cluster that a certificate names, or "". It does not verify the

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // claims holds a token's claims, keyed by name.
@@ -37,7 +37,7 @@ func (c Config) claimRules(issuer string) claimRules {
 // subject could equal another user's name.
 func (r claimRules) readName(c claims) (string, error) {
 	name, _ := c[r.nameClaim].(string)
-	if name == "" || intent.CheckSubject(name) != "" {
+	if name == "" || v1.CheckSubject(name) != "" {
 		return "", CredentialError("the token's claim " + r.nameClaim + " is missing or contains characters that are not allowed in a name")
 	}
 	// Many providers let a user enter any email address. Some encode email_verified as a string.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -42,27 +43,27 @@ func (i *Identity) hasOwnRole(q intent.RoleRequirement) bool {
 	if slices.Contains(q.Roles, intent.AnyRole) {
 		return true
 	}
-	if i.isAdmin && q.IsMetBy(&intent.RoleBindingSpec{Role: intent.Admin}) {
+	if i.isAdmin && q.IsMetBy(&v1.RoleBindingSpec{Role: v1.Admin}) {
 		return true
 	}
-	return i.certifiedCluster != "" && q.IsMetBy(&intent.RoleBindingSpec{Role: intent.ClusterRole, Cluster: i.certifiedCluster})
+	return i.certifiedCluster != "" && q.IsMetBy(&v1.RoleBindingSpec{Role: v1.ClusterRole, Cluster: i.certifiedCluster})
 }
 
 // Roles returns the roles granted to the identity by its credential, the node's configuration, and the role
 // bindings in st. The returned bindings have no subjects.
-func (i *Identity) Roles(st *state.State) []intent.RoleBindingSpec {
-	var out []intent.RoleBindingSpec
-	add := func(b intent.RoleBindingSpec) {
+func (i *Identity) Roles(st *state.State) []v1.RoleBindingSpec {
+	var out []v1.RoleBindingSpec
+	add := func(b v1.RoleBindingSpec) {
 		b.Subjects = nil
-		if !slices.ContainsFunc(out, func(known intent.RoleBindingSpec) bool { return reflect.DeepEqual(known, b) }) {
+		if !slices.ContainsFunc(out, func(known v1.RoleBindingSpec) bool { return reflect.DeepEqual(known, b) }) {
 			out = append(out, b)
 		}
 	}
 	if i.isAdmin {
-		add(intent.RoleBindingSpec{Role: intent.Admin})
+		add(v1.RoleBindingSpec{Role: v1.Admin})
 	}
 	if i.certifiedCluster != "" {
-		add(intent.RoleBindingSpec{Role: intent.ClusterRole, Cluster: i.certifiedCluster})
+		add(v1.RoleBindingSpec{Role: v1.ClusterRole, Cluster: i.certifiedCluster})
 	}
 	for b := range st.RoleBindings(i.Name, i.Groups) {
 		add(*b)
@@ -104,7 +105,7 @@ func (i *Identity) BoundClusters(st *state.State) []string {
 		out = append(out, i.certifiedCluster)
 	}
 	for b := range st.RoleBindings(i.Name, i.Groups) {
-		if b.Role == intent.ClusterRole && !slices.Contains(out, b.Cluster) {
+		if b.Role == v1.ClusterRole && !slices.Contains(out, b.Cluster) {
 			out = append(out, b.Cluster)
 		}
 	}

@@ -5,11 +5,12 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // tenantRoles are the roles that determine a caller's tenant, strongest first.
-var tenantRoles = []intent.Role{intent.Editor, intent.Viewer, intent.Installer, intent.ClusterRole}
+var tenantRoles = []v1.Role{v1.Editor, v1.Viewer, v1.Installer, v1.ClusterRole}
 
 // Tenant returns the project or cluster whose request limits apply to the identity, or "" if the identity has
 // no role. isTenant is false for callers who may edit all projects.
@@ -22,7 +23,7 @@ func (i *Identity) Tenant(st *state.State, request intent.RoleRequirement) (tena
 		return "", false
 	}
 	best := 2 * len(tenantRoles)
-	consider := func(b *intent.RoleBindingSpec) {
+	consider := func(b *v1.RoleBindingSpec) {
 		p, rank := intent.ProjectPath(b.Project), 2*slices.Index(tenantRoles, b.Role)
 		isRequested := b.Project == request.Project
 		if b.Cluster != "" {
@@ -36,7 +37,7 @@ func (i *Identity) Tenant(st *state.State, request intent.RoleRequirement) (tena
 		}
 	}
 	if i.certifiedCluster != "" {
-		consider(&intent.RoleBindingSpec{Role: intent.ClusterRole, Cluster: i.certifiedCluster})
+		consider(&v1.RoleBindingSpec{Role: v1.ClusterRole, Cluster: i.certifiedCluster})
 	}
 	for b := range st.RoleBindings(i.Name, i.Groups) {
 		consider(b)

@@ -8,7 +8,7 @@ import (
 	"github.com/go-jose/go-jose/v4"
 	"github.com/go-jose/go-jose/v4/jwt"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // TokenAlgorithms are the accepted token signature algorithms. All are asymmetric, so that being able to verify
@@ -77,7 +77,7 @@ func (a *Authenticator) verifyToken(ctx context.Context, text string) (verifiedT
 		return verifiedToken{}, CredentialError("the token is not valid yet")
 	case c.Expiry == nil:
 		return verifiedToken{}, CredentialError("the token has no expiration time, which is required")
-	case c.Subject == "" || intent.CheckSubject(c.Subject) != "":
+	case c.Subject == "" || v1.CheckSubject(c.Subject) != "":
 		return verifiedToken{}, CredentialError("the token's subject is missing or contains characters that are not allowed in a name")
 	}
 	name, err := rules.readName(all)

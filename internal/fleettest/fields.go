@@ -12,72 +12,72 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
-var clusterFields = []optionalField[*intent.ClusterSpec]{
-	{"network", 70, func(b *FleetBuilder, s *intent.ClusterSpec) { s.Network = b.one("network", "n1", "n2") }},
-	{"region", 80, func(b *FleetBuilder, s *intent.ClusterSpec) { s.Region = b.one("region", "eu", "us") }},
-	{"zone", 60, func(b *FleetBuilder, s *intent.ClusterSpec) {
+var clusterFields = []optionalField[*v1.ClusterSpec]{
+	{"network", 70, func(b *FleetBuilder, s *v1.ClusterSpec) { s.Network = b.one("network", "n1", "n2") }},
+	{"region", 80, func(b *FleetBuilder, s *v1.ClusterSpec) { s.Region = b.one("region", "eu", "us") }},
+	{"zone", 60, func(b *FleetBuilder, s *v1.ClusterSpec) {
 		s.Region, s.Zone = b.one("zone's", "eu", "us"), b.one("zone", "z1", "z2")
 	}},
-	{"trustDomain", 30, func(_ *FleetBuilder, s *intent.ClusterSpec) {
-		s.TrustDomain, s.MeshCA = "td.example.com", intent.CAFromCluster
+	{"trustDomain", 30, func(_ *FleetBuilder, s *v1.ClusterSpec) {
+		s.TrustDomain, s.MeshCA = "td.example.com", v1.CAFromCluster
 	}},
-	{"planned", 5, func(_ *FleetBuilder, s *intent.ClusterSpec) { s.Planned = true }},
-	{"clusterDomain", 30, func(_ *FleetBuilder, s *intent.ClusterSpec) { s.ClusterDomain = "k8s.local" }},
-	{"revision", 30, func(_ *FleetBuilder, s *intent.ClusterSpec) {
-		s.Istio = &intent.IstioInstall{Version: "1.29.6", Revision: "canary"}
+	{"planned", 5, func(_ *FleetBuilder, s *v1.ClusterSpec) { s.Planned = true }},
+	{"clusterDomain", 30, func(_ *FleetBuilder, s *v1.ClusterSpec) { s.ClusterDomain = "k8s.local" }},
+	{"revision", 30, func(_ *FleetBuilder, s *v1.ClusterSpec) {
+		s.Istio = &v1.IstioInstall{Version: "1.29.6", Revision: "canary"}
 	}},
-	{"rootNamespace", 20, func(_ *FleetBuilder, s *intent.ClusterSpec) { s.Istio = &intent.IstioInstall{RootNamespace: "ns1"} }},
-	{"pathNormalization", 20, func(_ *FleetBuilder, s *intent.ClusterSpec) {
-		s.Istio = &intent.IstioInstall{PathNormalization: "MERGE_SLASHES"}
+	{"rootNamespace", 20, func(_ *FleetBuilder, s *v1.ClusterSpec) { s.Istio = &v1.IstioInstall{RootNamespace: "ns1"} }},
+	{"pathNormalization", 20, func(_ *FleetBuilder, s *v1.ClusterSpec) {
+		s.Istio = &v1.IstioInstall{PathNormalization: "MERGE_SLASHES"}
 	}},
-	{"eastwest", 90, func(b *FleetBuilder, s *intent.ClusterSpec) { b.addGateway(s, intent.EastWest, 15443+b.number) }},
-	{"ingress", 60, func(b *FleetBuilder, s *intent.ClusterSpec) { b.addGateway(s, intent.Ingress, 443) }},
-	{"second ingress", 20, func(b *FleetBuilder, s *intent.ClusterSpec) { b.addGateway(s, intent.Ingress, 443) }},
-	{"egress", 50, func(b *FleetBuilder, s *intent.ClusterSpec) { b.addGateway(s, intent.Egress, 443) }},
-	{"authorities", 50, func(b *FleetBuilder, s *intent.ClusterSpec) {
+	{"eastwest", 90, func(b *FleetBuilder, s *v1.ClusterSpec) { b.addGateway(s, v1.EastWest, 15443+b.number) }},
+	{"ingress", 60, func(b *FleetBuilder, s *v1.ClusterSpec) { b.addGateway(s, v1.Ingress, 443) }},
+	{"second ingress", 20, func(b *FleetBuilder, s *v1.ClusterSpec) { b.addGateway(s, v1.Ingress, 443) }},
+	{"egress", 50, func(b *FleetBuilder, s *v1.ClusterSpec) { b.addGateway(s, v1.Egress, 443) }},
+	{"authorities", 50, func(b *FleetBuilder, s *v1.ClusterSpec) {
 		s.Authorities = []string{fmt.Sprintf("c%d.example", b.number)}
 	}},
-	{"allowUnauthenticated", 30, func(_ *FleetBuilder, s *intent.ClusterSpec) { s.AllowUnauthenticated = true }},
-	{"dns", 50, func(_ *FleetBuilder, s *intent.ClusterSpec) {
-		s.DNS = &intent.DNSZone{Provider: "external-dns", Zone: "example.com"}
+	{"allowUnauthenticated", 30, func(_ *FleetBuilder, s *v1.ClusterSpec) { s.AllowUnauthenticated = true }},
+	{"dns", 50, func(_ *FleetBuilder, s *v1.ClusterSpec) {
+		s.DNS = &v1.DNSZone{Provider: "external-dns", Zone: "example.com"}
 	}},
-	{"one family", 30, func(b *FleetBuilder, s *intent.ClusterSpec) {
-		s.IPFamilies = []intent.IPFamily{intent.IPFamily(b.one("family", "IPv4", "IPv6"))}
+	{"one family", 30, func(b *FleetBuilder, s *v1.ClusterSpec) {
+		s.IPFamilies = []v1.IPFamily{v1.IPFamily(b.one("family", "IPv4", "IPv6"))}
 	}},
-	{"two families", 30, func(_ *FleetBuilder, s *intent.ClusterSpec) {
-		s.IPFamilies = []intent.IPFamily{intent.IPv6, intent.IPv4}
+	{"two families", 30, func(_ *FleetBuilder, s *v1.ClusterSpec) {
+		s.IPFamilies = []v1.IPFamily{v1.IPv6, v1.IPv4}
 	}},
-	{"delivery", 30, func(b *FleetBuilder, s *intent.ClusterSpec) {
-		if s.Delivery = intent.Delivery(b.one("delivery", "xds", "bundle")); b.hasAmbient {
-			s.Delivery = intent.DeliverBundle // xDS-only delivery would be rejected
+	{"delivery", 30, func(b *FleetBuilder, s *v1.ClusterSpec) {
+		if s.Delivery = v1.Delivery(b.one("delivery", "xds", "bundle")); b.hasAmbient {
+			s.Delivery = v1.DeliverBundle // xDS-only delivery would be rejected
 		}
 	}},
-	{"dataPlane", 30, func(b *FleetBuilder, s *intent.ClusterSpec) { s.DataPlane = b.dataPlane() }},
-	{"probes", 10, func(_ *FleetBuilder, s *intent.ClusterSpec) { s.Probes = intent.ProbesDisabled }},
-	{"reportFailedCalls", 40, func(_ *FleetBuilder, s *intent.ClusterSpec) { s.ReportFailedCalls = true }},
-	{"failedCallsAddress", 30, func(_ *FleetBuilder, s *intent.ClusterSpec) { s.FailedCallsAddress = "10.244.0.1:15019" }},
+	{"dataPlane", 30, func(b *FleetBuilder, s *v1.ClusterSpec) { s.DataPlane = b.dataPlane() }},
+	{"probes", 10, func(_ *FleetBuilder, s *v1.ClusterSpec) { s.Probes = v1.ProbesDisabled }},
+	{"reportFailedCalls", 40, func(_ *FleetBuilder, s *v1.ClusterSpec) { s.ReportFailedCalls = true }},
+	{"failedCallsAddress", 30, func(_ *FleetBuilder, s *v1.ClusterSpec) { s.FailedCallsAddress = "10.244.0.1:15019" }},
 }
 
 // dataPlane returns a random data plane.
-func (b *FleetBuilder) dataPlane() intent.DataPlane {
+func (b *FleetBuilder) dataPlane() v1.DataPlane {
 	if !b.hasAmbient {
-		return intent.Sidecar
+		return v1.Sidecar
 	}
-	return intent.DataPlane(b.one("data plane", "ambient", "mixed", "ambient", "sidecar"))
+	return v1.DataPlane(b.one("data plane", "ambient", "mixed", "ambient", "sidecar"))
 }
 
 // addGateway adds a gateway with its own addresses to a cluster.
-func (b *FleetBuilder) addGateway(s *intent.ClusterSpec, role intent.GatewayRole, tls int) {
+func (b *FleetBuilder) addGateway(s *v1.ClusterSpec, role v1.GatewayRole, tls int) {
 	n := len(s.Gateways)
-	g := intent.Gateway{
+	g := v1.Gateway{
 		Name: fmt.Sprint(role, "-", n), Role: role, Namespace: b.one("gateway namespace", "", "ns0", "gateways"),
-		Ports: &intent.GatewayPorts{TLS: tls, HTTP: 80, HTTPS: tls},
+		Ports: &v1.GatewayPorts{TLS: tls, HTTP: 80, HTTPS: tls},
 	}
-	if role == intent.Ingress && b.bool("tcpPorts") {
-		g.TCPPorts = []intent.PortMapping{{Port: 81, TargetPort: 8081}, {Port: 82, TargetPort: 82}}
+	if role == v1.Ingress && b.bool("tcpPorts") {
+		g.TCPPorts = []v1.PortMapping{{Port: 81, TargetPort: 8081}, {Port: 82, TargetPort: 82}}
 	}
 	if b.bool("selector") {
 		g.Selector = map[string]string{"app": g.Name}
@@ -109,7 +109,7 @@ var groupFields = []optionalField[*intent.GroupSpec]{
 	{"server by EMCO's label", 30, func(_ *FleetBuilder, s *intent.GroupSpec) {
 		s.Placements[0].Clusters = append(s.Placements[0].Clusters, intent.ClusterRef{ClusterProvider: "edge", ClusterLabel: "core"})
 		s.Placements[0].PlacementIntent = "placement/server"
-		s.AppContexts = []intent.AppContext{{ID: "1000", Replaced: true}, {ID: "1001", Active: true}}
+		s.AppContexts = []v1.AppContext{{ID: "1000", Replaced: true}, {ID: "1001", Active: true}}
 	}},
 	{"web by label", 40, func(b *FleetBuilder, s *intent.GroupSpec) { s.Placements[1].Selector = b.selector() }},
 	{"clients", 25, func(_ *FleetBuilder, s *intent.GroupSpec) {
@@ -126,39 +126,39 @@ func setAccount(m *map[string]string, key, value string) {
 	(*m)[key] = value
 }
 
-func (b *FleetBuilder) selector() *intent.Selector {
-	return &intent.Selector{MatchLabels: map[string]string{"ring": b.one("ring", "0", "1", "2", "3", "4")}}
+func (b *FleetBuilder) selector() *v1.Selector {
+	return &v1.Selector{MatchLabels: map[string]string{"ring": b.one("ring", "0", "1", "2", "3", "4")}}
 }
 
-func (b *FleetBuilder) protocol() intent.Protocol {
-	return intent.Protocol(b.one("protocol", "HTTP", "HTTP2", "GRPC", "GRPC-WEB", "HTTPS", "TLS", "TCP", "MONGO", "MYSQL", "REDIS"))
+func (b *FleetBuilder) protocol() v1.Protocol {
+	return v1.Protocol(b.one("protocol", "HTTP", "HTTP2", "GRPC", "GRPC-WEB", "HTTPS", "TLS", "TCP", "MONGO", "MYSQL", "REDIS"))
 }
 
-var externalServiceFields = []optionalField[*intent.ExternalServiceSpec]{
-	{"appLabel", 40, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) { s.AppLabel = "app=web" }},
-	{"same host", 20, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) { s.ExternalServiceName = "shared.example.net" }},
-	{"protocol", 50, func(b *FleetBuilder, s *intent.ExternalServiceSpec) {
-		s.Protocol = intent.Protocol(b.one("protocol", "HTTP", "GRPC", "HTTPS", "TLS", "TCP", "MYSQL"))
+var externalServiceFields = []optionalField[*v1.ExternalServiceSpec]{
+	{"appLabel", 40, func(_ *FleetBuilder, s *v1.ExternalServiceSpec) { s.AppLabel = "app=web" }},
+	{"same host", 20, func(_ *FleetBuilder, s *v1.ExternalServiceSpec) { s.ExternalServiceName = "shared.example.net" }},
+	{"protocol", 50, func(b *FleetBuilder, s *v1.ExternalServiceSpec) {
+		s.Protocol = v1.Protocol(b.one("protocol", "HTTP", "GRPC", "HTTPS", "TLS", "TCP", "MYSQL"))
 	}},
-	{"static", 25, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) {
+	{"static", 25, func(_ *FleetBuilder, s *v1.ExternalServiceSpec) {
 		s.Resolution, s.Endpoints = "STATIC", []string{"203.0.113.1", "2001:db8:ffff::1"}
 	}},
-	{"endpoints", 25, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) {
+	{"endpoints", 25, func(_ *FleetBuilder, s *v1.ExternalServiceSpec) {
 		s.Resolution, s.Endpoints = "DNS", []string{"elsewhere.example.net"}
 	}},
-	{"unresolved", 15, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) { s.Resolution, s.Endpoints = "NONE", nil }},
-	{"TLS", 30, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) {
-		s.Protocol, s.TLS = "HTTP", &intent.ExternalServiceTLS{Mode: "SIMPLE", SNI: "sni.example.net", CACertificate: KeyPair().ServiceCertificate}
+	{"unresolved", 15, func(_ *FleetBuilder, s *v1.ExternalServiceSpec) { s.Resolution, s.Endpoints = "NONE", nil }},
+	{"TLS", 30, func(_ *FleetBuilder, s *v1.ExternalServiceSpec) {
+		s.Protocol, s.TLS = "HTTP", &v1.ExternalServiceTLS{Mode: "SIMPLE", SNI: "sni.example.net", CACertificate: KeyPair().ServiceCertificate}
 	}},
-	{"mutual TLS", 20, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) {
+	{"mutual TLS", 20, func(_ *FleetBuilder, s *v1.ExternalServiceSpec) {
 		s.Protocol = "HTTP"
-		s.TLS = &intent.ExternalServiceTLS{Mode: "MUTUAL", ClientCertificate: KeyPair().ServiceCertificate, ClientPrivateKey: KeyPair().ServicePrivateKey, CACertificate: KeyPair().ServiceCertificate}
+		s.TLS = &v1.ExternalServiceTLS{Mode: "MUTUAL", ClientCertificate: KeyPair().ServiceCertificate, ClientPrivateKey: KeyPair().ServicePrivateKey, CACertificate: KeyPair().ServiceCertificate}
 	}},
-	{"credentialName", 20, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) {
-		s.Protocol, s.TLS = "HTTP", &intent.ExternalServiceTLS{Mode: "MUTUAL", CredentialName: "their-secret"}
+	{"credentialName", 20, func(_ *FleetBuilder, s *v1.ExternalServiceSpec) {
+		s.Protocol, s.TLS = "HTTP", &v1.ExternalServiceTLS{Mode: "MUTUAL", CredentialName: "their-secret"}
 	}},
-	{"no TLS", 20, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) { s.TLS = &intent.ExternalServiceTLS{Mode: "NONE"} }},
-	{"egressGateway", 40, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) { s.EgressGateway = true }},
+	{"no TLS", 20, func(_ *FleetBuilder, s *v1.ExternalServiceSpec) { s.TLS = &v1.ExternalServiceTLS{Mode: "NONE"} }},
+	{"egressGateway", 40, func(_ *FleetBuilder, s *v1.ExternalServiceSpec) { s.EgressGateway = true }},
 }
 
 var istioResourceFields = []optionalField[*intent.IstioResourceSpec]{
@@ -184,10 +184,10 @@ var istioResourceFields = []optionalField[*intent.IstioResourceSpec]{
 }
 
 // KeyPair returns a certificate and its private key, encoded as in an intent.
-var KeyPair = sync.OnceValue(func() *intent.Certificates { return NewKeyPair(0) })
+var KeyPair = sync.OnceValue(func() *v1.Certificates { return NewKeyPair(0) })
 
 // NewKeyPair is like KeyPair, but returns a different pair for each seed.
-func NewKeyPair(seed byte) *intent.Certificates {
+func NewKeyPair(seed byte) *v1.Certificates {
 	key := ed25519.NewKeyFromSeed(append(make([]byte, ed25519.SeedSize-1), seed))
 	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: time.Date(2126, 1, 1, 0, 0, 0, 0, time.UTC)}
 	cert, err := x509.CreateCertificate(nil, template, template, key.Public(), key)
@@ -201,150 +201,150 @@ func NewKeyPair(seed byte) *intent.Certificates {
 	text := func(kind string, der []byte) string {
 		return base64.StdEncoding.EncodeToString(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
 	}
-	return &intent.Certificates{ServiceCertificate: text("CERTIFICATE", cert), ServicePrivateKey: text("PRIVATE KEY", der)}
+	return &v1.Certificates{ServiceCertificate: text("CERTIFICATE", cert), ServicePrivateKey: text("PRIVATE KEY", der)}
 }
 
-var serviceFields = []optionalField[*intent.ServiceSpec]{
-	{"protocol", 70, func(b *FleetBuilder, s *intent.ServiceSpec) { s.Protocol = b.protocol() }},
-	{"targetPort", 30, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.TargetPort = 8080 }},
-	{"app's labels", 20, func(b *FleetBuilder, s *intent.ServiceSpec) {
+var serviceFields = []optionalField[*v1.ServiceSpec]{
+	{"protocol", 70, func(b *FleetBuilder, s *v1.ServiceSpec) { s.Protocol = b.protocol() }},
+	{"targetPort", 30, func(_ *FleetBuilder, s *v1.ServiceSpec) { s.TargetPort = 8080 }},
+	{"app's labels", 20, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		if b.in.GroupSpec().AppLabels != nil {
 			s.AppLabel = ""
 		}
 	}},
-	{"ports", 30, func(b *FleetBuilder, s *intent.ServiceSpec) {
-		s.Ports = []intent.ServicePort{{Port: 81, Protocol: b.protocol(), TargetPort: 8081}, {Name: "admin", Port: 82, Protocol: b.protocol()}}
+	{"ports", 30, func(b *FleetBuilder, s *v1.ServiceSpec) {
+		s.Ports = []v1.ServicePort{{Port: 81, Protocol: b.protocol(), TargetPort: 8081}, {Name: "admin", Port: 82, Protocol: b.protocol()}}
 	}},
-	{"openPorts", 15, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.OpenPorts = []int{90, 9090} }},
-	{"globalName", 20, func(b *FleetBuilder, s *intent.ServiceSpec) { s.GlobalName = s.ServiceName + ".example" }},
-	{"own name", 10, func(b *FleetBuilder, s *intent.ServiceSpec) {
+	{"openPorts", 15, func(_ *FleetBuilder, s *v1.ServiceSpec) { s.OpenPorts = []int{90, 9090} }},
+	{"globalName", 20, func(b *FleetBuilder, s *v1.ServiceSpec) { s.GlobalName = s.ServiceName + ".example" }},
+	{"own name", 10, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		s.GlobalName = s.ServiceName + "." + b.in.GroupSpec().Namespace + ".svc.cluster.local"
 	}},
-	{"shared service name", 20, func(b *FleetBuilder, s *intent.ServiceSpec) {
+	{"shared service name", 20, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		s.GlobalName, s.ServiceName = s.ServiceName+".shared.example", "shared"
 	}},
-	{"external", 30, func(b *FleetBuilder, s *intent.ServiceSpec) {
+	{"external", 30, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		s.ExternalSupport, s.ExternalName = true, b.unique()+".example.com"
 	}},
-	{"certificates", 15, func(b *FleetBuilder, s *intent.ServiceSpec) {
+	{"certificates", 15, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		s.ExternalSupport, s.ExternalName = true, b.unique()+".example.com"
-		s.External = &intent.External{ExternalCerts: &intent.Certificates{ServiceCertificate: KeyPair().ServiceCertificate, ServicePrivateKey: KeyPair().ServicePrivateKey}}
+		s.External = &v1.External{ExternalCerts: &v1.Certificates{ServiceCertificate: KeyPair().ServiceCertificate, ServicePrivateKey: KeyPair().ServicePrivateKey}}
 	}},
-	{"client certificates", 15, func(b *FleetBuilder, s *intent.ServiceSpec) {
+	{"client certificates", 15, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		s.ExternalSupport, s.ExternalName = true, b.unique()+".example.com"
-		s.External = &intent.External{ExternalCerts: &intent.Certificates{
+		s.External = &v1.External{ExternalCerts: &v1.Certificates{
 			ServiceCertificate: KeyPair().ServiceCertificate, ServicePrivateKey: KeyPair().ServicePrivateKey, CACertificate: KeyPair().ServiceCertificate,
 		}}
 	}},
-	{"credentialName", 15, func(b *FleetBuilder, s *intent.ServiceSpec) {
+	{"credentialName", 15, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		s.ExternalSupport, s.ExternalName = true, b.unique()+".example.com"
-		s.External = &intent.External{ExternalCerts: &intent.Certificates{CredentialName: "their-secret"}}
+		s.External = &v1.External{ExternalCerts: &v1.Certificates{CredentialName: "their-secret"}}
 	}},
-	{"pathPrefix", 20, func(b *FleetBuilder, s *intent.ServiceSpec) {
+	{"pathPrefix", 20, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		s.ExternalSupport, s.ExternalName = true, b.one("divided host", "www.example.com", "*.example.com")
-		s.External = &intent.External{PathPrefix: b.one("parent path", "", "/u1") + "/" + b.unique()}
+		s.External = &v1.External{PathPrefix: b.one("parent path", "", "/u1") + "/" + b.unique()}
 	}},
-	{"httpsRedirect", 15, func(b *FleetBuilder, s *intent.ServiceSpec) {
+	{"httpsRedirect", 15, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		s.ExternalSupport, s.ExternalName = true, "secure.example.com"
-		s.External = &intent.External{PathPrefix: "/" + b.unique(), HTTPSRedirect: true, ExternalCerts: &intent.Certificates{CredentialName: "their-secret"}}
+		s.External = &v1.External{PathPrefix: "/" + b.unique(), HTTPSRedirect: true, ExternalCerts: &v1.Certificates{CredentialName: "their-secret"}}
 	}},
-	{"clientsOnly", 10, func(b *FleetBuilder, s *intent.ServiceSpec) {
-		s.ExternalSupport, s.ExternalName, s.External = true, b.unique()+".example.com", &intent.External{ClientsOnly: true}
+	{"clientsOnly", 10, func(b *FleetBuilder, s *v1.ServiceSpec) {
+		s.ExternalSupport, s.ExternalName, s.External = true, b.unique()+".example.com", &v1.External{ClientsOnly: true}
 	}},
-	{"no mesh", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.ServiceMesh = "none" }},
-	{"no mesh, UDP", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.ServiceMesh, s.Protocol, s.Ports = "none", "UDP", nil }},
-	{"tlsType", 30, func(b *FleetBuilder, s *intent.ServiceSpec) {
-		s.Management = &intent.Management{TLSType: b.one("tls type", "MUTUAL", "SIMPLE", "NONE"), SidecarProxy: "yes"}
+	{"no mesh", 10, func(_ *FleetBuilder, s *v1.ServiceSpec) { s.ServiceMesh = "none" }},
+	{"no mesh, UDP", 10, func(_ *FleetBuilder, s *v1.ServiceSpec) { s.ServiceMesh, s.Protocol, s.Ports = "none", "UDP", nil }},
+	{"tlsType", 30, func(b *FleetBuilder, s *v1.ServiceSpec) {
+		s.Management = &v1.Management{TLSType: b.one("tls type", "MUTUAL", "SIMPLE", "NONE"), SidecarProxy: "yes"}
 	}},
-	{"sidecarProxy no", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.Management = &intent.Management{SidecarProxy: "no"} }},
-	{"headless", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.Headless = true }},
-	{"authorization", 40, func(b *FleetBuilder, s *intent.ServiceSpec) {
+	{"sidecarProxy no", 10, func(_ *FleetBuilder, s *v1.ServiceSpec) { s.Management = &v1.Management{SidecarProxy: "no"} }},
+	{"headless", 10, func(_ *FleetBuilder, s *v1.ServiceSpec) { s.Headless = true }},
+	{"authorization", 40, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		s.Authorization = b.one("authorization", "clients", "audit", "open")
 	}},
-	{"jwksUri", 15, func(_ *FleetBuilder, s *intent.ServiceSpec) {
-		s.JWT = append(s.JWT, intent.JWTRule{Issuer: "https://issuer.example", JWKSURI: "https://issuer.example/keys", Audiences: []string{"shop"}})
+	{"jwksUri", 15, func(_ *FleetBuilder, s *v1.ServiceSpec) {
+		s.JWT = append(s.JWT, v1.JWTRule{Issuer: "https://issuer.example", JWKSURI: "https://issuer.example/keys", Audiences: []string{"shop"}})
 	}},
-	{"jwks", 15, func(_ *FleetBuilder, s *intent.ServiceSpec) {
-		s.JWT = append(s.JWT, intent.JWTRule{Issuer: "inline", JWKS: jwks, ForwardOriginalToken: true})
+	{"jwks", 15, func(_ *FleetBuilder, s *v1.ServiceSpec) {
+		s.JWT = append(s.JWT, v1.JWTRule{Issuer: "inline", JWKS: jwks, ForwardOriginalToken: true})
 	}},
-	{"legacy fields", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) {
-		s.Istio = &intent.LegacyIstio{
-			LoadBalancing: &routing.LoadBalancing{Type: "LEAST_CONN"}, CircuitBreaking: &routing.CircuitBreaking{MaxConnections: 7},
+	{"legacy fields", 10, func(_ *FleetBuilder, s *v1.ServiceSpec) {
+		s.Istio = &v1.LegacyIstio{
+			LoadBalancing: &v1.LoadBalancing{Type: "LEAST_CONN"}, CircuitBreaking: &v1.CircuitBreaking{MaxConnections: 7},
 			MutualTLS: "SIMPLE", SidecarProxy: "yes",
 		}
 	}},
-	{"balancing", 25, func(b *FleetBuilder, s *intent.ServiceSpec) {
-		trafficPolicy(s).LoadBalancing = &routing.LoadBalancing{Type: b.one("balancing", "ROUND_ROBIN", "LEAST_REQUEST", "RANDOM", "PASSTHROUGH")}
+	{"balancing", 25, func(b *FleetBuilder, s *v1.ServiceSpec) {
+		trafficPolicy(s).LoadBalancing = &v1.LoadBalancing{Type: b.one("balancing", "ROUND_ROBIN", "LEAST_REQUEST", "RANDOM", "PASSTHROUGH")}
 	}},
-	{"warmup", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) {
-		trafficPolicy(s).LoadBalancing = &routing.LoadBalancing{Type: "ROUND_ROBIN", WarmupSeconds: 30}
+	{"warmup", 10, func(_ *FleetBuilder, s *v1.ServiceSpec) {
+		trafficPolicy(s).LoadBalancing = &v1.LoadBalancing{Type: "ROUND_ROBIN", WarmupSeconds: 30}
 	}},
-	{"hash", 25, func(b *FleetBuilder, s *intent.ServiceSpec) {
-		h := &routing.ConsistentHash{MinimumRingSize: uint64(16 * b.roll("ring size", 2))}
+	{"hash", 25, func(b *FleetBuilder, s *v1.ServiceSpec) {
+		h := &v1.ConsistentHash{MinimumRingSize: uint64(16 * b.roll("ring size", 2))}
 		switch b.one("hash", "header", "cookie", "parameter", "source") {
 		case "header":
 			h.HTTPHeader = "x-user"
 		case "cookie":
-			h.HTTPCookie = &routing.HTTPCookie{Name: "c", Path: b.one("path", "", "/a"), TTL: b.one("ttl", "", "1h")}
+			h.HTTPCookie = &v1.HTTPCookie{Name: "c", Path: b.one("path", "", "/a"), TTL: b.one("ttl", "", "1h")}
 		case "parameter":
 			h.HTTPQueryParameter = "user"
 		case "source":
 			h.UseSourceIP = true
 		}
-		trafficPolicy(s).LoadBalancing = &routing.LoadBalancing{ConsistentHash: h}
+		trafficPolicy(s).LoadBalancing = &v1.LoadBalancing{ConsistentHash: h}
 	}},
-	{"circuitBreaking", 40, func(b *FleetBuilder, s *intent.ServiceSpec) {
+	{"circuitBreaking", 40, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		errors := b.roll("errors", 3)
-		trafficPolicy(s).CircuitBreaking = &routing.CircuitBreaking{
+		trafficPolicy(s).CircuitBreaking = &v1.CircuitBreaking{
 			MaxConnections: b.roll("connections", 2), ConnectTimeout: b.one("connect", "", "2s"), HTTP1MaxPendingRequests: b.roll("pending", 2),
 			HTTP2MaxRequests: b.roll("requests", 2), MaxRequestsPerConnection: b.roll("per connection", 2), Consecutive5xxErrors: &errors,
 			Interval: b.one("interval", "", "10s"), BaseEjectionTime: b.one("ejection", "", "1m"), MaxEjectionPercent: 50 * b.roll("percent", 3),
 		}
 	}},
-	{"keepalive", 15, func(_ *FleetBuilder, s *intent.ServiceSpec) {
-		trafficPolicy(s).TCPKeepalive = &routing.TCPKeepalive{Time: "20s", Interval: "5s", Probes: 4}
+	{"keepalive", 15, func(_ *FleetBuilder, s *v1.ServiceSpec) {
+		trafficPolicy(s).TCPKeepalive = &v1.TCPKeepalive{Time: "20s", Interval: "5s", Probes: 4}
 	}},
-	{"idle timeout", 15, func(b *FleetBuilder, s *intent.ServiceSpec) { trafficPolicy(s).IdleTimeout = b.one("idle", "5m", "8h") }},
-	{"failover", 25, func(_ *FleetBuilder, s *intent.ServiceSpec) {
-		trafficPolicy(s).Locality = &routing.Locality{Mode: "local-first", Failover: []routing.Failover{{From: "eu", To: "us"}}}
+	{"idle timeout", 15, func(b *FleetBuilder, s *v1.ServiceSpec) { trafficPolicy(s).IdleTimeout = b.one("idle", "5m", "8h") }},
+	{"failover", 25, func(_ *FleetBuilder, s *v1.ServiceSpec) {
+		trafficPolicy(s).Locality = &v1.Locality{Mode: "local-first", Failover: []v1.Failover{{From: "eu", To: "us"}}}
 	}},
-	{"weights", 25, func(b *FleetBuilder, s *intent.ServiceSpec) {
+	{"weights", 25, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		weights := map[string]int{"edge/c0": 0}
 		weights[b.server("first")] += 70
 		weights[b.server("second")] += 30
-		trafficPolicy(s).Locality = &routing.Locality{Mode: "weighted", Weights: weights}
+		trafficPolicy(s).Locality = &v1.Locality{Mode: "weighted", Weights: weights}
 	}},
-	{"no locality", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) {
-		trafficPolicy(s).Locality = &routing.Locality{Mode: "none"}
+	{"no locality", 10, func(_ *FleetBuilder, s *v1.ServiceSpec) {
+		trafficPolicy(s).Locality = &v1.Locality{Mode: "none"}
 	}},
-	{"scope", 60, func(b *FleetBuilder, s *intent.ServiceSpec) {
-		s.Scope = intent.Scope(b.one("scope", "fleet", "cluster", "fleet", "zone", "region", "label:ring", "label:core"))
+	{"scope", 60, func(b *FleetBuilder, s *v1.ServiceSpec) {
+		s.Scope = v1.Scope(b.one("scope", "fleet", "cluster", "fleet", "zone", "region", "label:ring", "label:core"))
 	}},
-	{"peers", 30, func(b *FleetBuilder, s *intent.ServiceSpec) {
-		s.Peers = b.one("peers", intent.PeersAllow, intent.PeersDeny)
+	{"peers", 30, func(b *FleetBuilder, s *v1.ServiceSpec) {
+		s.Peers = b.one("peers", v1.PeersAllow, v1.PeersDeny)
 	}},
-	{"exactPrincipals", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.ExactPrincipals = true }},
-	{"perClusterNames", 20, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.PerClusterNames = true }},
+	{"exactPrincipals", 10, func(_ *FleetBuilder, s *v1.ServiceSpec) { s.ExactPrincipals = true }},
+	{"perClusterNames", 20, func(_ *FleetBuilder, s *v1.ServiceSpec) { s.PerClusterNames = true }},
 }
 
 // sameServiceFields modify the spec of a second intent for the same Kubernetes service.
-var sameServiceFields = []optionalField[*intent.ServiceSpec]{
-	{"same service, other port", 50, func(b *FleetBuilder, s *intent.ServiceSpec) {
+var sameServiceFields = []optionalField[*v1.ServiceSpec]{
+	{"same service, other port", 50, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		s.Port, s.Protocol, s.TargetPort, s.Ports = 90, b.protocol(), 0, nil
 	}},
-	{"same service, other exposure", 30, func(b *FleetBuilder, s *intent.ServiceSpec) {
+	{"same service, other exposure", 30, func(b *FleetBuilder, s *v1.ServiceSpec) {
 		s.ExternalSupport, s.ExternalName, s.External = true, b.unique()+".example.com", nil
 	}},
-	{"same service, no exposure", 30, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.ExternalSupport = false }},
-	{"same service, no trafficPolicy", 30, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.TrafficPolicy = nil }},
-	{"same service, no jwt", 20, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.JWT = nil }},
-	{"same service, mutual TLS", 20, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.Management = nil }},
+	{"same service, no exposure", 30, func(_ *FleetBuilder, s *v1.ServiceSpec) { s.ExternalSupport = false }},
+	{"same service, no trafficPolicy", 30, func(_ *FleetBuilder, s *v1.ServiceSpec) { s.TrafficPolicy = nil }},
+	{"same service, no jwt", 20, func(_ *FleetBuilder, s *v1.ServiceSpec) { s.JWT = nil }},
+	{"same service, mutual TLS", 20, func(_ *FleetBuilder, s *v1.ServiceSpec) { s.Management = nil }},
 }
 
 // trafficPolicy returns the service's traffic policy, creating it if necessary.
-func trafficPolicy(s *intent.ServiceSpec) *routing.TrafficPolicy {
+func trafficPolicy(s *v1.ServiceSpec) *v1.TrafficPolicy {
 	if s.TrafficPolicy == nil {
-		s.TrafficPolicy = &routing.TrafficPolicy{}
+		s.TrafficPolicy = &v1.TrafficPolicy{}
 	}
 	return s.TrafficPolicy
 }
@@ -362,95 +362,95 @@ var clientFields = []optionalField[*intent.ClientSpec]{
 	{"plaintext", 15, func(_ *FleetBuilder, s *intent.ClientSpec) { s.Plaintext, s.CIDRs = true, []string{"10.1.0.0/16"} }},
 	{"serviceAccount", 40, func(_ *FleetBuilder, s *intent.ClientSpec) { s.ServiceAccount = "sa" }},
 	{"access", 30, func(b *FleetBuilder, s *intent.ClientSpec) {
-		s.Access = b.one("access", intent.AccessAll, intent.AccessListed)
+		s.Access = b.one("access", v1.AccessAll, v1.AccessListed)
 	}},
 	{"group", 40, func(b *FleetBuilder, s *intent.ClientSpec) {
 		s.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: GroupPath(b.roll("guest of", b.size.Groups)).Name()}
 	}},
 }
 
-var accessPointFields = []optionalField[*intent.AccessPointSpec]{
-	{"deny", 40, func(_ *FleetBuilder, s *intent.AccessPointSpec) { s.Action = intent.Deny }},
-	{"url", 70, func(b *FleetBuilder, s *intent.AccessPointSpec) { s.URL = b.some("url", "/", "/a/*", "*/b", "/{*}/c") }},
-	{"access", 70, func(b *FleetBuilder, s *intent.AccessPointSpec) { s.Access = b.some("access", "GET", "POST") }},
-	{"ports", 40, func(b *FleetBuilder, s *intent.AccessPointSpec) {
+var accessPointFields = []optionalField[*v1.AccessPointSpec]{
+	{"deny", 40, func(_ *FleetBuilder, s *v1.AccessPointSpec) { s.Action = v1.Deny }},
+	{"url", 70, func(b *FleetBuilder, s *v1.AccessPointSpec) { s.URL = b.some("url", "/", "/a/*", "*/b", "/{*}/c") }},
+	{"access", 70, func(b *FleetBuilder, s *v1.AccessPointSpec) { s.Access = b.some("access", "GET", "POST") }},
+	{"ports", 40, func(b *FleetBuilder, s *v1.AccessPointSpec) {
 		s.Ports = []int{[]int{80, 81, 8081, 9999}[b.roll("port", 4)]}
 	}},
-	{"users", 30, func(_ *FleetBuilder, s *intent.AccessPointSpec) {
-		s.Users = []intent.User{{Issuer: "inline", Subjects: []string{"ann"}, Claims: map[string][]string{"role": {"buyer", "seller"}}}}
+	{"users", 30, func(_ *FleetBuilder, s *v1.AccessPointSpec) {
+		s.Users = []v1.User{{Issuer: "inline", Subjects: []string{"ann"}, Claims: map[string][]string{"role": {"buyer", "seller"}}}}
 	}},
-	{"any user", 20, func(_ *FleetBuilder, s *intent.AccessPointSpec) {
-		s.Users = []intent.User{{Issuer: "https://issuer.example"}}
+	{"any user", 20, func(_ *FleetBuilder, s *v1.AccessPointSpec) {
+		s.Users = []v1.User{{Issuer: "https://issuer.example"}}
 	}},
-	{"when", 30, func(_ *FleetBuilder, s *intent.AccessPointSpec) {
-		s.When = []intent.Condition{{Key: "source.ip", Values: []string{"10.0.0.0/8"}, NotValues: []string{"10.1.0.0/16"}}}
+	{"when", 30, func(_ *FleetBuilder, s *v1.AccessPointSpec) {
+		s.When = []v1.Condition{{Key: "source.ip", Values: []string{"10.0.0.0/8"}, NotValues: []string{"10.1.0.0/16"}}}
 	}},
 }
 
-var routingRuleFields = []optionalField[*intent.RoutingRuleSpec]{
-	{"match header", 30, func(_ *FleetBuilder, s *intent.RoutingRuleSpec) {
-		matchOf(s).Headers = map[string]routing.StringMatch{"x-user": {Regex: "a+"}}
+var routingRuleFields = []optionalField[*v1.RouteSpec]{
+	{"match header", 30, func(_ *FleetBuilder, s *v1.RouteSpec) {
+		matchOf(s).Headers = map[string]v1.StringMatch{"x-user": {Regex: "a+"}}
 	}},
-	{"match path", 30, func(b *FleetBuilder, s *intent.RoutingRuleSpec) {
-		matchOf(s).Path = &routing.StringMatch{Exact: "/" + b.one("path", "a", "b", "c")}
+	{"match path", 30, func(b *FleetBuilder, s *v1.RouteSpec) {
+		matchOf(s).Path = &v1.StringMatch{Exact: "/" + b.one("path", "a", "b", "c")}
 	}},
-	{"match query", 30, func(_ *FleetBuilder, s *intent.RoutingRuleSpec) {
-		matchOf(s).QueryParams = map[string]routing.StringMatch{"q": {Exact: "1"}}
+	{"match query", 30, func(_ *FleetBuilder, s *v1.RouteSpec) {
+		matchOf(s).QueryParams = map[string]v1.StringMatch{"q": {Exact: "1"}}
 	}},
-	{"match methods", 30, func(_ *FleetBuilder, s *intent.RoutingRuleSpec) { matchOf(s).Methods = []string{"GET", "POST"} }},
-	{"match clients", 30, func(b *FleetBuilder, s *intent.RoutingRuleSpec) {
+	{"match methods", 30, func(_ *FleetBuilder, s *v1.RouteSpec) { matchOf(s).Methods = []string{"GET", "POST"} }},
+	{"match clients", 30, func(b *FleetBuilder, s *v1.RouteSpec) {
 		matchOf(s).Clients = []string{b.one("client", "one", "ONE")}
 	}},
-	{"versions", 30, func(_ *FleetBuilder, s *intent.RoutingRuleSpec) { s.Split = versions }},
-	{"clusters", 20, func(b *FleetBuilder, s *intent.RoutingRuleSpec) {
-		s.Split = []routing.Split{{Weight: 70, Cluster: b.server("first")}, {Weight: 30, Cluster: b.server("second")}}
+	{"versions", 30, func(_ *FleetBuilder, s *v1.RouteSpec) { s.Split = versions }},
+	{"clusters", 20, func(b *FleetBuilder, s *v1.RouteSpec) {
+		s.Split = []v1.Split{{Weight: 70, Cluster: b.server("first")}, {Weight: 30, Cluster: b.server("second")}}
 	}},
-	{"version on cluster", 20, func(b *FleetBuilder, s *intent.RoutingRuleSpec) {
-		s.Split = []routing.Split{{Weight: 100, Cluster: b.server("only"), Version: version("v1")}}
+	{"version on cluster", 20, func(b *FleetBuilder, s *v1.RouteSpec) {
+		s.Split = []v1.Split{{Weight: 100, Cluster: b.server("only"), Version: version("v1")}}
 	}},
-	{"retries", 30, func(_ *FleetBuilder, s *intent.RoutingRuleSpec) {
-		s.Retries = &routing.Retries{Attempts: 2, PerTryTimeout: "1s", On: "5xx,503"}
+	{"retries", 30, func(_ *FleetBuilder, s *v1.RouteSpec) {
+		s.Retries = &v1.Retries{Attempts: 2, PerTryTimeout: "1s", On: "5xx,503"}
 	}},
-	{"delay", 20, func(_ *FleetBuilder, s *intent.RoutingRuleSpec) {
-		s.Fault = &routing.Fault{Delay: &routing.Delay{Percent: 0.5, Duration: "1s"}}
+	{"delay", 20, func(_ *FleetBuilder, s *v1.RouteSpec) {
+		s.Fault = &v1.Fault{Delay: &v1.Delay{Percent: 0.5, Duration: "1s"}}
 	}},
-	{"abort", 20, func(_ *FleetBuilder, s *intent.RoutingRuleSpec) {
-		s.Fault = &routing.Fault{Abort: &routing.Abort{Percent: 10, Status: 503}}
+	{"abort", 20, func(_ *FleetBuilder, s *v1.RouteSpec) {
+		s.Fault = &v1.Fault{Abort: &v1.Abort{Percent: 10, Status: 503}}
 	}},
-	{"mirror version", 15, func(_ *FleetBuilder, s *intent.RoutingRuleSpec) {
-		s.Mirror = &routing.Mirror{Version: version("v2"), Percent: 5}
+	{"mirror version", 15, func(_ *FleetBuilder, s *v1.RouteSpec) {
+		s.Mirror = &v1.Mirror{Version: version("v2"), Percent: 5}
 	}},
-	{"mirror inbound", 15, func(_ *FleetBuilder, s *intent.RoutingRuleSpec) { s.Mirror = &routing.Mirror{Inbound: "in0"} }},
-	{"rewrite", 20, func(_ *FleetBuilder, s *intent.RoutingRuleSpec) {
-		s.Rewrite = &routing.Rewrite{URI: "/new", Authority: "a.example"}
+	{"mirror inbound", 15, func(_ *FleetBuilder, s *v1.RouteSpec) { s.Mirror = &v1.Mirror{Inbound: "in0"} }},
+	{"rewrite", 20, func(_ *FleetBuilder, s *v1.RouteSpec) {
+		s.Rewrite = &v1.Rewrite{URI: "/new", Authority: "a.example"}
 	}},
-	{"headers", 20, func(_ *FleetBuilder, s *intent.RoutingRuleSpec) {
-		change := &routing.HeaderChange{Set: map[string]string{"x-a": "1"}, Add: map[string]string{"x-b": "2"}, Remove: []string{"x-c"}}
-		s.Headers = &routing.Headers{Request: change, Response: change}
+	{"headers", 20, func(_ *FleetBuilder, s *v1.RouteSpec) {
+		change := &v1.HeaderChange{Set: map[string]string{"x-a": "1"}, Add: map[string]string{"x-b": "2"}, Remove: []string{"x-c"}}
+		s.Headers = &v1.Headers{Request: change, Response: change}
 	}},
-	{"cors", 20, func(_ *FleetBuilder, s *intent.RoutingRuleSpec) {
-		s.CORS = &routing.CORS{
-			AllowOrigins: []routing.StringMatch{{Prefix: "https://"}}, AllowMethods: []string{"GET"}, AllowHeaders: []string{"x-a"},
+	{"cors", 20, func(_ *FleetBuilder, s *v1.RouteSpec) {
+		s.CORS = &v1.CORS{
+			AllowOrigins: []v1.StringMatch{{Prefix: "https://"}}, AllowMethods: []string{"GET"}, AllowHeaders: []string{"x-a"},
 			ExposeHeaders: []string{"x-b"}, MaxAge: "1h", AllowCredentials: true,
 		}
 	}},
-	{"redirect", 10, func(b *FleetBuilder, s *intent.RoutingRuleSpec) {
-		*s = intent.RoutingRuleSpec{Priority: s.Priority, Match: s.Match, Redirect: &routing.Redirect{
+	{"redirect", 10, func(b *FleetBuilder, s *v1.RouteSpec) {
+		*s = v1.RouteSpec{Priority: s.Priority, Match: s.Match, Redirect: &v1.Redirect{
 			URI: "/moved", Authority: "b.example", Scheme: "https", Status: 301,
 		}}
 	}},
 }
 
 // matchOf returns the rule's first match block, creating it if necessary.
-func matchOf(s *intent.RoutingRuleSpec) *routing.Match {
+func matchOf(s *v1.RouteSpec) *v1.Match {
 	if len(s.Match) == 0 {
-		s.Match = []routing.Match{{}}
+		s.Match = []v1.Match{{}}
 	}
 	return &s.Match[0]
 }
 
-var versions = []routing.Split{{Weight: 90, Version: version("v1")}, {Weight: 10, Version: version("v2")}}
+var versions = []v1.Split{{Weight: 90, Version: version("v1")}, {Weight: 10, Version: version("v2")}}
 
-func version(v string) *routing.Version {
-	return &routing.Version{Labels: map[string]string{"version": v}}
+func version(v string) *v1.Version {
+	return &v1.Version{Labels: map[string]string{"version": v}}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Fleet returns a store with n clusters, and a group with one service that runs on cluster
@@ -65,10 +66,10 @@ func ClusterRefs(clusters ...int) (refs []intent.ClusterRef) {
 }
 
 // ClusterSpec returns a cluster with an east-west gateway.
-func ClusterSpec(i int) *intent.ClusterSpec {
-	return &intent.ClusterSpec{
+func ClusterSpec(i int) *v1.ClusterSpec {
+	return &v1.ClusterSpec{
 		Network: fmt.Sprint("net-", i), Region: "r1", Zone: fmt.Sprint("z", i),
-		Gateways: []intent.Gateway{{Name: "eastwestgateway", Role: intent.EastWest, Addresses: []string{fmt.Sprintf("10.%d.%d.1", i/250, i%250)}}},
+		Gateways: []v1.Gateway{{Name: "eastwestgateway", Role: v1.EastWest, Addresses: []string{fmt.Sprintf("10.%d.%d.1", i/250, i%250)}}},
 	}
 }
 
@@ -95,8 +96,8 @@ func ServicePath(group, i int) intent.Path {
 }
 
 // ServiceSpec returns an HTTP service of the app server.
-func ServiceSpec(i int) *intent.ServiceSpec {
-	return &intent.ServiceSpec{App: "server", AppLabel: fmt.Sprint("app=server", i), ServiceName: fmt.Sprint("svc", i), Port: 8080, Protocol: "HTTP"}
+func ServiceSpec(i int) *v1.ServiceSpec {
+	return &v1.ServiceSpec{App: "server", AppLabel: fmt.Sprint("app=server", i), ServiceName: fmt.Sprint("svc", i), Port: 8080, Protocol: "HTTP"}
 }
 
 // ClientSpec returns a client with a service account.
@@ -105,8 +106,8 @@ func ClientSpec() *intent.ClientSpec {
 }
 
 // AccessPointSpec returns an access point that allows one method at the path /.
-func AccessPointSpec(method string) *intent.AccessPointSpec {
-	return &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/"}, Access: []string{method}}
+func AccessPointSpec(method string) *v1.AccessPointSpec {
+	return &v1.AccessPointSpec{Action: v1.Allow, URL: []string{"/"}, Access: []string{method}}
 }
 
 // ServiceOps returns the operations that store a service with a client and an access
@@ -127,8 +128,8 @@ func IstioResourcePath(group, i int) intent.Path {
 
 // IstioResourceSpec returns an IstioResource that places a VirtualService on the given clusters.
 func IstioResourceSpec(name string, clusters ...int) *intent.IstioResourceSpec {
-	spec := &intent.IstioResourceSpec{Resource: intent.KubernetesObject{
-		APIVersion: "networking.istio.io/v1", Kind: "VirtualService", Metadata: intent.KubernetesMetadata{Name: name},
+	spec := &intent.IstioResourceSpec{Resource: v1.KubernetesObject{
+		APIVersion: "networking.istio.io/v1", Kind: "VirtualService", Metadata: v1.KubernetesMetadata{Name: name},
 		Spec: json.RawMessage(`{"hosts":["h.example.com"],"http":[{"route":[{"destination":{"host":"h.example.com"}}]}]}`),
 	}}
 	spec.Clusters.Clusters = ClusterRefs(clusters...)

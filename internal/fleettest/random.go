@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
 )
 
@@ -89,7 +89,7 @@ func RandomFleet(t testing.TB, roll Dice, size FleetSize, tally *Tally) *FleetBu
 
 func (b *FleetBuilder) cluster(i int) {
 	b.number = i
-	spec := fill(b, ClusterPath(i), &intent.ClusterSpec{}, clusterFields)
+	spec := fill(b, ClusterPath(i), &v1.ClusterSpec{}, clusterFields)
 	labels := map[string]string{"ring": fmt.Sprint(i % 5)}
 	if i%3 == 0 {
 		labels["core"] = ""
@@ -127,7 +127,7 @@ func (b *FleetBuilder) group(g int) {
 func (b *FleetBuilder) service(g, i int) {
 	p := ServicePath(g, i)
 	b.in = b.Store.State().Get(GroupPath(g))
-	spec := &intent.ServiceSpec{
+	spec := &v1.ServiceSpec{
 		App: "server", AppLabel: fmt.Sprintf("app.kubernetes.io/name=s%d", i), ServiceName: fmt.Sprintf("svc%d-%d", g, i), Port: 80, Protocol: "HTTP",
 	}
 	spec = fill(b, p, spec, serviceFields)
@@ -144,14 +144,14 @@ func (b *FleetBuilder) service(g, i int) {
 }
 
 // children adds clients and routing rules to a service.
-func (b *FleetBuilder) children(p intent.Path, spec *intent.ServiceSpec) {
+func (b *FleetBuilder) children(p intent.Path, spec *v1.ServiceSpec) {
 	for _, name := range b.some("clients", "one", "ONE", "two-"+strings.Repeat("long-", 11)+"name") {
 		client := p + "/clients/" + intent.Path(name)
 		base := &intent.ClientSpec{App: "web", AppLabel: "app=web", Namespaces: []string{}, CIDRs: []string{}}
 		b.put(client, fill(b, client, base, clientFields), nil)
 		for _, name := range b.some("access points", "x", "y") {
 			ap := client + "/access-points/" + intent.Path(name)
-			base := &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"*"}, Access: []string{"*"}}
+			base := &v1.AccessPointSpec{Action: v1.Allow, URL: []string{"*"}, Access: []string{"*"}}
 			b.put(ap, fill(b, ap, base, accessPointFields), nil)
 		}
 	}
@@ -163,9 +163,9 @@ func (b *FleetBuilder) children(p intent.Path, spec *intent.ServiceSpec) {
 // routingRule adds a routing rule. For a non-HTTP service the rule contains only a split, because the other
 // fields require HTTP.
 func (b *FleetBuilder) routingRule(p intent.Path, n int, http bool) {
-	spec := &intent.RoutingRuleSpec{Priority: 10 * (n + 1), Split: versions}
+	spec := &v1.RouteSpec{Priority: 10 * (n + 1), Split: versions}
 	if http {
-		spec = &intent.RoutingRuleSpec{Priority: 10 * (n + 1), Match: []routing.Match{{Path: &routing.StringMatch{Prefix: "/" + p.Name()}}}, Timeout: "5s"}
+		spec = &v1.RouteSpec{Priority: 10 * (n + 1), Match: []v1.Match{{Path: &v1.StringMatch{Prefix: "/" + p.Name()}}}, Timeout: "5s"}
 		spec = fill(b, p, spec, routingRuleFields)
 	}
 	b.put(p, spec, nil)
@@ -173,7 +173,7 @@ func (b *FleetBuilder) routingRule(p intent.Path, n int, http bool) {
 
 func (b *FleetBuilder) external(g, i int) {
 	p := GroupPath(g) + intent.Path(fmt.Sprint("/traffic-group-intents/tg/outbound-intents/out", i))
-	spec := &intent.ExternalServiceSpec{App: b.one("caller", "web", "job"), ExternalServiceName: b.unique() + ".example.net", Port: 443, Protocol: "TLS"}
+	spec := &v1.ExternalServiceSpec{App: b.one("caller", "web", "job"), ExternalServiceName: b.unique() + ".example.net", Port: 443, Protocol: "TLS"}
 	b.put(p, fill(b, p, spec, externalServiceFields), nil)
 }
 

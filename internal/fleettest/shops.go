@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // A Chain describes a retail chain. Each shop has the label tier=shop and runs the apps local-0 to local-19.
@@ -52,8 +53,8 @@ func ChainService(app string) intent.Path {
 }
 
 // ChainServiceSpec returns the spec of a [ChainService].
-func ChainServiceSpec(app string) *intent.ServiceSpec {
-	return &intent.ServiceSpec{App: app, AppLabel: "app=" + app, ServiceName: app, Port: 8080, Protocol: "HTTP"}
+func ChainServiceSpec(app string) *v1.ServiceSpec {
+	return &v1.ServiceSpec{App: app, AppLabel: "app=" + app, ServiceName: app, Port: 8080, Protocol: "HTTP"}
 }
 
 // Ops returns the operations that store the chain: first the clusters, then the intents. The result may exceed
@@ -73,7 +74,7 @@ func (c Chain) Ops(t testing.TB) []intent.Op {
 	group := &intent.GroupSpec{Namespace: "shop"}
 	var services []intent.Op
 	add := func(app, tier string, clients ...string) {
-		group.Placements = append(group.Placements, intent.Placement{App: app, Selector: &intent.Selector{MatchLabels: map[string]string{"tier": tier}}})
+		group.Placements = append(group.Placements, intent.Placement{App: app, Selector: &v1.Selector{MatchLabels: map[string]string{"tier": tier}}})
 		services = append(services, PutOp(t, ChainService(app), ChainServiceSpec(app)))
 		for _, client := range clients {
 			spec := &intent.ClientSpec{App: client, AppLabel: "app=" + client, ServiceAccount: client, Namespaces: []string{}, CIDRs: []string{}}
@@ -100,14 +101,14 @@ func (c Chain) ShopOp(t testing.TB, i int) intent.Op {
 	return PutOp(t, ShopPath(i), c.clusterSpec(ShopPath(i), i, "shops.example", address), "tier", "shop")
 }
 
-func (c Chain) clusterSpec(path intent.Path, i int, domain, gatewayAddress string) *intent.ClusterSpec {
+func (c Chain) clusterSpec(path intent.Path, i int, domain, gatewayAddress string) *v1.ClusterSpec {
 	regions := []string{"north", "south", "east", "west"}
-	spec := &intent.ClusterSpec{Network: path.Name(), Region: regions[i%len(regions)], Authorities: []string{path.Name() + ".edge.example"}}
+	spec := &v1.ClusterSpec{Network: path.Name(), Region: regions[i%len(regions)], Authorities: []string{path.Name() + ".edge.example"}}
 	if c.HasTrustDomains {
-		spec.TrustDomain, spec.MeshCA = path.Name()+"."+domain, intent.CAFromHub
+		spec.TrustDomain, spec.MeshCA = path.Name()+"."+domain, v1.CAFromHub
 	}
 	if gatewayAddress != "" {
-		spec.Gateways = []intent.Gateway{{Name: "eastwestgateway", Role: intent.EastWest, Addresses: []string{gatewayAddress}}}
+		spec.Gateways = []v1.Gateway{{Name: "eastwestgateway", Role: v1.EastWest, Addresses: []string{gatewayAddress}}}
 	}
 	return spec
 }

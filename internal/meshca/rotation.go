@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -27,7 +28,7 @@ func Roots(spec *intent.MeshCASpec) string {
 // does not issue the cluster's CA.
 func Version(st *state.State, cluster intent.Path) string {
 	spec, record := st.MeshCA(), st.ForCluster(cluster).Get(cluster)
-	if spec == nil || record == nil || record.ClusterSpec().MeshCA != intent.CAFromHub {
+	if spec == nil || record == nil || record.ClusterSpec().MeshCA != v1.CAFromHub {
 		return ""
 	}
 	c := ConstraintsOf(record.ClusterSpec())
@@ -35,7 +36,7 @@ func Version(st *state.State, cluster intent.Path) string {
 }
 
 // ConstraintsOf returns the constraints derived from a cluster record. The agent provides the namespace.
-func ConstraintsOf(record *intent.ClusterSpec) Constraints {
+func ConstraintsOf(record *v1.ClusterSpec) Constraints {
 	c := Constraints{TrustDomain: record.TrustDomain}
 	if record.Istio != nil && record.Istio.Revision != "" {
 		c.Revisions = []string{record.Istio.Revision}
@@ -107,7 +108,7 @@ func (r rotation) obstacle(record *intent.Object) string {
 	if !hasRoots || len(facts.Meshes) == 0 {
 		return "no agent has reported the cluster's roots"
 	}
-	if record.ClusterSpec().MeshCA != intent.CAFromHub {
+	if record.ClusterSpec().MeshCA != v1.CAFromHub {
 		return r.obstacleWithOwnCA(facts)
 	}
 

@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/meshca"
 	"github.com/meshwright/meshwright/internal/meshca/meshcatest"
@@ -25,17 +26,17 @@ func TestBlockers(t *testing.T) {
 	)
 	type facts = intent.ClusterFacts
 	withRoots := func(roots ...string) func(*facts) { return func(f *facts) { f.Kubernetes.Roots = roots } }
-	fromHub, own := intent.ClusterSpec{MeshCA: intent.CAFromHub}, intent.ClusterSpec{}
+	fromHub, own := v1.ClusterSpec{MeshCA: v1.CAFromHub}, v1.ClusterSpec{}
 	for _, test := range []struct {
 		name   string
-		record intent.ClusterSpec
+		record v1.ClusterSpec
 		edit   func(*facts)
 		want   [2]string // the blockers of the activate step and of the finish step
 	}{
 		{"just renewed", fromHub, func(*facts) {}, [2]string{"", oldCertificates}},
 		{"renewed two days ago", fromHub, func(f *facts) { f.MeshCA.IssuedAt = now.AddDate(0, 0, -2) }, [2]string{}},
 		{"no facts", fromHub, func(f *facts) { *f = facts{} }, [2]string{unknown, unknown}},
-		{"planned", intent.ClusterSpec{Planned: true}, func(f *facts) { *f = facts{} }, [2]string{}},
+		{"planned", v1.ClusterSpec{Planned: true}, func(f *facts) { *f = facts{} }, [2]string{}},
 		{"offline", fromHub, func(f *facts) { f.MeshCA.Version = "earlier" }, [2]string{notInstalled, notInstalled}},
 		{"one istiod is behind", fromHub, func(f *facts) { f.Meshes = append(f.Meshes, intent.MeshFacts{CAExpiry: now}) }, [2]string{notLoaded, notLoaded}},
 		{"the root is not published", fromHub, withRoots(oldRoot), [2]string{notLoaded, notLoaded}},

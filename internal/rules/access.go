@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -25,11 +26,11 @@ func (tx *txn) writeLimits(ops []intent.Op) (written []intent.Path) {
 	for _, c := range tx.Changes() {
 		if client := tx.clientWithoutLimit(c); client != nil {
 			spec := *client.ClientSpec()
-			spec.Access = intent.AccessListed
+			spec.Access = v1.AccessListed
 			write(client, &spec)
 		}
 		for _, service := range tx.servicesWithoutLimit(c) {
-			spec, external := *service.ServiceSpec(), intent.External{}
+			spec, external := *service.ServiceSpec(), v1.External{}
 			if spec.External != nil {
 				external = *spec.External
 			}
@@ -43,7 +44,7 @@ func (tx *txn) writeLimits(ops []intent.Op) (written []intent.Path) {
 // clientWithoutLimit returns the client whose last ALLOW access point was removed by c, if the client's access
 // field is unset. Otherwise it returns nil.
 func (tx *txn) clientWithoutLimit(c state.Change) *intent.Object {
-	if c.Old == nil || c.Path.Kind() != intent.KindAccessPoint || c.Old.AccessPointSpec().Action != intent.Allow {
+	if c.Old == nil || c.Path.Kind() != intent.KindAccessPoint || c.Old.AccessPointSpec().Action != v1.Allow {
 		return nil
 	}
 	client := tx.next.Stored(c.Path.Parent())

@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -14,12 +15,12 @@ func TestListedAccess(t *testing.T) {
 	const service = "G/web/T/t/I/cart"
 	client := putOp(lengthen(service+"/K/front"), &intent.ClientSpec{App: "front", AppLabel: "app=front"}, nil)
 	allow := func(name string) intent.Op {
-		return putOp(lengthen(service+"/K/front/A/"+name), &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/" + name}}, nil)
+		return putOp(lengthen(service+"/K/front/A/"+name), &v1.AccessPointSpec{Action: v1.Allow, URL: []string{"/" + name}}, nil)
 	}
 	unlimited := mustApply(t, state.New(), transaction(
 		putOp(lengthen("G/web"), &intent.GroupSpec{Namespace: "shop"}, nil),
 		putOp(lengthen("G/web/T/t"), &intent.TrafficGroupSpec{}, nil),
-		putOp(lengthen(service), &intent.ServiceSpec{App: "cart", AppLabel: "app=cart", ServiceName: "cart", Port: 80, Protocol: "HTTP"}, nil),
+		putOp(lengthen(service), &v1.ServiceSpec{App: "cart", AppLabel: "app=cart", ServiceName: "cart", Port: 80, Protocol: "HTTP"}, nil),
 		client,
 	))
 	limited := mustApply(t, unlimited, transaction(allow("read")))
@@ -28,7 +29,7 @@ func TestListedAccess(t *testing.T) {
 		ops  []intent.Op
 		want string
 	}{
-		"deletion":    {[]intent.Op{remove}, intent.AccessListed},
+		"deletion":    {[]intent.Op{remove}, v1.AccessListed},
 		"replacement": {[]intent.Op{remove, allow("list")}, ""},
 		"prune":       {[]intent.Op{client, remove}, ""},
 		"restore":     {OpsToRestore(limited, unlimited, lengthen("G/web")), ""},

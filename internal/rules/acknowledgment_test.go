@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -35,7 +36,7 @@ func TestStatusUpdates(t *testing.T) {
 	} {
 		cluster := intent.ClusterPath("acme", "a")
 		test.stored.Cluster, test.update.Cluster, test.want.Cluster = cluster, cluster, cluster
-		old := mustApply(t, state.New(), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
+		old := mustApply(t, state.New(), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &v1.ClusterSpec{}, nil)}})
 		old = mustApply(t, old, Command{Kind: Acknowledge, Acknowledgments: []status{test.stored}})
 		next := mustApply(t, old, Command{Kind: Acknowledge, Acknowledgments: []status{test.update}})
 		next.WithNewStoreID("next") // must clear the versions in the returned State only

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -16,7 +17,7 @@ import (
 func (tx *txn) mergeAgents(backup *state.State, o, own *intent.Object) *intent.Object {
 	merged := *o
 	switch spec := o.Spec.(type) {
-	case *intent.ClusterSpec:
+	case *v1.ClusterSpec:
 		// Re-registering a cluster revokes its earlier agents, unless they belong to an unrelated store.
 		if own != nil && own.Metadata.CreatedAt.After(o.Metadata.CreatedAt) && tx.base.Timeline().IsRelated(backup.Timeline()) {
 			merged.Metadata.CreatedAt = own.Metadata.CreatedAt
@@ -31,7 +32,7 @@ func (tx *txn) mergeAgents(backup *state.State, o, own *intent.Object) *intent.O
 			agent.CertificatesValidFrom = spec.CertificatesValidFrom
 		}
 		merged.Spec = &agent
-	case *intent.AgentCASpec:
+	case *v1.AgentCASpec:
 		if own != nil {
 			merged = *own
 			merged.Spec = mergeCAs(own.AgentCASpec(), spec, tx.next.RetiredCAs())
@@ -45,7 +46,7 @@ func (tx *txn) mergeAgents(backup *state.State, o, own *intent.Object) *intent.O
 // mergeCAs returns a CA that has the certificates of both the store and the backup, except retired
 // certificates. If the backup's signing key is new to the store, it becomes the signer, because most agents
 // trust only that key.
-func mergeCAs(own, backup *intent.AgentCASpec, retired []string) *intent.AgentCASpec {
+func mergeCAs(own, backup *v1.AgentCASpec, retired []string) *v1.AgentCASpec {
 	isRetired := func(c certificate) bool { return slices.Contains(retired, c.hash) }
 	first, second := splitCertificates(own), splitCertificates(backup)
 	if len(first) == 0 || len(second) == 0 {
@@ -76,7 +77,7 @@ func mergeCAs(own, backup *intent.AgentCASpec, retired []string) *intent.AgentCA
 }
 
 // joinKeys returns the private keys of both CAs as PEM, without duplicates. The first key is the signer.
-func joinKeys(first, second *intent.AgentCASpec) (keys string) {
+func joinKeys(first, second *v1.AgentCASpec) (keys string) {
 	for block, rest := pem.Decode([]byte(first.PrivateKey + "\n" + second.PrivateKey)); block != nil; block, rest = pem.Decode(rest) {
 		if key := string(pem.EncodeToMemory(block)); !strings.Contains(keys, key) {
 			keys += key
@@ -120,7 +121,7 @@ type certificate struct {
 	hash string // SHA-256
 }
 
-func splitCertificates(spec *intent.AgentCASpec) (all []certificate) {
+func splitCertificates(spec *v1.AgentCASpec) (all []certificate) {
 	for block, rest := pem.Decode([]byte(spec.Certificate)); block != nil; block, rest = pem.Decode(rest) {
 		if block.Type == "CERTIFICATE" {
 			sum := sha256.Sum256(block.Bytes)
@@ -133,7 +134,7 @@ func splitCertificates(spec *intent.AgentCASpec) (all []certificate) {
 // keepCAKeys lets a new agent CA inherit the keys of the earlier certificates that
 // it still lists.
 func keepCAKeys(o, old *intent.Object) {
-	if spec, ok := o.Spec.(*intent.AgentCASpec); ok && old != nil {
+	if spec, ok := o.Spec.(*v1.AgentCASpec); ok && old != nil {
 		o.Spec = spec.WithKeysOf(old.AgentCASpec())
 	}
 }

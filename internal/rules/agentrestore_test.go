@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -15,7 +16,7 @@ import (
 // the first certificate.
 func withCA(t *testing.T, s *state.State, letters string) *state.State {
 	t.Helper()
-	spec := &intent.AgentCASpec{PrivateKey: string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: []byte(letters[:1])}))}
+	spec := &v1.AgentCASpec{PrivateKey: string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: []byte(letters[:1])}))}
 	for _, letter := range []byte(letters) {
 		spec.Certificate += string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: []byte{letter}}))
 	}
@@ -71,7 +72,7 @@ func TestRestoreRevocations(t *testing.T) {
 		if s.Get(cluster) != nil {
 			s = mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: cluster}}})
 		}
-		return mustApply(t, s, Command{Kind: Transact, At: hour(n), Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
+		return mustApply(t, s, Command{Kind: Transact, At: hour(n), Ops: []intent.Op{putOp(cluster, &v1.ClusterSpec{}, nil)}})
 	}
 	revoke := func(s *state.State, n int) *state.State {
 		return mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{intent.PutOp(intent.AgentPath(cluster), &intent.AgentSpec{CertificatesValidFrom: hour(n)})}})
@@ -81,7 +82,7 @@ func TestRestoreRevocations(t *testing.T) {
 	}
 	old, other := newStore("old"), newStore("other")
 	old = register(old, 1)
-	changed := mustApply(t, register(old, 5), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{Network: "n"}, nil)}})
+	changed := mustApply(t, register(old, 5), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &v1.ClusterSpec{Network: "n"}, nil)}})
 	for name, test := range map[string]struct {
 		store, backup *state.State
 		want          int
@@ -108,7 +109,7 @@ func TestRestoreRevocations(t *testing.T) {
 func TestExportRevivesNoAgent(t *testing.T) {
 	cluster := intent.ClusterPath("acme", "a")
 	hour := func(n int) time.Time { return time.Date(2026, 1, 1, n, 0, 0, 0, time.UTC) }
-	op := putOp(cluster, &intent.ClusterSpec{}, nil)
+	op := putOp(cluster, &v1.ClusterSpec{}, nil)
 	s := mustApply(t, state.New(), Command{Kind: Transact, At: hour(1), Ops: []intent.Op{op}})
 	op.State = s.StateOf(s.Get(cluster))
 	deleted := mustApply(t, s, Command{Kind: Transact, At: hour(2), Ops: []intent.Op{{Method: intent.Delete, Path: cluster}}})
@@ -123,7 +124,7 @@ func TestExportRevivesNoAgent(t *testing.T) {
 // restored or a store is recovered.
 func TestLostAcknowledgments(t *testing.T) {
 	cluster := intent.ClusterPath("acme", "a")
-	s := mustApply(t, state.New(), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
+	s := mustApply(t, state.New(), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &v1.ClusterSpec{}, nil)}})
 	s = mustApply(t, s, Command{Kind: Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: cluster, Types: map[string]intent.Acknowledgment{"t": {Version: "v", Revision: 1}}}}})
 	for name, next := range map[string]*state.State{"restored": mustRestore(t, state.New(), s), "recovered": s.WithNewStoreID("next")} {
 		if got, ok := next.ClusterStatus(cluster).Types["t"]; !ok || got.Version != "" || got.Revision != 0 {

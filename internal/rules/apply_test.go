@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -159,7 +160,7 @@ func requirement(fields []string) *state.Authorization {
 	}
 	var q intent.RoleRequirement
 	for role := range strings.SplitSeq(fields[0], ",") {
-		q.Roles = append(q.Roles, intent.Role(role))
+		q.Roles = append(q.Roles, v1.Role(role))
 	}
 	for _, f := range fields[1:] {
 		if project, ok := strings.CutPrefix(f, "project="); ok {
@@ -321,7 +322,7 @@ func (s *scenario) ask(word, rest string) string {
 			}
 		}
 	case "VIPS":
-		vipsOf(s.state).Scan(func(host string, vip intent.VIP) bool {
+		vipsOf(s.state).Scan(func(host string, vip v1.VIP) bool {
 			fmt.Fprintf(&b, "\t%s %s %s\n", host, vip.V4, vip.V6)
 			return true
 		})

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -29,9 +30,9 @@ func fleet(b *testing.B, n int) *state.State {
 		}
 	}
 	for i := range 10 {
-		add(intent.ClusterPath("acme", fmt.Sprint("edge-", i)), &intent.ClusterSpec{
+		add(intent.ClusterPath("acme", fmt.Sprint("edge-", i)), &v1.ClusterSpec{
 			Authorities: []string{fmt.Sprintf("edge-%d.example", i)},
-			Gateways:    []intent.Gateway{{Name: "ew", Role: intent.EastWest, Addresses: []string{fmt.Sprint("192.0.2.", i)}}},
+			Gateways:    []v1.Gateway{{Name: "ew", Role: v1.EastWest, Addresses: []string{fmt.Sprint("192.0.2.", i)}}},
 		}, map[string]string{"env": "prod", "edge": fmt.Sprint(i)})
 	}
 	for i := range n / 3 {
@@ -44,7 +45,7 @@ func fleet(b *testing.B, n int) *state.State {
 		in := intent.Path(fmt.Sprintf("%s/inbound-intents/service-%d", tg, i))
 		add(in, benchService(i), nil)
 		add(in+"/clients/front", benchClient(), nil)
-		add(in+"/clients/front/access-points/read", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/api/*"}, Access: []string{"GET"}}, nil)
+		add(in+"/clients/front/access-points/read", &v1.AccessPointSpec{Action: v1.Allow, URL: []string{"/api/*"}, Access: []string{"GET"}}, nil)
 	}
 	if len(ops) > 0 {
 		flush()
@@ -55,12 +56,12 @@ func fleet(b *testing.B, n int) *state.State {
 func benchGroup(i int) *intent.GroupSpec {
 	return &intent.GroupSpec{Namespace: fmt.Sprint("ns-", i), Placements: []intent.Placement{
 		{App: "cart", Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: fmt.Sprint("edge-", i%10)}}},
-		{App: "front", Selector: &intent.Selector{MatchLabels: map[string]string{"env": "prod"}}},
+		{App: "front", Selector: &v1.Selector{MatchLabels: map[string]string{"env": "prod"}}},
 	}}
 }
 
-func benchService(i int) *intent.ServiceSpec {
-	return &intent.ServiceSpec{App: "cart", AppLabel: "app=cart", ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"}
+func benchService(i int) *v1.ServiceSpec {
+	return &v1.ServiceSpec{App: "cart", AppLabel: "app=cart", ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"}
 }
 
 func benchClient() *intent.ClientSpec {
@@ -83,7 +84,7 @@ func BenchmarkApply(b *testing.B) {
 			{"inbound", benchService(1), in},
 			{"client", benchClient(), in + "/clients/other"},
 			{"group", benchGroup(0), group},
-			{"cluster", &intent.ClusterSpec{}, intent.ClusterPath("acme", "edge-0")},
+			{"cluster", &v1.ClusterSpec{}, intent.ClusterPath("acme", "edge-0")},
 		} {
 			b.Run(fmt.Sprintf("%s/intents=%d", bench.name, n), func(b *testing.B) {
 				b.ReportAllocs()

@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -28,7 +29,7 @@ func (tx *txn) putCluster(op intent.Op, old *intent.Object) (*intent.Object, err
 }
 
 // checkAuthorities checks that no other cluster uses any of the hosts in spec.Authorities.
-func (tx *txn) checkAuthorities(o *intent.Object, spec *intent.ClusterSpec) error {
+func (tx *txn) checkAuthorities(o *intent.Object, spec *v1.ClusterSpec) error {
 	var v field.Violations
 	for i, a := range spec.Authorities {
 		for other := range tx.next.Lookup(state.ByAuthority, a) {

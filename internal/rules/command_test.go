@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -13,7 +14,7 @@ import (
 // process could construct.
 func TestApplyRefusesMalformed(t *testing.T) {
 	p := intent.ClusterPath("acme", "a")
-	o := &intent.Object{Path: p, Metadata: intent.Metadata{Name: "a"}, Spec: &intent.ClusterSpec{}}
+	o := &intent.Object{Path: p, Metadata: intent.Metadata{Name: "a"}, Spec: &v1.ClusterSpec{}}
 	confirmation := func(c intent.ClusterStatus) Command {
 		return Command{Kind: Acknowledge, Acknowledgments: []intent.ClusterStatus{c}}
 	}
@@ -23,7 +24,7 @@ func TestApplyRefusesMalformed(t *testing.T) {
 		"no method":        {Kind: Transact, Ops: []intent.Op{{Path: p, Object: o}}},
 		"no object":        {Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p}}},
 		"no spec":          {Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{}}}},
-		"nil spec":         {Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{Spec: (*intent.ClusterSpec)(nil)}}}},
+		"nil spec":         {Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{Spec: (*v1.ClusterSpec)(nil)}}}},
 		"another's spec":   {Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{Spec: &intent.GroupSpec{}}}}},
 		"long ID":          {Kind: Transact, ID: strings.Repeat("x", MaxIdempotencyKeyBytes+1)},
 		"unknown kind":     {Kind: "reboot"},

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -137,15 +138,15 @@ type txn struct {
 	healthProblems func(intent.Path) []uint32  // Command.HealthProblems
 	knownMatchKeys map[*intent.Object][]string // cached per route, because each route is compared with all others
 
-	wantedVIPs    map[intent.Path]intent.VIP // addresses that new intents had in an export or a backup
-	reservedVIPs  map[string]intent.VIP      // addresses of the hosts whose held versions are being put back
-	allocatedVIPs map[string]intent.VIP      // by host
+	wantedVIPs    map[intent.Path]v1.VIP // addresses that new intents had in an export or a backup
+	reservedVIPs  map[string]v1.VIP      // addresses of the hosts whose held versions are being put back
+	allocatedVIPs map[string]v1.VIP      // by host
 }
 
 func begin(st *state.State, at time.Time) *txn {
 	tx := st.Begin(at)
 	next := tx.View()
-	return &txn{Txn: tx, base: st, next: next, revision: next.Revision(), at: next.Time(), wantedVIPs: map[intent.Path]intent.VIP{}}
+	return &txn{Txn: tx, base: st, next: next, revision: next.Revision(), at: next.Time(), wantedVIPs: map[intent.Path]v1.VIP{}}
 }
 
 // changeObjects applies a command that writes objects, and then updates the objects derived from them.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore"
 )
@@ -106,7 +107,7 @@ func effectOf(t testingT, s *state.State, r Result, err error) []string {
 // TestRevisionsOfCommit evaluates writes at revision 1 and commits them after an unrelated write.
 func TestRevisionsOfCommit(t *testing.T) {
 	seen := seededState(t)
-	latest := mustApply(t, seen, transaction(putOp("/v2/projects/p/logical-clouds/other", &intent.LogicalCloudSpec{Namespace: "other"}, nil)))
+	latest := mustApply(t, seen, transaction(putOp("/v2/projects/p/logical-clouds/other", &v1.LogicalCloudSpec{Namespace: "other"}, nil)))
 	commit := func(c Command) (*state.State, Result) {
 		next, r, err := write{Command: c}.applyLagging(t, seen, latest)
 		if err != nil {

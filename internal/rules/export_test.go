@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -33,8 +34,8 @@ func TestObjectsWithStateInAnotherStore(t *testing.T) {
 			rt.Fatal(err)
 		}
 		var ops []intent.Op
-		states := func(s *state.State) map[intent.Path]*intent.ObjectState {
-			out := map[intent.Path]*intent.ObjectState{}
+		states := func(s *state.State) map[intent.Path]*v1.ObjectState {
+			out := map[intent.Path]*v1.ObjectState{}
 			for _, p := range allPaths(s) {
 				out[p] = s.StateOf(s.Get(p))
 			}
@@ -43,7 +44,7 @@ func TestObjectsWithStateInAnotherStore(t *testing.T) {
 		for _, k := range intent.Kinds {
 			for o := range from.List(k, "") {
 				saved := from.StateOf(o)
-				if err := saved.Validate(o.Path); err != nil {
+				if err := intent.ValidateState(saved, o.Path); err != nil {
 					rt.Fatalf("the state of %s: %v", o.Path, err)
 				}
 				ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: o, State: saved})

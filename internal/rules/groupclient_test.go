@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -59,7 +60,7 @@ func TestGroupClients(t *testing.T) {
 		func() { m.MustApply(t, rules.OpsToRestore(m.State(), before, group)...) },
 		func() { m.Restore(t, before) },
 	} {
-		m.MustApply(t, fleettest.PutOp(t, scraper, &intent.ClientSpec{App: "scraper", AppLabel: "app=scraper", Access: intent.AccessListed}))
+		m.MustApply(t, fleettest.PutOp(t, scraper, &intent.ClientSpec{App: "scraper", AppLabel: "app=scraper", Access: v1.AccessListed}))
 		expect(m.State(), "in0 backup all", "in0 scraper listed", "in1 backup all")
 		remove()
 		expect(m.State(), inherited...)

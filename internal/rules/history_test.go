@@ -13,6 +13,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -101,21 +102,21 @@ func TestExactSince(t *testing.T) {
 	a, b := intent.ClusterPath("acme", "a"), intent.ClusterPath("acme", "b")
 	generator := intent.Path("/v2/generators/g")
 	put := func(p intent.Path, spec intent.Spec) write { return write{Command: transaction(putOp(p, spec, nil))} }
-	result := &intent.GeneratorResultSpec{Objects: []intent.GeneratedObject{{}}}
+	result := &v1.GeneratorResultSpec{Objects: []v1.GeneratedObject{{}}}
 	s := state.Initial()
 	for _, step := range []struct {
 		name    string
 		command write
 		a, b    string // the revision, with "!" if the cluster was registered in it; "" if the cluster does not exist
 	}{
-		{"a cluster", put(a, &intent.ClusterSpec{}), "1!", "1"},
-		{"another cluster", put(b, &intent.ClusterSpec{}), "1!", "2!"},
-		{"a generator", put(generator, &intent.GeneratorSpec{Host: "g", Port: 1}), "1!", "2!"},
+		{"a cluster", put(a, &v1.ClusterSpec{}), "1!", "1"},
+		{"another cluster", put(b, &v1.ClusterSpec{}), "1!", "2!"},
+		{"a generator", put(generator, &v1.GeneratorSpec{Host: "g", Port: 1}), "1!", "2!"},
 		{"its result", put(intent.GeneratorResultPath(generator, a), result), "4", "2!"},
 		{"its result elsewhere", put(intent.GeneratorResultPath(generator, b), result), "4", "5"},
 		{"no result any more", write{Command: transaction(intent.Op{Method: intent.Delete, Path: intent.GeneratorResultPath(generator, a)})}, "6", "5"},
 		{"a deletion", write{Command: transaction(intent.Op{Method: intent.Delete, Path: b})}, "6", ""},
-		{"a new cluster of that name", put(b, &intent.ClusterSpec{}), "6", "8!"},
+		{"a new cluster of that name", put(b, &v1.ClusterSpec{}), "6", "8!"},
 		{"other host names", write{settings: &intent.Settings{HostSuffix: "mesh", VIPv4: s.Settings().VIPv4, VIPv6: s.Settings().VIPv6}}, "9", "9"},
 	} {
 		next, _, err := step.command.apply(t, s)
@@ -141,7 +142,7 @@ func TestHistoryIsBounded(t *testing.T) {
 	cluster, text := intent.ClusterPath("acme", "a"), strings.Repeat("x", 1<<20)
 	s := state.New()
 	for i := range 70 {
-		op := putOp(cluster, &intent.ClusterSpec{}, nil)
+		op := putOp(cluster, &v1.ClusterSpec{}, nil)
 		op.Object.Metadata.UserData1, op.Object.Metadata.UserData2 = text, fmt.Sprint(i)
 		s = mustApply(t, s, transaction(op))
 	}
@@ -160,7 +161,7 @@ func TestHistoryIsBounded(t *testing.T) {
 
 // TestMessageIsKept checks that a write's message survives a restart and a restore.
 func TestMessageIsKept(t *testing.T) {
-	c := transaction(putOp(intent.ClusterPath("acme", "a"), &intent.ClusterSpec{}, nil))
+	c := transaction(putOp(intent.ClusterPath("acme", "a"), &v1.ClusterSpec{}, nil))
 	c.By, c.Message = "pipeline", "a1b2c3d Ann"
 	s := mustApply(t, state.New(), c)
 	for name, st := range map[string]*state.State{"the store": s, "a restarted node": restore(t, s), "a new store with the backup": mustRestore(t, newStore("new"), s)} {
@@ -182,7 +183,7 @@ func TestHistoryOutlastsRollouts(t *testing.T) {
 	first := intent.RolloutPath(s.Revision() + 1)
 	var want waves.Progress
 	for i := range 100 {
-		start := transaction(putOp(lengthen("C/acme/a"), &intent.ClusterSpec{Region: fmt.Sprint("r", i)}, nil))
+		start := transaction(putOp(lengthen("C/acme/a"), &v1.ClusterSpec{Region: fmt.Sprint("r", i)}, nil))
 		start.Rollout = &RolloutPlan{Strategy: waves.Strategy{Soak: "1m"}, Steps: steps}
 		s = mustApply(t, s, start)
 		rollout := intent.RolloutPath(s.Revision())

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -45,7 +46,7 @@ func CanHold(c state.Change) bool {
 
 // newHold returns the hold for the versions that can be held and whose content differs from the stored versions.
 // vips contains the addresses that their hosts had.
-func newHold(stored *state.State, held versions, vips map[string]intent.VIP) (*intent.Hold, error) {
+func newHold(stored *state.State, held versions, vips map[string]v1.VIP) (*intent.Hold, error) {
 	maps.DeleteFunc(held, func(p intent.Path, o *intent.Object) bool {
 		c := state.Change{Path: p, Old: o, New: stored.Stored(p)}
 		return !CanHold(c) || !changesContent(c)
@@ -86,7 +87,7 @@ func isSameEncoded(a, b any) bool {
 }
 
 // putVersions stores versions of objects as they are. Their hosts get the addresses in vips.
-func (tx *txn) putVersions(all versions, vips map[string]intent.VIP) error {
+func (tx *txn) putVersions(all versions, vips map[string]v1.VIP) error {
 	paths := slices.Sorted(maps.Keys(all))
 	for _, p := range slices.Backward(paths) {
 		if all[p] == nil {
@@ -355,7 +356,7 @@ func (h *heldWrite) revoke(p, revoked intent.Path) {
 	}
 
 	// The held group still has a group-wide client with this name. A client without access overrides it.
-	blocked := &intent.ClientSpec{App: p.Name(), Access: intent.AccessListed, Namespaces: []string{}, CIDRs: []string{}}
+	blocked := &intent.ClientSpec{App: p.Name(), Access: v1.AccessListed, Namespaces: []string{}, CIDRs: []string{}}
 	op := intent.PutOp(p, blocked)
 	op.Object.Metadata.Description = "Revoked while a rollout held a group-wide client with this name."
 	h.held.put(op, nil)

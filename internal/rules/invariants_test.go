@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -106,13 +107,13 @@ func checkInvariants(t testingT, s *state.State) {
 				}
 				hosts[s.Host(o)] = o.Path
 			}
-			if spec, ok := o.Spec.(*intent.ExternalServiceSpec); ok && spec.NeedsVIP() {
+			if spec, ok := o.Spec.(*v1.ExternalServiceSpec); ok && spec.NeedsVIP() {
 				hosts[spec.ExternalServiceName] = o.Path
 			}
-			if r, ok := o.Spec.(*intent.RoutingRuleSpec); ok {
+			if r, ok := o.Spec.(*v1.RouteSpec); ok {
 				checkRuleInvariants(t, s, o.Path, r)
 			}
-			if ap, ok := o.Spec.(*intent.AccessPointSpec); ok {
+			if ap, ok := o.Spec.(*v1.AccessPointSpec); ok {
 				for _, u := range ap.Users {
 					if !acceptsIssuer(s.Get(o.Path.Service()).ServiceSpec(), u.Issuer) {
 						t.Fatalf("%s names users of %q, whose tokens its service does not accept", o.Path, u.Issuer)
@@ -122,7 +123,7 @@ func checkInvariants(t testingT, s *state.State) {
 		}
 	}
 	owners := map[string]string{}
-	vipsOf(s).Scan(func(host string, vip intent.VIP) bool {
+	vipsOf(s).Scan(func(host string, vip v1.VIP) bool {
 		if hosts[host] == "" {
 			t.Fatalf("%s has an address, but no intent that needs it", host)
 		}
@@ -145,7 +146,7 @@ func checkInvariants(t testingT, s *state.State) {
 
 // checkRuleInvariants checks that the objects that a routing rule references exist, that the rule is compatible
 // with its service, and that no other rule of the service has the same matches and priority.
-func checkRuleInvariants(t testingT, s *state.State, p intent.Path, r *intent.RoutingRuleSpec) {
+func checkRuleInvariants(t testingT, s *state.State, p intent.Path, r *v1.RouteSpec) {
 	t.Helper()
 	names := []intent.Path{}
 	for _, m := range r.Match {
@@ -153,7 +154,7 @@ func checkRuleInvariants(t testingT, s *state.State, p intent.Path, r *intent.Ro
 			names = append(names, p.Service()+"/clients/"+intent.Path(c))
 		}
 	}
-	if other := r.MirrorTarget(p); other != "" {
+	if other := intent.MirrorTarget(r, p); other != "" {
 		names = append(names, other)
 	}
 	for _, name := range names {
@@ -165,7 +166,7 @@ func checkRuleInvariants(t testingT, s *state.State, p intent.Path, r *intent.Ro
 		t.Fatalf("%s matches calls of a service that speaks %s", p, in.Protocol)
 	}
 	for other := range s.RulesOfService(s.Get(p.Service())) {
-		theirs := other.RoutingRuleSpec()
+		theirs := other.RouteSpec()
 		if other.Path != p && theirs.Priority == r.Priority && len(theirs.Match)+len(r.Match) == 0 {
 			t.Fatalf("%s and %s match every call with one priority", p, other.Path)
 		}
@@ -188,15 +189,15 @@ func checkExternals(t testingT, s *state.State) {
 				if e.Port.Protocol.IsHTTP() {
 					claim += in.ServiceSpec().PathPrefix()
 				}
-				if e.IngressPort == intent.IngressServicePort {
+				if e.IngressPort == v1.IngressServicePort {
 					claim = fmt.Sprint(c, e.Port.Port)
 				}
-				if other, ok := claims[claim]; ok && (!intent.IsSameService(s.Get(other), in) || e.IngressPort == intent.IngressServicePort && !s.HasSameExposure(in, s.Get(other), &e)) {
+				if other, ok := claims[claim]; ok && (!intent.IsSameService(s.Get(other), in) || e.IngressPort == v1.IngressServicePort && !s.HasSameExposure(in, s.Get(other), &e)) {
 					t.Fatalf("%s and %s both use %s", other, in.Path, claim)
 				}
 				claims[claim] = in.Path
-				for _, g := range s.Get(c).ClusterSpec().GatewaysOf(intent.Ingress) {
-					if e.IngressPort == intent.IngressServicePort && (e.Port.Port == g.Ports.HTTP || e.Port.Port == g.Ports.HTTPS) {
+				for _, g := range s.Get(c).ClusterSpec().GatewaysOf(v1.Ingress) {
+					if e.IngressPort == v1.IngressServicePort && (e.Port.Port == g.Ports.HTTP || e.Port.Port == g.Ports.HTTPS) {
 						t.Fatalf("%s uses the own port of gateway %s, %d, on %s", in.Path, g.Name, e.Port.Port, c)
 					}
 				}
@@ -284,4 +285,4 @@ func indexOf(s *state.State) tree[string, intent.Path] {
 	return treeOf[string, intent.Path](s, "index")
 }
 
-func vipsOf(s *state.State) tree[string, intent.VIP] { return treeOf[string, intent.VIP](s, "vips") }
+func vipsOf(s *state.State) tree[string, v1.VIP] { return treeOf[string, v1.VIP](s, "vips") }

@@ -6,16 +6,17 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // acceptsIssuer reports whether the service accepts tokens from issuer.
-func acceptsIssuer(s *intent.ServiceSpec, issuer string) bool {
-	return slices.ContainsFunc(s.JWT, func(j intent.JWTRule) bool { return j.Issuer == issuer })
+func acceptsIssuer(s *v1.ServiceSpec, issuer string) bool {
+	return slices.ContainsFunc(s.JWT, func(j v1.JWTRule) bool { return j.Issuer == issuer })
 }
 
 // checkUsers checks that the service accepts tokens from the issuers of an access point's users. Otherwise no
 // caller could be identified as one of those users, and the ALLOW or DENY rule would never match.
-func (tx *txn) checkUsers(o *intent.Object, spec *intent.AccessPointSpec) error {
+func (tx *txn) checkUsers(o *intent.Object, spec *v1.AccessPointSpec) error {
 	service := tx.next.Get(o.Path.Service())
 	var v field.Violations
 	for i, u := range spec.Users {
@@ -27,7 +28,7 @@ func (tx *txn) checkUsers(o *intent.Object, spec *intent.AccessPointSpec) error 
 }
 
 // checkIssuers checks that a service still lists every issuer that its access points use.
-func (tx *txn) checkIssuers(o *intent.Object, spec *intent.ServiceSpec) error {
+func (tx *txn) checkIssuers(o *intent.Object, spec *v1.ServiceSpec) error {
 	var v field.Violations
 	for ap := range tx.next.List(intent.KindAccessPoint, o.Path) {
 		for _, u := range ap.AccessPointSpec().Users {

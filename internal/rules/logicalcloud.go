@@ -4,6 +4,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -38,7 +39,7 @@ func (tx *txn) checkLogicalCloud(group *intent.Object, v *field.Violations) {
 }
 
 // checkGroupsOfCloud checks that all groups in a logical cloud use the cloud's namespace.
-func (tx *txn) checkGroupsOfCloud(cloud *intent.Object, spec *intent.LogicalCloudSpec) error {
+func (tx *txn) checkGroupsOfCloud(cloud *intent.Object, spec *v1.LogicalCloudSpec) error {
 	var v field.Violations
 	for group := range tx.next.Lookup(state.ByLogicalCloud, string(cloud.Path)) {
 		if namespace := tx.next.Namespace(group); namespace != spec.Namespace {

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -135,7 +136,7 @@ func seededState(t testingT) *state.State {
 	t.Helper()
 	var ops []intent.Op
 	for _, c := range someClusters {
-		ops = append(ops, putOp(intent.ClusterPath("acme", c), &intent.ClusterSpec{}, map[string]string{"env": "x"}))
+		ops = append(ops, putOp(intent.ClusterPath("acme", c), &v1.ClusterSpec{}, map[string]string{"env": "x"}))
 	}
 	for _, g := range someGroups {
 		ops = append(ops, putOp(lengthen("G/"+g), &intent.GroupSpec{Namespace: "x"}, nil), putOp(lengthen("G/"+g+"/T/t"), &intent.TrafficGroupSpec{}, nil))
@@ -148,7 +149,7 @@ func seededState(t testingT) *state.State {
 func TestConcurrentApply(t *testing.T) {
 	s := seededState(t)
 	service := func(name string) Command {
-		spec := &intent.ServiceSpec{App: "x", AppLabel: "app=x", ServiceName: name, Port: 80, Protocol: "HTTP"}
+		spec := &v1.ServiceSpec{App: "x", AppLabel: "app=x", ServiceName: name, Port: 80, Protocol: "HTTP"}
 		return Command{Kind: Transact, ID: name, Ops: []intent.Op{putOp(lengthen("G/web/T/t/I/"+name), spec, nil)}}
 	}
 	var wg sync.WaitGroup

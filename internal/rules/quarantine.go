@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // QuarantineChange quarantines, retires or releases a cluster.
@@ -81,7 +82,7 @@ func (tx *txn) checkQuarantineHolds(op intent.Op, old *intent.Object) error {
 		return nil
 	}
 	switch spec := op.Object.Spec.(type) {
-	case *intent.ClusterSpec:
+	case *v1.ClusterSpec:
 		if old.IsQuarantined() && spec.TrustDomain != "" && spec.TrustDomain != old.ClusterSpec().TrustDomain {
 			return intent.Errorf(intent.Conflict, "the cluster is quarantined, so its trust domain can't be edited: run `meshwright cluster release %s --new-trust-domain`", op.Path.ShortClusterName())
 		}

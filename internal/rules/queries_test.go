@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -36,20 +37,20 @@ func TestSetQueries(t *testing.T) {
 	}
 	web := &intent.GroupRef{Project: "p", CompositeApp: "a", Version: "v1", Group: "web"}
 	s := mustApply(t, state.New(), transaction(
-		putOp(lengthen("C/acme/c"), &intent.ClusterSpec{}, labels("prod")), putOp(lengthen("C/acme/a"), &intent.ClusterSpec{}, labels("prod")),
-		putOp(lengthen("C/acme/b"), &intent.ClusterSpec{}, labels("test")), putOp(lengthen("C/acme/d"), &intent.ClusterSpec{}, nil),
+		putOp(lengthen("C/acme/c"), &v1.ClusterSpec{}, labels("prod")), putOp(lengthen("C/acme/a"), &v1.ClusterSpec{}, labels("prod")),
+		putOp(lengthen("C/acme/b"), &v1.ClusterSpec{}, labels("test")), putOp(lengthen("C/acme/d"), &v1.ClusterSpec{}, nil),
 		putOp(lengthen("G/web"), group("shop",
-			intent.Placement{App: "cart", Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "d"}, {ClusterProvider: "acme", Cluster: "a"}}, Selector: &intent.Selector{MatchLabels: map[string]string{"tier": "edge", "env": "prod"}}},
+			intent.Placement{App: "cart", Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "d"}, {ClusterProvider: "acme", Cluster: "a"}}, Selector: &v1.Selector{MatchLabels: map[string]string{"tier": "edge", "env": "prod"}}},
 			intent.Placement{App: "front", Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "b"}}}), nil),
-		putOp(lengthen("G/web-1"), group("pay", intent.Placement{App: "front", Selector: &intent.Selector{MatchLabels: map[string]string{"env": "test"}}}), nil),
+		putOp(lengthen("G/web-1"), group("pay", intent.Placement{App: "front", Selector: &v1.Selector{MatchLabels: map[string]string{"env": "test"}}}), nil),
 		putOp(lengthen("G/web/T/t"), &intent.TrafficGroupSpec{}, nil), putOp(lengthen("G/web-1/T/t"), &intent.TrafficGroupSpec{}, nil),
-		putOp(lengthen("G/web/T/t/I/cart"), &intent.ServiceSpec{App: "cart", AppLabel: "app=cart", ServiceName: "cart", Port: 80, Protocol: "HTTP", Ports: []intent.ServicePort{{Port: 9, Protocol: "TCP"}, {Name: "x", Port: 10}}}, nil),
-		putOp(lengthen("G/web/T/t/I/cart-2"), &intent.ServiceSpec{App: "none", AppLabel: "app=none", ServiceName: "cart-2", Protocol: "TCP"}, nil),
-		putOp(lengthen("G/web-1/T/t/I/pay"), &intent.ServiceSpec{App: "front", AppLabel: "app=front", ServiceName: "pay", GlobalName: "pay.example"}, nil),
+		putOp(lengthen("G/web/T/t/I/cart"), &v1.ServiceSpec{App: "cart", AppLabel: "app=cart", ServiceName: "cart", Port: 80, Protocol: "HTTP", Ports: []v1.ServicePort{{Port: 9, Protocol: "TCP"}, {Name: "x", Port: 10}}}, nil),
+		putOp(lengthen("G/web/T/t/I/cart-2"), &v1.ServiceSpec{App: "none", AppLabel: "app=none", ServiceName: "cart-2", Protocol: "TCP"}, nil),
+		putOp(lengthen("G/web-1/T/t/I/pay"), &v1.ServiceSpec{App: "front", AppLabel: "app=front", ServiceName: "pay", GlobalName: "pay.example"}, nil),
 		putOp(lengthen("G/web/T/t/I/cart/K/front"), &intent.ClientSpec{App: "front"}, nil),
 		putOp(lengthen("G/web-1/T/t/I/pay/K/front"), &intent.ClientSpec{App: "front", Group: web}, nil),
-		putOp(lengthen("G/web/T/t/X/one"), &intent.IstioResourceSpec{Clusters: intent.ClusterSelector{Selector: &intent.Selector{MatchLabels: map[string]string{"env": "test"}}}, Resource: intent.KubernetesObject{Kind: "Gateway"}}, nil),
-		putOp(lengthen("G/web/T/t/X/two"), &intent.IstioResourceSpec{Clusters: intent.ClusterSelector{Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "a"}}}, Resource: intent.KubernetesObject{Kind: "Gateway", Metadata: intent.KubernetesMetadata{Name: "g", Namespace: "other"}}}, nil),
+		putOp(lengthen("G/web/T/t/X/one"), &intent.IstioResourceSpec{Clusters: intent.ClusterSelector{Selector: &v1.Selector{MatchLabels: map[string]string{"env": "test"}}}, Resource: v1.KubernetesObject{Kind: "Gateway"}}, nil),
+		putOp(lengthen("G/web/T/t/X/two"), &intent.IstioResourceSpec{Clusters: intent.ClusterSelector{Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "a"}}}, Resource: v1.KubernetesObject{Kind: "Gateway", Metadata: v1.KubernetesMetadata{Name: "g", Namespace: "other"}}}, nil),
 	))
 	object := func(o *intent.Object) intent.Path { return o.Path }
 	self := func(p intent.Path) intent.Path { return p }
@@ -76,7 +77,7 @@ func TestSetQueries(t *testing.T) {
 		"host":                     {s.Host(cart) + " " + s.Host(get("G/web-1/T/t/I/pay")), "cart.shop.mesh.internal pay.example"},
 		"resource namespace":       {s.ResourceNamespace(get("G/web/T/t/X/one")) + " " + s.ResourceNamespace(get("G/web/T/t/X/two")), "shop other"},
 		"ports":                    {cartSpec.AllPorts()[0].Name + " " + cartSpec.AllPorts()[1].Name + " " + cartSpec.AllPorts()[2].Name, "http-80 tcp-9 x"},
-		"TLS":                      {cartSpec.TLSMode() + " " + (&intent.ServiceSpec{Management: &intent.Management{TLSType: intent.TLSNone}}).TLSMode(), "MUTUAL NONE"},
+		"TLS":                      {cartSpec.TLSMode() + " " + (&v1.ServiceSpec{Management: &v1.Management{TLSType: v1.TLSNone}}).TLSMode(), "MUTUAL NONE"},
 		"cluster name":             {lengthen("C/acme/a").ClusterName() + cart.Path.ClusterName(), "acme/a"},
 		"unknown VIP":              {s.VIP("x").V4.String(), "invalid IP"},
 	} {

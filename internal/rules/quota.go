@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -32,7 +33,7 @@ func (tx *txn) checkQuotas(isRevocation bool) error {
 	growth := state.UsageGrowth(tx.Changes())
 	size := int(state.VIPRangeSize(tx.next.Settings()))
 	for _, project := range slices.Sorted(maps.Keys(growth)) {
-		quota, more := cmp.Or(tx.next.Project(project), &intent.ProjectSpec{}).Quota, growth[project]
+		quota, more := cmp.Or(tx.next.Project(project), &v1.ProjectSpec{}).Quota, growth[project]
 		if max(more.Intents, more.Bytes, more.Addresses, more.KeySets) <= 0 {
 			continue
 		}
@@ -75,7 +76,7 @@ func (tx *txn) makeRoomForRollout(r *intent.RolloutSpec) error {
 			kept = maxEndedOfTenants
 		}
 		if share.Kind() == intent.KindProject {
-			quota := cmp.Or(cmp.Or(tx.next.Project(share), &intent.ProjectSpec{}).Quota.Rollouts, defaultRolloutQuota)
+			quota := cmp.Or(cmp.Or(tx.next.Project(share), &v1.ProjectSpec{}).Quota.Rollouts, defaultRolloutQuota)
 			if len(all)-len(ended) >= quota {
 				return intent.Errorf(intent.Invalid, "project %s has reached its quota.rollouts of %d active rollouts: wait for a rollout to end, abort one, or ask an admin to raise the quota", share.Name(), quota)
 			}

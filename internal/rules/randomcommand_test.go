@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -59,24 +59,24 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 			c.Clusters = append(c.Clusters, intent.ClusterRef{ClusterProvider: rapid.SampledFrom([]string{"acme", "other"}).Draw(t, "provider"), ClusterLabel: "core"})
 		}
 		if len(c.Clusters) == 0 || rapid.Bool().Draw(t, "selected") {
-			c.Selector = &intent.Selector{MatchLabels: map[string]string{"env": rapid.SampledFrom(someNames).Draw(t, "env")}}
+			c.Selector = &v1.Selector{MatchLabels: map[string]string{"env": rapid.SampledFrom(someNames).Draw(t, "env")}}
 		}
 		return c
 	}
 	name := func(label string) string { return rapid.SampledFrom(someNames).Draw(t, label) }
 	switch p.Kind() {
 	case intent.KindCluster:
-		c := &intent.ClusterSpec{Network: name("network"), Authorities: []string{name("authority") + ".example"}}
+		c := &v1.ClusterSpec{Network: name("network"), Authorities: []string{name("authority") + ".example"}}
 		if rapid.Bool().Draw(t, "gateway") {
-			c.Gateways = []intent.Gateway{{Name: "ew", Role: intent.EastWest, Addresses: []string{"192.0.2.1"}}}
+			c.Gateways = []v1.Gateway{{Name: "ew", Role: v1.EastWest, Addresses: []string{"192.0.2.1"}}}
 		}
 		if rapid.Bool().Draw(t, "ingress") {
-			ports := &intent.GatewayPorts{HTTP: rapid.SampledFrom([]int{80, 8080}).Draw(t, "http port")}
-			c.Gateways = append(c.Gateways, intent.Gateway{Name: "in", Role: intent.Ingress, Ports: ports})
+			ports := &v1.GatewayPorts{HTTP: rapid.SampledFrom([]int{80, 8080}).Draw(t, "http port")}
+			c.Gateways = append(c.Gateways, v1.Gateway{Name: "in", Role: v1.Ingress, Ports: ports})
 		}
 		return c
 	case intent.KindLogicalCloud:
-		return &intent.LogicalCloudSpec{Namespace: name("namespace")}
+		return &v1.LogicalCloudSpec{Namespace: name("namespace")}
 	case intent.KindGroup:
 		g := &intent.GroupSpec{Namespace: name("namespace")}
 		if rapid.IntRange(0, 2).Draw(t, "cloud") == 0 {
@@ -88,7 +88,7 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 		}
 		return g
 	case intent.KindService:
-		in := &intent.ServiceSpec{App: name("app"), AppLabel: "app=x", ServiceName: name("service"), Port: 80, Protocol: "HTTP"}
+		in := &v1.ServiceSpec{App: name("app"), AppLabel: "app=x", ServiceName: name("service"), Port: 80, Protocol: "HTTP"}
 		if rapid.IntRange(0, 3).Draw(t, "protocol") == 0 {
 			in.Protocol = "TCP"
 		}
@@ -96,11 +96,11 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 			in.GlobalName = name("host") + ".example"
 		}
 		if rapid.Bool().Draw(t, "tokens") {
-			in.JWT = []intent.JWTRule{{Issuer: name("issuer"), JWKSURI: "https://i.example/keys"}}
+			in.JWT = []v1.JWTRule{{Issuer: name("issuer"), JWKSURI: "https://i.example/keys"}}
 		}
 		if rapid.Bool().Draw(t, "external") {
 			in.ExternalSupport = true
-			in.Protocol = rapid.SampledFrom([]intent.Protocol{"HTTP", "TLS", "TCP"}).Draw(t, "protocol")
+			in.Protocol = rapid.SampledFrom([]v1.Protocol{"HTTP", "TLS", "TCP"}).Draw(t, "protocol")
 			in.ExternalName = rapid.SampledFrom([]string{"", "x.example", "y.example"}).Draw(t, "external name")
 		}
 		return in
@@ -111,31 +111,31 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 		}
 		return c
 	case intent.KindAccessPoint:
-		ap := &intent.AccessPointSpec{Action: intent.Allow, URL: []string{}, Access: []string{"GET"}}
+		ap := &v1.AccessPointSpec{Action: v1.Allow, URL: []string{}, Access: []string{"GET"}}
 		if rapid.Bool().Draw(t, "users") {
-			ap.Users = []intent.User{{Issuer: name("issuer")}}
+			ap.Users = []v1.User{{Issuer: name("issuer")}}
 		}
 		return ap
 	case intent.KindRoutingRule:
-		r := &intent.RoutingRuleSpec{Priority: rapid.IntRange(0, 1).Draw(t, "priority")}
+		r := &v1.RouteSpec{Priority: rapid.IntRange(0, 1).Draw(t, "priority")}
 		switch rapid.IntRange(0, 3).Draw(t, "rule") {
 		case 0:
-			r.Match = []routing.Match{{Clients: []string{name("client")}}}
+			r.Match = []v1.Match{{Clients: []string{name("client")}}}
 		case 1:
-			r.Split = []routing.Split{{Weight: 100, Cluster: "acme/" + rapid.SampledFrom(someClusters).Draw(t, "split")}}
+			r.Split = []v1.Split{{Weight: 100, Cluster: "acme/" + rapid.SampledFrom(someClusters).Draw(t, "split")}}
 		case 2:
-			r.Mirror = &routing.Mirror{Inbound: name("mirror")}
+			r.Mirror = &v1.Mirror{Inbound: name("mirror")}
 		}
 		return r
 	case intent.KindIstioResource:
 		r := &intent.IstioResourceSpec{Clusters: selector()}
-		r.Resource = intent.KubernetesObject{
+		r.Resource = v1.KubernetesObject{
 			APIVersion: "networking.istio.io/v1", Kind: rapid.SampledFrom([]string{"ServiceEntry", "VirtualService"}).Draw(t, "raw kind"),
-			Metadata: intent.KubernetesMetadata{Name: name("raw")}, Spec: []byte(`{"hosts":["` + name("host") + `.example"]}`),
+			Metadata: v1.KubernetesMetadata{Name: name("raw")}, Spec: []byte(`{"hosts":["` + name("host") + `.example"]}`),
 		}
 		return r
 	case intent.KindRoleBinding:
-		return &intent.RoleBindingSpec{Role: intent.Editor, Project: name("project"), Subjects: []intent.Subject{{User: name("user")}, {Group: name("members")}}}
+		return &v1.RoleBindingSpec{Role: v1.Editor, Project: name("project"), Subjects: []v1.Subject{{User: name("user")}, {Group: name("members")}}}
 	}
 	return intent.NewSpec(p.Kind())
 }
@@ -161,8 +161,8 @@ func randomOp(t *rapid.T) intent.Op {
 }
 
 // randomState draws a valid object state for the object at p.
-func randomState(t *rapid.T, p intent.Path) *intent.ObjectState {
-	s := &intent.ObjectState{CreatedAt: time.Unix(rapid.Int64Range(0, 9).Draw(t, "created"), 0)}
+func randomState(t *rapid.T, p intent.Path) *v1.ObjectState {
+	s := &v1.ObjectState{CreatedAt: time.Unix(rapid.Int64Range(0, 9).Draw(t, "created"), 0)}
 	if p.Kind() == intent.KindService {
 		n := uint32(rapid.IntRange(1, 3).Draw(t, "address"))
 		s.VirtualAddresses = new(state.New().VIPAt(n))

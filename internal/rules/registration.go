@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -26,7 +27,7 @@ func IsRegistration(s *state.State, c Command) bool {
 	if c.Authorization == nil {
 		return c.Confined
 	}
-	return !s.HasRole(c.By, c.Authorization.Groups, intent.RoleRequirement{Roles: []intent.Role{intent.Admin}})
+	return !s.HasRole(c.By, c.Authorization.Groups, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}})
 }
 
 // writeRegistration applies a cluster record that an installer has sent through any API endpoint. It writes the
@@ -91,7 +92,7 @@ func splitRegistration(s *state.State, c Command) (*intent.Object, map[string]st
 	isRollingOut := len(s.RolloutsAt(cluster)) > 0
 	var allowed []string
 	ignored := map[string]string{}
-	for _, name := range intent.ClusterFields {
+	for _, name := range v1.ClusterFields {
 		switch digest := registration.FieldDigest(name); {
 		case digest == record.FieldDigest(name):
 		case !isRollingOut && canWriteField(s, c, name, record, registration):
@@ -111,11 +112,11 @@ func splitRegistration(s *state.State, c Command) (*intent.Object, map[string]st
 }
 
 // canWriteField reports whether the author of a registration may change a field.
-func canWriteField(s *state.State, c Command, name string, record, registration *intent.ClusterSpec) bool {
+func canWriteField(s *state.State, c Command, name string, record, registration *v1.ClusterSpec) bool {
 	for b := range s.RoleBindings(c.By, cmp.Or(c.Authorization, &state.Authorization{}).Groups) {
 		if b.Cluster == c.Ops[0].Path.ClusterName() && b.Allow.Allows(name, record, registration) {
 			return true
 		}
 	}
-	return slices.Contains(intent.LocalClusterFields, name)
+	return slices.Contains(v1.LocalClusterFields, name)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -130,7 +131,7 @@ func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, rela
 		}
 	}
 	for _, service := range old.ServicesOfPods(r.Pods) {
-		if len(added) > 0 && old.Visibility(service).Scope() == intent.ScopeDefault {
+		if len(added) > 0 && old.Visibility(service).Scope() == v1.ScopeDefault {
 			for client := range old.List(intent.KindClient, service.Path) {
 				r.Callers = state.UniteClusters(r.Callers, state.CommonClusters(added, old.ClientClusters(client)))
 			}
@@ -174,7 +175,7 @@ func addRemovedNames(r *intent.DrainingRouteSpec, old, next *state.State, was, i
 // subsetsOf returns the versions of a service that callers may request from a gateway.
 func subsetsOf(s *state.State, service *intent.Object) (out []intent.Subset) {
 	for rule := range s.RulesOfService(service) {
-		for _, subset := range rule.RoutingRuleSpec().Subsets() {
+		for _, subset := range intent.SubsetsOf(rule.RouteSpec()) {
 			if subset.Version != nil {
 				out = append(out, intent.Subset{Version: subset.Version})
 			}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -217,7 +218,7 @@ func (r restorer) checkNewerClusters() error {
 		checked[spec.TrustDomain] = true
 		for other := range r.next.Lookup(state.ByTrustDomain, spec.TrustDomain) {
 			record := r.next.Get(other)
-			canShare := spec.MeshCA != intent.CAFromHub && record.ClusterSpec().MeshCA != intent.CAFromHub
+			canShare := spec.MeshCA != v1.CAFromHub && record.ClusterSpec().MeshCA != v1.CAFromHub
 			if !canShare && r.backup.Get(other) == nil && !record.IsShutOut() {
 				return newerClusterError(other, restored.Path, "trust domain "+spec.TrustDomain)
 			}

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -17,7 +18,7 @@ import (
 func TestRestoreIntoNewStore(t *testing.T) {
 	old, p := newStore("old"), intent.ClusterPath("acme", "a")
 	for _, network := range []string{"n1", "n2"} {
-		old = mustApply(t, old, Command{Kind: Transact, By: "ann", Ops: []intent.Op{putOp(p, &intent.ClusterSpec{Network: network}, nil)}})
+		old = mustApply(t, old, Command{Kind: Transact, By: "ann", Ops: []intent.Op{putOp(p, &v1.ClusterSpec{Network: network}, nil)}})
 	}
 	s, r, err := Apply(state.New(), restoreOf(t, old))
 	if err != nil {
@@ -44,15 +45,15 @@ func TestRestoreIntoNewStore(t *testing.T) {
 func TestRestoreInPlace(t *testing.T) {
 	a, b, project := lengthen("C/acme/a"), lengthen("C/acme/b"), intent.ProjectPath("p")
 	admin := func(user string) intent.Op {
-		return putOp(intent.Path("/v2/role-bindings/"+user), &intent.RoleBindingSpec{Role: intent.Admin, Subjects: []intent.Subject{{User: user}}}, nil)
+		return putOp(intent.Path("/v2/role-bindings/"+user), &v1.RoleBindingSpec{Role: v1.Admin, Subjects: []v1.Subject{{User: user}}}, nil)
 	}
 	moved := serviceOp("moved")
 	backup := mustApply(t, inAnotherStore(t, seededState(t), "store"),
-		transaction(admin("ann"), putOp(project, &intent.ProjectSpec{Namespaces: []string{"x", "y"}}, nil), moved, serviceOp("old")))
+		transaction(admin("ann"), putOp(project, &v1.ProjectSpec{Namespaces: []string{"x", "y"}}, nil), moved, serviceOp("old")))
 
-	moved.State = &intent.ObjectState{VirtualAddresses: new(backup.VIPAt(1))}
+	moved.State = &v1.ObjectState{VirtualAddresses: new(backup.VIPAt(1))}
 	s := mustApply(t, backup, transaction(deleteOp(admin("ann").Path), deleteOp(moved.Path), deleteOp(serviceOp("old").Path)))
-	s = mustApply(t, s, transaction(admin("bob"), putOp(project, &intent.ProjectSpec{Namespaces: []string{"x"}}, nil), moved, serviceOp("new")))
+	s = mustApply(t, s, transaction(admin("bob"), putOp(project, &v1.ProjectSpec{Namespaces: []string{"x"}}, nil), moved, serviceOp("new")))
 	s = mustApply(t, s, transaction(intent.PutOp(intent.AgentPath(b), &intent.AgentSpec{CertificatesValidFrom: time.Unix(20, 0)})))
 	s = mustApply(t, s, Command{Kind: Quarantine, At: time.Unix(30, 0), Quarantine: &QuarantineChange{Cluster: a}})
 
@@ -70,7 +71,7 @@ func TestRestoreInPlace(t *testing.T) {
 // TestRestoreBesideNewCluster registers a cluster with an entry in its authorities field, while a concurrent
 // restore returns the same entry to another cluster. The restore keeps the new cluster, so it must be refused.
 func TestRestoreBesideNewCluster(t *testing.T) {
-	a, b, spec := lengthen("C/acme/a"), lengthen("C/acme/b"), &intent.ClusterSpec{Authorities: []string{"x.example"}}
+	a, b, spec := lengthen("C/acme/a"), lengthen("C/acme/b"), &v1.ClusterSpec{Authorities: []string{"x.example"}}
 	backup := mustApply(t, newStore("store"), transaction(putOp(a, spec, nil)))
 	seen := mustApply(t, backup, transaction(deleteOp(a)))
 	_, _, err := write{Command: restoreOf(t, backup)}.applyLagging(t, seen, mustApply(t, seen, transaction(putOp(b, spec, nil))))

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -47,7 +48,7 @@ func RevokedClients(old, next *state.State, changes []state.Change) (clients []i
 
 // isMoreThanAccess reports whether deleting o can have another effect than to remove access.
 func isMoreThanAccess(o *intent.Object) bool {
-	return clientOf(o.Path) == "" || o.Kind() == intent.KindAccessPoint && o.AccessPointSpec().Action == intent.Deny
+	return clientOf(o.Path) == "" || o.Kind() == intent.KindAccessPoint && o.AccessPointSpec().Action == v1.Deny
 }
 
 // isRevoking is like [IsRevocation] for one change.
@@ -70,8 +71,8 @@ func isRevoking(old, next *state.State, c state.Change) bool {
 		return isSameEncoded(&rest, c.Old.Spec) && !slices.ContainsFunc(is.Clients, func(client intent.GroupClient) bool {
 			return !isNarrowerGroupClient(groupClient(c.Old, client.Name), &client)
 		})
-	case *intent.ServiceSpec: // it only keeps the restriction that its last client with CIDRs implied
-		limited, external := *c.Old.ServiceSpec(), intent.External{}
+	case *v1.ServiceSpec: // it only keeps the restriction that its last client with CIDRs implied
+		limited, external := *c.Old.ServiceSpec(), v1.External{}
 		if limited.External != nil {
 			external = *limited.External
 		}
@@ -95,7 +96,7 @@ func clientOf(p intent.Path) intent.Path {
 // isNarrower reports whether replacing the client at was in old with the client at is in next allows no additional
 // call. Either client may be inherited from its group, or may not exist.
 func isNarrower(old *state.State, was intent.Path, next *state.State, is intent.Path) bool {
-	if before := old.Get(was); before != nil && !covers(rulesOf(next, is, intent.Deny), rulesOf(old, was, intent.Deny)) {
+	if before := old.Get(was); before != nil && !covers(rulesOf(next, is, v1.Deny), rulesOf(old, was, v1.Deny)) {
 		// Its DENY rules also restrict the other clients that may have the same identity.
 		for other := range next.List(intent.KindClient, is.Service()) {
 			if other.Path != is && mayShareIdentity(old.ClientAccounts(before), next.ClientAccounts(other)) {
@@ -116,11 +117,11 @@ func allowsNoMore(old *state.State, was intent.Path, next *state.State, is inten
 		return false
 	}
 
-	denied := rulesOf(old, was, intent.Deny)
-	if !isSameOrFewerCallers(before.ClientSpec(), after.ClientSpec(), len(denied) == 0) || !covers(rulesOf(next, is, intent.Deny), denied) {
+	denied := rulesOf(old, was, v1.Deny)
+	if !isSameOrFewerCallers(before.ClientSpec(), after.ClientSpec(), len(denied) == 0) || !covers(rulesOf(next, is, v1.Deny), denied) {
 		return false
 	}
-	return !old.RestrictsClient(before) || next.RestrictsClient(after) && covers(rulesOf(old, was, intent.Allow), rulesOf(next, is, intent.Allow))
+	return !old.RestrictsClient(before) || next.RestrictsClient(after) && covers(rulesOf(old, was, v1.Allow), rulesOf(next, is, v1.Allow))
 }
 
 func mayShareIdentity(a, b []state.AppAccount) bool {
@@ -145,7 +146,7 @@ func isSubset(some, all []string) bool {
 	return !slices.ContainsFunc(some, func(s string) bool { return !slices.Contains(all, s) })
 }
 
-func rulesOf(st *state.State, client intent.Path, action intent.Action) (out []*intent.AccessPointSpec) {
+func rulesOf(st *state.State, client intent.Path, action v1.Action) (out []*v1.AccessPointSpec) {
 	for o := range st.List(intent.KindAccessPoint, client) {
 		if rule := o.AccessPointSpec(); rule.Action == action {
 			out = append(out, rule)
@@ -155,12 +156,12 @@ func rulesOf(st *state.State, client intent.Path, action intent.Action) (out []*
 }
 
 // covers reports whether each call that matches one of the inner rules also matches one of the outer rules.
-func covers(outer, inner []*intent.AccessPointSpec) bool {
+func covers(outer, inner []*v1.AccessPointSpec) bool {
 	for _, rule := range inner {
 		if slices.Contains(outer, rule) {
 			continue
 		}
-		candidates := slices.DeleteFunc(slices.Clone(outer), func(o *intent.AccessPointSpec) bool {
+		candidates := slices.DeleteFunc(slices.Clone(outer), func(o *v1.AccessPointSpec) bool {
 			hasNoConditions := len(o.Ports)+len(o.Users)+len(o.When) == 0
 			return !hasNoConditions && !isSameEncoded([]any{o.Ports, o.Users, o.When}, []any{rule.Ports, rule.Users, rule.When})
 		})
@@ -208,10 +209,10 @@ func groupClient(group *intent.Object, name string) *intent.GroupClient {
 
 // isNarrowerGroupClient reports whether is allows no call that was doesn't allow. was may be nil.
 func isNarrowerGroupClient(was, is *intent.GroupClient) bool {
-	toRules := func(calls []string) (out []*intent.AccessPointSpec) {
+	toRules := func(calls []string) (out []*v1.AccessPointSpec) {
 		for _, call := range calls {
 			method, path, _ := strings.Cut(call, " ")
-			out = append(out, &intent.AccessPointSpec{Access: []string{method}, URL: []string{path}})
+			out = append(out, &v1.AccessPointSpec{Access: []string{method}, URL: []string{path}})
 		}
 		return out
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -140,12 +141,12 @@ func (tx *txn) continuedRollouts(c Command, changes []state.Change) (out []*inte
 // mayWriteAll reports whether the author of c may write all objects that a rollout changes.
 func mayWriteAll(st *state.State, c Command, r *intent.RolloutSpec) bool {
 	return !slices.ContainsFunc(r.Projects, func(project intent.Path) bool {
-		required := intent.RequireRole([]intent.Role{intent.Editor, intent.Admin}, project)
+		required := intent.RequireRole([]v1.Role{v1.Editor, v1.Admin}, project)
 		if project == "" { // the rollout changes cluster records
-			required = intent.RoleRequirement{Roles: []intent.Role{intent.Admin}, Project: intent.AllProjects}
+			required = intent.RoleRequirement{Roles: []v1.Role{v1.Admin}, Project: v1.AllProjects}
 		}
 		if c.IsDryRun {
-			required.Roles = append(required.Roles, intent.Viewer)
+			required.Roles = append(required.Roles, v1.Viewer)
 		}
 		return c.Authorization != nil && !st.HasRole(c.By, c.Authorization.Groups, required)
 	})

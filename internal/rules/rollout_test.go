@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -50,7 +51,7 @@ func checkHolds(t testingT, s *state.State) {
 		states = append(states, s.WithHold(o))
 	}
 	for _, held := range states {
-		hosts := map[intent.VIP]string{}
+		hosts := map[v1.VIP]string{}
 		for _, kind := range intent.Kinds {
 			for o := range held.ListStored(kind, "") {
 				if parent := o.Path.Parent(); parent != "" && held.Get(parent) == nil {
@@ -84,7 +85,7 @@ func act(s *state.State, action waves.Action) Command {
 func TestRevocationKeepsHeldServiceLimited(t *testing.T) {
 	service := serviceOp("x")
 	spec := *service.Object.ServiceSpec()
-	spec.ExternalSupport, spec.ExternalName, spec.External = true, "x.example.com", &intent.External{}
+	spec.ExternalSupport, spec.ExternalName, spec.External = true, "x.example.com", &v1.External{}
 	service.Object.Spec = &spec
 	client := func(name, cidr string) intent.Op {
 		return putOp(service.Path+"/clients/"+intent.Path(name), &intent.ClientSpec{App: name, CIDRs: []string{cidr}}, nil)
@@ -143,8 +144,8 @@ func TestIsRevocation(t *testing.T) {
 		op.Object.Normalize()
 		return op
 	}
-	rule := func(name string, action intent.Action, method string, paths ...string) intent.Op {
-		return putOp(service.Path+"/clients/c/access-points/"+intent.Path(name), &intent.AccessPointSpec{Action: action, Access: []string{method}, URL: paths}, nil)
+	rule := func(name string, action v1.Action, method string, paths ...string) intent.Op {
+		return putOp(service.Path+"/clients/c/access-points/"+intent.Path(name), &v1.AccessPointSpec{Action: action, Access: []string{method}, URL: paths}, nil)
 	}
 	groupWide := func(allow ...string) intent.Op {
 		spec := *seededState(t).Get(group).GroupSpec()
@@ -152,7 +153,7 @@ func TestIsRevocation(t *testing.T) {
 		return putOp(group, &spec, nil)
 	}
 	remove := func(op intent.Op) intent.Op { return intent.Op{Method: intent.Delete, Path: op.Path, Cascade: true} }
-	c, read, deny := client("c", intent.ClientSpec{}), rule("read", intent.Allow, "GET", "/a/*", "/b"), rule("deny", intent.Deny, "*", "/admin")
+	c, read, deny := client("c", intent.ClientSpec{}), rule("read", v1.Allow, "GET", "/a/*", "/b"), rule("deny", v1.Deny, "*", "/admin")
 	type ops = []intent.Op
 	for name, test := range map[string]struct {
 		before, write ops
@@ -161,7 +162,7 @@ func TestIsRevocation(t *testing.T) {
 		"a deleted client":                       {ops{c}, ops{remove(c)}, true},
 		"the last rule":                          {ops{c, read}, ops{remove(read)}, true},
 		"the first rule":                         {ops{c}, ops{read}, true},
-		"a narrower path":                        {ops{c, read}, ops{rule("read", intent.Allow, "GET", "/a/1")}, true},
+		"a narrower path":                        {ops{c, read}, ops{rule("read", v1.Allow, "GET", "/a/1")}, true},
 		"a DENY rule":                            {ops{c, read}, ops{deny}, true},
 		"fewer namespaces":                       {ops{client("c", intent.ClientSpec{Namespaces: []string{"a", "b"}})}, ops{client("c", intent.ClientSpec{Namespaces: []string{"a"}})}, true},
 		"a narrower group-wide client":           {ops{groupWide()}, ops{groupWide("GET /b")}, true},
@@ -169,9 +170,9 @@ func TestIsRevocation(t *testing.T) {
 		"a client over a wider group":            {ops{groupWide(), c, read}, ops{remove(c)}, false},
 		"a wider group-wide client":              {ops{groupWide("GET /b")}, ops{groupWide()}, false},
 		"the last rule, without a limit":         {ops{c, read}, ops{c, remove(read)}, false},
-		"a rule that names only a port":          {ops{c, read}, ops{putOp(read.Path+"-port", &intent.AccessPointSpec{Action: intent.Allow, Ports: []int{80}}, nil)}, false},
-		"a blocked client without its DENY rule": {ops{c, deny, client("d", intent.ClientSpec{})}, ops{client("c", intent.ClientSpec{Access: intent.AccessListed}), remove(deny)}, false},
-		"another method":                         {ops{c, read}, ops{rule("read", intent.Allow, "*", "/b")}, false},
+		"a rule that names only a port":          {ops{c, read}, ops{putOp(read.Path+"-port", &v1.AccessPointSpec{Action: v1.Allow, Ports: []int{80}}, nil)}, false},
+		"a blocked client without its DENY rule": {ops{c, deny, client("d", intent.ClientSpec{})}, ops{client("c", intent.ClientSpec{Access: v1.AccessListed}), remove(deny)}, false},
+		"another method":                         {ops{c, read}, ops{rule("read", v1.Allow, "*", "/b")}, false},
 		"a deleted DENY rule":                    {ops{c, deny}, ops{remove(deny)}, false},
 		"a DENY rule that others depend on":      {ops{c, deny, client("d", intent.ClientSpec{})}, ops{remove(c)}, false},
 		"another service account":                {ops{client("c", intent.ClientSpec{ServiceAccount: "a"})}, ops{client("c", intent.ClientSpec{ServiceAccount: "b"})}, false},

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -18,7 +18,7 @@ func (tx *txn) checkRule(o *intent.Object) error {
 	if err := tx.checkRuleProtocol(o); err != nil {
 		return err
 	}
-	spec := o.RoutingRuleSpec()
+	spec := o.RouteSpec()
 	var v field.Violations
 	at := v.In("spec")
 	for i, m := range spec.Match {
@@ -33,7 +33,7 @@ func (tx *txn) checkRule(o *intent.Object) error {
 			at.In("split").At(i).In("cluster").Add("cluster %s not found: register it first", intent.FormatClusters(s.Cluster))
 		}
 	}
-	if other := spec.MirrorTarget(o.Path); other != "" {
+	if other := intent.MirrorTarget(spec, o.Path); other != "" {
 		tx.checkMirror(at.In("mirror").In("inbound"), other)
 	}
 	if err := conflictError(&v, "the route refers to an object that does not exist or cannot be used"); err != nil {
@@ -61,13 +61,13 @@ func (tx *txn) checkRuleProtocol(o *intent.Object) error {
 	service := in.ServiceSpec()
 	var v field.Violations
 	at := v.In("spec")
-	if other := tx.next.Get(o.RoutingRuleSpec().MirrorTarget(o.Path)); other != nil && intent.IsSameService(in, other) {
+	if other := tx.next.Get(intent.MirrorTarget(o.RouteSpec(), o.Path)); other != nil && intent.IsSameService(in, other) {
 		at.In("mirror").In("inbound").Add("%s is the route's own service: use mirror.version to mirror to one of its versions", other.Path.Name())
 	}
 	if service.ServiceMesh == "none" {
 		at.Add("the service is not in the mesh (serviceMesh none), and routing its calls requires a proxy")
 	} else if !service.IsHTTP() {
-		for _, name := range o.RoutingRuleSpec().HTTPFields() {
+		for _, name := range o.RouteSpec().HTTPFields() {
 			at.In(name).Add("has no effect because the service has no HTTP port: only split is supported")
 		}
 	}
@@ -77,9 +77,9 @@ func (tx *txn) checkRuleProtocol(o *intent.Object) error {
 // checkOverlap rejects two routes of one service that match the same calls with the same priority, because
 // their order would be undefined.
 func (tx *txn) checkOverlap(o *intent.Object) error {
-	spec, keys := o.RoutingRuleSpec(), tx.matchKeys(o)
+	spec, keys := o.RouteSpec(), tx.matchKeys(o)
 	for other := range tx.next.RulesOfService(tx.next.Get(o.Path.Service())) {
-		theirs := other.RoutingRuleSpec()
+		theirs := other.RouteSpec()
 		if other.Path == o.Path || theirs.Priority != spec.Priority || !slices.Equal(keys, tx.matchKeys(other)) {
 			continue
 		}
@@ -100,7 +100,7 @@ func (tx *txn) matchKeys(rule *intent.Object) []string {
 	if keys, isKnown := tx.knownMatchKeys[rule]; isKnown {
 		return keys
 	}
-	match := rule.RoutingRuleSpec().Match
+	match := rule.RouteSpec().Match
 	keys := make([]string, len(match))
 	for i, m := range match {
 		m.Methods = slices.Compact(slices.Sorted(slices.Values(m.Methods)))
@@ -108,7 +108,7 @@ func (tx *txn) matchKeys(rule *intent.Object) []string {
 		for j, name := range m.Clients { // another intent for the same service may have a client with the same name
 			m.Clients[j] = string(rule.Path.Service()) + "/" + name
 		}
-		headers := map[string]routing.StringMatch{}
+		headers := map[string]v1.StringMatch{}
 		for name, value := range m.Headers {
 			headers[strings.ToLower(name)] = value
 		}
@@ -160,7 +160,7 @@ func (tx *txn) checkRouteReferences(gone intent.Path) error {
 		}
 	case intent.KindClient:
 		for rule := range tx.next.RoutingRules(gone.Service()) {
-			for _, m := range rule.RoutingRuleSpec().Match {
+			for _, m := range rule.RouteSpec().Match {
 				if slices.Contains(m.Clients, gone.Name()) {
 					return intent.Errorf(intent.Conflict, "%s matches calls from this client: remove the client from that route first", document.Mention(rule.Path))
 				}

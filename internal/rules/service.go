@@ -7,17 +7,18 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // defaultAuthorization sets a service's authorization field to its default if the field is empty.
 func defaultAuthorization(o *intent.Object) {
-	in, ok := o.Spec.(*intent.ServiceSpec)
+	in, ok := o.Spec.(*v1.ServiceSpec)
 	if !ok || in.Authorization != "" {
 		return
 	}
 	filled := *in
-	filled.Authorization = intent.AuthorizeClients
+	filled.Authorization = v1.AuthorizeClients
 	o.Spec = &filled
 }
 
@@ -122,7 +123,7 @@ func (tx *txn) checkServiceSize(in *intent.Object) error {
 			if err != nil {
 				return err
 			}
-			routes += max(1, len(rule.RoutingRuleSpec().Match), len(text)/1024)
+			routes += max(1, len(rule.RouteSpec().Match), len(text)/1024)
 		}
 	}
 
@@ -161,7 +162,7 @@ func (tx *txn) checkKubernetesName(in *intent.Object, v *field.Violations) {
 
 // checkScope rejects a split by cluster for a service whose calls stay in the caller's cluster.
 func (tx *txn) checkScope(in *intent.Object) error {
-	if tx.next.Visibility(in).Scope() != intent.ScopeCluster {
+	if tx.next.Visibility(in).Scope() != v1.ScopeCluster {
 		return nil
 	}
 	if rule := tx.next.RuleSplittingByCluster(in); rule != "" {

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -192,7 +193,7 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 func sameUserMetadata(a, b intent.Metadata) bool {
 	hasSameUserData := a.UserData1 == b.UserData1 && a.UserData2 == b.UserData2
 	hasSameText := a.Name == b.Name && a.Description == b.Description
-	return hasSameText && hasSameUserData && maps.Equal(a.Labels, b.Labels)
+	return hasSameText && hasSameUserData && maps.Equal(a.Labels, b.Labels) && maps.Equal(a.Annotations, b.Annotations)
 }
 
 // delete removes an object and, with Cascade, its descendants. Objects written by Meshwright itself never block
@@ -253,7 +254,7 @@ func (tx *txn) checkChildLimit(p intent.Path) error {
 }
 
 // restoreState applies state exported from another store to a new object.
-func (tx *txn) restoreState(o *intent.Object, saved *intent.ObjectState) {
+func (tx *txn) restoreState(o *intent.Object, saved *v1.ObjectState) {
 	if !saved.CreatedAt.IsZero() {
 		o.Metadata.CreatedAt = state.NormalizeTime(saved.CreatedAt)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/meshca"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -20,15 +21,15 @@ import (
 // trust domain. Otherwise Istio is set up by someone else, so the record assumes Istio's default trust domain.
 func WithClusterDefaults(st *state.State, cluster intent.Path, record *intent.Object) *intent.Object {
 	spec := *record.ClusterSpec()
-	var defaults intent.ClusterSpec
+	var defaults v1.ClusterSpec
 	isRunning := false
 	if old := st.Get(cluster); old != nil {
 		defaults = *old.ClusterSpec()
-		isRunning = spec.MeshCA == intent.CAFromHub && (st.HasJoinedAgent(cluster) || st.HasAcknowledgments(cluster))
+		isRunning = spec.MeshCA == v1.CAFromHub && (st.HasJoinedAgent(cluster) || st.HasAcknowledgments(cluster))
 	} else if previous, ok := PreviousIdentity(st, cluster); ok {
 		defaults.TrustDomain, defaults.MeshCA = previous.TrustDomain, previous.MeshCA
 	} else if st.MeshCA() != nil && !spec.DataPlane.HasZtunnel() && !spec.AllowUnauthenticated {
-		defaults.MeshCA = intent.CAFromHub
+		defaults.MeshCA = v1.CAFromHub
 	}
 
 	if spec.TrustDomain != intent.IstioTrustDomain {
@@ -37,7 +38,7 @@ func WithClusterDefaults(st *state.State, cluster intent.Path, record *intent.Ob
 	if spec.TrustDomain == "" {
 		spec.TrustDomain = cmp.Or(defaults.TrustDomain, intent.IstioTrustDomain)
 		// The identities of running pods change only if the user names the new trust domain.
-		if spec.TrustDomain == intent.IstioTrustDomain && spec.MeshCA == intent.CAFromHub && !isRunning {
+		if spec.TrustDomain == intent.IstioTrustDomain && spec.MeshCA == v1.CAFromHub && !isRunning {
 			spec.TrustDomain = NewTrustDomain(st, cluster)
 		}
 	}
@@ -62,7 +63,7 @@ func PreviousIdentity(st *state.State, cluster intent.Path) (state.ClusterIdenti
 	for holder := range st.Lookup(state.ByTrustDomain, previous.TrustDomain) {
 		record := st.Get(holder)
 		if !record.IsShutOut() { // if several clusters share the trust domain, none has a CA from the hub
-			return previous, previous.MeshCA != intent.CAFromHub && record.ClusterSpec().MeshCA != intent.CAFromHub
+			return previous, previous.MeshCA != v1.CAFromHub && record.ClusterSpec().MeshCA != v1.CAFromHub
 		}
 		isExcluded = true
 	}
@@ -100,9 +101,9 @@ func wasDroppedByRestore(st *state.State, cluster intent.Path, domain string) bo
 
 // checkTrustDomain checks that a cluster with a CA from the hub has a unique trust domain, and that no cluster
 // takes over a stolen cluster's trust domain.
-func (tx *txn) checkTrustDomain(o *intent.Object, spec *intent.ClusterSpec) error {
+func (tx *txn) checkTrustDomain(o *intent.Object, spec *v1.ClusterSpec) error {
 	var v field.Violations
-	domain, hasHubCA := v.In("spec").In("trustDomain"), spec.MeshCA == intent.CAFromHub
+	domain, hasHubCA := v.In("spec").In("trustDomain"), spec.MeshCA == v1.CAFromHub
 	if hasHubCA && spec.DataPlane.HasZtunnel() {
 		v.In("spec").In("dataPlane").Add(intent.ZtunnelRejectsHubCA)
 	}
@@ -114,7 +115,7 @@ func (tx *txn) checkTrustDomain(o *intent.Object, spec *intent.ClusterSpec) erro
 		if other == o.Path {
 			continue
 		}
-		if hasHubCA || tx.next.Get(other).ClusterSpec().MeshCA == intent.CAFromHub {
+		if hasHubCA || tx.next.Get(other).ClusterSpec().MeshCA == v1.CAFromHub {
 			domain.Add("cluster %s already uses %q, and a cluster with a CA from the hub can't share its trust domain: omit the field, or choose another value", other.ShortClusterName(), spec.TrustDomain)
 		}
 		break // if several clusters share the trust domain, none has a CA from the hub
@@ -152,7 +153,7 @@ func (tx *txn) recordFormerDomains() {
 		}
 		former := intent.FormerDomainSpec{TrustDomain: domain, Cluster: c.Path, Since: tx.at, IsStolen: c.Old.IsQuarantined(), IsRetired: c.Old.IsRetired()}
 		former.ExpiresAt = tx.at.Add(meshca.Lifetime + 24*time.Hour)
-		if c.Old.ClusterSpec().MeshCA != intent.CAFromHub {
+		if c.Old.ClusterSpec().MeshCA != v1.CAFromHub {
 			former.ExpiresAt = tx.at.AddDate(10, 0, 0) // the default CA lifetime in istiod and Istio's tools
 		}
 		if former.IsStolen {
@@ -183,7 +184,7 @@ func (tx *txn) markEarlierDomainsStolen(cluster intent.Path) {
 }
 
 func isStolenHubCA(record *intent.Object) bool {
-	return record.IsQuarantined() && record.ClusterSpec().MeshCA == intent.CAFromHub
+	return record.IsQuarantined() && record.ClusterSpec().MeshCA == v1.CAFromHub
 }
 
 // putFormerDomain stores a former trust domain. It never shortens an existing record's expiry or clears its

@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -43,7 +44,7 @@ func (f *domainFleet) apply(wantError string, op intent.Op) {
 	f.run(wantError, rules.Command{Kind: rules.Transact, Ops: []intent.Op{op}})
 }
 
-func (f *domainFleet) put(wantError, cluster string, spec intent.ClusterSpec) {
+func (f *domainFleet) put(wantError, cluster string, spec v1.ClusterSpec) {
 	f.t.Helper()
 	f.apply(wantError, fleettest.PutOp(f.t, intent.ParseClusterName(cluster), &spec))
 }
@@ -83,27 +84,27 @@ func (f *domainFleet) expect(want ...string) {
 
 func TestClusterDefaults(t *testing.T) {
 	f := newDomainFleet(t)
-	f.put("", "a/early", intent.ClusterSpec{})
-	f.put("", "a/moved", intent.ClusterSpec{})
+	f.put("", "a/early", v1.ClusterSpec{})
+	f.put("", "a/moved", v1.ClusterSpec{})
 	f.apply("", intent.PutOp(intent.MeshCAPath, &intent.MeshCASpec{}))
 	for range 2 { // applying the same files again changes nothing
-		f.put("", "a/early", intent.ClusterSpec{})
-		f.put("", "a/moved", intent.ClusterSpec{MeshCA: intent.CAFromHub})
-		f.put("", "a/Shop_7", intent.ClusterSpec{})
-		f.put("", "b/shop-7", intent.ClusterSpec{})
-		f.put("", "c/ambient", intent.ClusterSpec{DataPlane: intent.Ambient})
-		f.put("", "c/pki", intent.ClusterSpec{MeshCA: intent.CAFromCluster, TrustDomain: "pki.example"})
-		f.put("", "c/stock", intent.ClusterSpec{TrustDomain: "cluster.local"})
+		f.put("", "a/early", v1.ClusterSpec{})
+		f.put("", "a/moved", v1.ClusterSpec{MeshCA: v1.CAFromHub})
+		f.put("", "a/Shop_7", v1.ClusterSpec{})
+		f.put("", "b/shop-7", v1.ClusterSpec{})
+		f.put("", "c/ambient", v1.ClusterSpec{DataPlane: v1.Ambient})
+		f.put("", "c/pki", v1.ClusterSpec{MeshCA: v1.CAFromCluster, TrustDomain: "pki.example"})
+		f.put("", "c/stock", v1.ClusterSpec{TrustDomain: "cluster.local"})
 		f.expect("a/Shop_7 shop-7.mesh.internal hub", "a/early cluster.local", "a/moved moved.mesh.internal hub", "b/shop-7 shop-7-2.mesh.internal hub",
 			"c/ambient cluster.local", "c/pki pki.example cluster", "c/stock cluster.local")
 	}
-	f.put("can't share", "d/twin", intent.ClusterSpec{TrustDomain: "pki.example"})
-	f.put("can't share", "d/twin", intent.ClusterSpec{TrustDomain: "shop-7.mesh.internal", MeshCA: intent.CAFromCluster})
-	f.put("", "d/twin", intent.ClusterSpec{TrustDomain: "pki.example", MeshCA: intent.CAFromCluster})
-	f.put("needs its own trust domain", "d/local", intent.ClusterSpec{TrustDomain: "cluster.local", MeshCA: intent.CAFromHub})
+	f.put("can't share", "d/twin", v1.ClusterSpec{TrustDomain: "pki.example"})
+	f.put("can't share", "d/twin", v1.ClusterSpec{TrustDomain: "shop-7.mesh.internal", MeshCA: v1.CAFromCluster})
+	f.put("", "d/twin", v1.ClusterSpec{TrustDomain: "pki.example", MeshCA: v1.CAFromCluster})
+	f.put("needs its own trust domain", "d/local", v1.ClusterSpec{TrustDomain: "cluster.local", MeshCA: v1.CAFromHub})
 	f.apply("", intent.PutOp(intent.AgentPath(intent.ClusterPath("a", "early")), &intent.AgentSpec{JoinTokens: []intent.JoinToken{{UsedBy: "key"}}}))
-	f.put("Other clusters will refuse calls from its running pods", "a/early", intent.ClusterSpec{MeshCA: intent.CAFromHub})
-	f.put("ztunnel rejects", "b/shop-7", intent.ClusterSpec{DataPlane: intent.Mixed})
+	f.put("Other clusters will refuse calls from its running pods", "a/early", v1.ClusterSpec{MeshCA: v1.CAFromHub})
+	f.put("ztunnel rejects", "b/shop-7", v1.ClusterSpec{DataPlane: v1.Mixed})
 }
 
 // TestStolenDomainStaysExcluded tries each way in which a stolen trust domain could become trusted again before
@@ -116,7 +117,7 @@ func TestStolenDomainStaysExcluded(t *testing.T) {
 		f.run(wantError, rules.Command{Kind: rules.Quarantine, Quarantine: &q})
 	}
 	const first, second = "former shop-7.mesh.internal stolen=true until 2031", "former shop-7-2.mesh.internal stolen=true until 2031"
-	original := intent.ClusterSpec{TrustDomain: "shop-7.mesh.internal", MeshCA: intent.CAFromHub}
+	original := v1.ClusterSpec{TrustDomain: "shop-7.mesh.internal", MeshCA: v1.CAFromHub}
 	f.put("", "a/shop-7", original)
 	restore := rules.Command{Kind: rules.Restore, Backup: f.state}
 
@@ -139,15 +140,15 @@ func TestStolenDomainStaysExcluded(t *testing.T) {
 
 	f.now = f.now.AddDate(2, 0, 0)
 	change("", rules.QuarantineChange{IsRelease: true})
-	f.put("", "a/pki", intent.ClusterSpec{TrustDomain: "pki.example"})
+	f.put("", "a/pki", v1.ClusterSpec{TrustDomain: "pki.example"})
 	f.apply("", fleettest.RemoveOp(intent.ClusterPath("a", "pki")))
 	f.expect("a/shop-7 shop-7.mesh.internal hub", "former pki.example stolen=false until 2042")
 }
 
 func TestRestoreKeepsExclusions(t *testing.T) {
 	f := newDomainFleet(t)
-	fromHub := func(domain string) intent.ClusterSpec {
-		return intent.ClusterSpec{TrustDomain: domain, MeshCA: intent.CAFromHub}
+	fromHub := func(domain string) v1.ClusterSpec {
+		return v1.ClusterSpec{TrustDomain: domain, MeshCA: v1.CAFromHub}
 	}
 	f.put("", "a/closed", fromHub("1.example"))
 	f.put("", "a/giver", fromHub("2.example"))
@@ -166,9 +167,9 @@ func TestRestoreKeepsExclusions(t *testing.T) {
 // TestTrustDomainIsNeverHeld checks that a former trust domain is not in use on any cluster once it starts to expire.
 func TestTrustDomainIsNeverHeld(t *testing.T) {
 	f := newDomainFleet(t)
-	f.put("", "a/shop", intent.ClusterSpec{TrustDomain: "old.example", MeshCA: intent.CAFromHub})
+	f.put("", "a/shop", v1.ClusterSpec{TrustDomain: "old.example", MeshCA: v1.CAFromHub})
 	f.run("", rules.Command{
-		Kind: rules.Transact, Ops: []intent.Op{fleettest.PutOp(t, intent.ClusterPath("a", "shop"), &intent.ClusterSpec{TrustDomain: "new.example"})},
+		Kind: rules.Transact, Ops: []intent.Op{fleettest.PutOp(t, intent.ClusterPath("a", "shop"), &v1.ClusterSpec{TrustDomain: "new.example"})},
 		Rollout: &rules.RolloutPlan{Steps: []waves.Step{{Wave: 1, Clusters: []string{"a/shop"}}}},
 	})
 	if active := f.state.ActiveRollouts(); len(active) > 0 {
@@ -184,25 +185,25 @@ func TestRecreatedClusterKeepsIdentity(t *testing.T) {
 		q.Cluster = intent.ParseClusterName(name)
 		f.run("", rules.Command{Kind: rules.Quarantine, Quarantine: &q})
 	}
-	f.put("", "a/early", intent.ClusterSpec{})
+	f.put("", "a/early", v1.ClusterSpec{})
 	f.apply("", intent.PutOp(intent.MeshCAPath, &intent.MeshCASpec{}))
-	f.put("", "a/pki", intent.ClusterSpec{MeshCA: intent.CAFromCluster, TrustDomain: "pki.example"})
-	f.put("", "a/twin", intent.ClusterSpec{MeshCA: intent.CAFromCluster, TrustDomain: "pki.example"})
+	f.put("", "a/pki", v1.ClusterSpec{MeshCA: v1.CAFromCluster, TrustDomain: "pki.example"})
+	f.put("", "a/twin", v1.ClusterSpec{MeshCA: v1.CAFromCluster, TrustDomain: "pki.example"})
 	names := []string{"a/early", "a/pki", "a/shop", "b/shop", "a/replaced", "a/retired", "a/taken"}
 	for _, name := range names {
-		f.put("", name, intent.ClusterSpec{})
+		f.put("", name, v1.ClusterSpec{})
 	}
 	quarantine("a/replaced", rules.QuarantineChange{})
 	quarantine("a/replaced", rules.QuarantineChange{IsRelease: true, NeedsNewTrustDomain: true})
-	f.put("", "a/retired", intent.ClusterSpec{TrustDomain: "moved.example"}) // its first trust domain must not return either
+	f.put("", "a/retired", v1.ClusterSpec{TrustDomain: "moved.example"}) // its first trust domain must not return either
 	quarantine("a/retired", rules.QuarantineChange{IsRetirement: true})
 
 	for _, name := range names {
 		f.apply("", fleettest.RemoveOp(intent.ParseClusterName(name)))
 	}
-	f.put("", "a/taker", intent.ClusterSpec{TrustDomain: "taken.mesh.internal"})
+	f.put("", "a/taker", v1.ClusterSpec{TrustDomain: "taken.mesh.internal"})
 	for _, name := range slices.Backward(names) {
-		f.put("", name, intent.ClusterSpec{})
+		f.put("", name, v1.ClusterSpec{})
 	}
 	f.expectClusters(
 		"a/early cluster.local", "a/pki pki.example cluster", "a/replaced replaced-2.mesh.internal hub",
@@ -215,12 +216,12 @@ func TestRecreatedClusterKeepsIdentity(t *testing.T) {
 func TestRestoreKeepsIdentities(t *testing.T) {
 	want := []string{"a/new new.mesh.internal hub", "a/old old.mesh.internal hub"}
 	applyFiles := func(f *domainFleet) {
-		f.put("", "a/old", intent.ClusterSpec{})
-		f.put("", "a/new", intent.ClusterSpec{})
+		f.put("", "a/old", v1.ClusterSpec{})
+		f.put("", "a/new", v1.ClusterSpec{})
 	}
 	original := newDomainFleet(t)
 	original.apply("", intent.PutOp(intent.MeshCAPath, &intent.MeshCASpec{}))
-	original.put("", "a/old", intent.ClusterSpec{})
+	original.put("", "a/old", v1.ClusterSpec{})
 	restore := rules.Command{Kind: rules.Restore, Backup: original.state}
 	applyFiles(original)
 	original.run("", restore)
@@ -246,7 +247,7 @@ func TestRestoreKeepsIdentities(t *testing.T) {
 
 // TestRestoreOfRenamedCluster restores a backup in which a cluster has its former name.
 func TestRestoreOfRenamedCluster(t *testing.T) {
-	f, spec := newDomainFleet(t), intent.ClusterSpec{TrustDomain: "shop.example", MeshCA: intent.CAFromHub}
+	f, spec := newDomainFleet(t), v1.ClusterSpec{TrustDomain: "shop.example", MeshCA: v1.CAFromHub}
 	f.put("", "a/before", spec)
 	restore := rules.Command{Kind: rules.Restore, Backup: f.state}
 	f.apply("", fleettest.RemoveOp(intent.ClusterPath("a", "before")))
@@ -263,7 +264,7 @@ func TestRecreatedClusterReadmitsNobody(t *testing.T) {
 	before, after := intent.ClusterPath("a", "before"), intent.ClusterPath("a", "after")
 	for name, test := range map[string]struct{ isRetired, isDeleted bool }{"quarantined": {}, "retired": {true, false}, "retired and deleted": {true, true}} {
 		t.Run(name, func(t *testing.T) {
-			f, spec := newDomainFleet(t), intent.ClusterSpec{TrustDomain: "shop.example", MeshCA: intent.CAFromCluster}
+			f, spec := newDomainFleet(t), v1.ClusterSpec{TrustDomain: "shop.example", MeshCA: v1.CAFromCluster}
 			f.put("", "a/before", spec)
 			f.apply("", fleettest.RemoveOp(before))
 			f.put("", "a/after", spec)
@@ -271,7 +272,7 @@ func TestRecreatedClusterReadmitsNobody(t *testing.T) {
 			if test.isDeleted {
 				f.apply("", fleettest.RemoveOp(after))
 			}
-			f.put("", "a/before", intent.ClusterSpec{})
+			f.put("", "a/before", v1.ClusterSpec{})
 			if got := f.state.Get(before).ClusterSpec().TrustDomain; got != intent.IstioTrustDomain {
 				t.Errorf("the cluster has the trust domain %s, want the default", got)
 			}
@@ -282,12 +283,12 @@ func TestRecreatedClusterReadmitsNobody(t *testing.T) {
 // TestShutOutRevision checks that a retirement still calls for a backup if the cluster is deleted right afterward.
 func TestShutOutRevision(t *testing.T) {
 	f, shop := newDomainFleet(t), intent.ClusterPath("a", "shop")
-	f.put("", "a/shop", intent.ClusterSpec{TrustDomain: "shop.example"})
+	f.put("", "a/shop", v1.ClusterSpec{TrustDomain: "shop.example"})
 	got := []intent.Revision{f.state.ShutOutRevision()}
 	f.run("", rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: shop, IsRetirement: true}})
 	got = append(got, f.state.ShutOutRevision())
 	f.apply("", fleettest.RemoveOp(shop))
-	f.put("", "a/other", intent.ClusterSpec{})
+	f.put("", "a/other", v1.ClusterSpec{})
 	if diff := cmp.Diff([]intent.Revision{0, 2, 3}, append(got, f.state.ShutOutRevision())); diff != "" {
 		t.Errorf("revisions (-want +got):\n%s", diff)
 	}

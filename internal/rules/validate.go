@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -87,7 +88,7 @@ func (tx *txn) validateChange(c state.Change, services, resources affectedObject
 		return tx.checkUnreferenced(c)
 	}
 	switch spec := c.New.Spec.(type) {
-	case *intent.ClusterSpec:
+	case *v1.ClusterSpec:
 		return cmp.Or(tx.checkAuthorities(c.New, spec), tx.checkTrustDomain(c.New, spec))
 	case *intent.GroupSpec:
 		if c.Old == nil || affectsIntents(c.Old.GroupSpec(), spec) {
@@ -97,15 +98,15 @@ func (tx *txn) validateChange(c state.Change, services, resources affectedObject
 			tx.addAffected(c.New, c.Path, services, resources)
 		}
 		return tx.checkGroup(c, spec)
-	case *intent.LogicalCloudSpec:
+	case *v1.LogicalCloudSpec:
 		return tx.checkGroupsOfCloud(c.New, spec)
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		services.add(c.Path, c.Path)
 		return tx.checkIssuers(c.New, spec)
-	case *intent.RoutingRuleSpec:
+	case *v1.RouteSpec:
 		services.add(c.Path.Service(), c.Path)
 		return tx.checkRule(c.New)
-	case *intent.AccessPointSpec:
+	case *v1.AccessPointSpec:
 		return tx.checkUsers(c.New, spec)
 	case *intent.ClientSpec:
 		if spec.Group != nil && spec.Group.Path().Project() == c.Path.Project() && tx.next.Get(spec.Group.Path()) == nil {
@@ -121,9 +122,9 @@ func (tx *txn) validateChange(c state.Change, services, resources affectedObject
 			return err
 		}
 		tx.addAffected(c.New, c.Path, services, resources)
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		resources.add(c.Path, c.Path)
-	case *intent.GeneratorResultSpec:
+	case *v1.GeneratorResultSpec:
 		if cluster := c.Path.ResultCluster(); tx.next.Get(cluster) == nil {
 			return intent.Errorf(intent.Conflict, "%s not found", document.Mention(cluster))
 		}

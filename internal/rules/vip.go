@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -16,7 +17,7 @@ func (tx *txn) allocateVIPs() (intent.Path, error) {
 	paths := tx.pathsWithHosts()
 	for _, p := range paths {
 		if host := hostWithVIP(tx.base, p); host != "" && !tx.next.NeedsVIP(host) {
-			tx.SetVIP(host, intent.VIP{})
+			tx.SetVIP(host, v1.VIP{})
 		}
 	}
 	tx.allocateWantedVIPs()
@@ -61,8 +62,8 @@ func hostWithVIP(st *state.State, p intent.Path) string {
 }
 
 // previousVIPs returns the addresses that the hosts of the changed objects had before the transaction.
-func (tx *txn) previousVIPs() map[string]intent.VIP {
-	vips := map[string]intent.VIP{}
+func (tx *txn) previousVIPs() map[string]v1.VIP {
+	vips := map[string]v1.VIP{}
 	for _, p := range tx.pathsWithHosts() {
 		if host := hostWithVIP(tx.base, p); host != "" {
 			vips[host] = tx.base.VIP(host)
@@ -100,9 +101,9 @@ func (tx *txn) allocateWantedVIPs() {
 }
 
 // setVIP stores the addresses of a host.
-func (tx *txn) setVIP(host string, vip intent.VIP) {
+func (tx *txn) setVIP(host string, vip v1.VIP) {
 	if tx.allocatedVIPs == nil {
-		tx.allocatedVIPs = map[string]intent.VIP{}
+		tx.allocatedVIPs = map[string]v1.VIP{}
 	}
 	tx.allocatedVIPs[host] = vip
 	tx.SetVIP(host, vip)
@@ -111,7 +112,7 @@ func (tx *txn) setVIP(host string, vip intent.VIP) {
 // chooseVIP returns the addresses for a new host: the addresses reserved by a rollout, or else the first free
 // addresses starting from a hash of the host. Two stores with the same hosts therefore assign the same
 // addresses, unless there is a collision.
-func (tx *txn) chooseVIP(host string) (intent.VIP, error) {
+func (tx *txn) chooseVIP(host string) (v1.VIP, error) {
 	if vip, isReserved := tx.reservedVIP(host); isReserved {
 		return vip, nil
 	}
@@ -123,11 +124,11 @@ func (tx *txn) chooseVIP(host string) (intent.VIP, error) {
 			return vip, nil
 		}
 	}
-	return intent.VIP{}, intent.Errorf(intent.Conflict, "no virtual address is left in %s: delete services or external services, or configure a larger range for the store", tx.next.Settings().VIPv4)
+	return v1.VIP{}, intent.Errorf(intent.Conflict, "no virtual address is left in %s: delete services or external services, or configure a larger range for the store", tx.next.Settings().VIPv4)
 }
 
 // reservedVIP returns the addresses that a rollout has reserved for host.
-func (tx *txn) reservedVIP(host string) (vip intent.VIP, isReserved bool) {
+func (tx *txn) reservedVIP(host string) (vip v1.VIP, isReserved bool) {
 	if vip, isReserved = tx.reservedVIPs[host]; isReserved {
 		return vip, true
 	}

@@ -4,11 +4,11 @@ import (
 	"maps"
 	"testing"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 func TestAddressesDoNotDependOnOrder(t *testing.T) {
-	addresses := func(names ...string) map[string]intent.VIP {
+	addresses := func(names ...string) map[string]v1.VIP {
 		s := seededState(t)
 		for _, name := range names {
 			s = mustApply(t, s, transaction(serviceOp(name)))

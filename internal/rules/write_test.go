@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -101,5 +102,5 @@ func deleteOp(p intent.Path) intent.Op { return intent.Op{Method: intent.Delete,
 
 // serviceOp returns the operation that adds a service to a [seededState].
 func serviceOp(name string) intent.Op {
-	return putOp(lengthen("G/web/T/t/I/"+name), &intent.ServiceSpec{App: "x", AppLabel: "app=x", ServiceName: name, Port: 80, Protocol: "HTTP"}, nil)
+	return putOp(lengthen("G/web/T/t/I/"+name), &v1.ServiceSpec{App: "x", AppLabel: "app=x", ServiceName: name, Port: 80, Protocol: "HTTP"}, nil)
 }

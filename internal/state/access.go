@@ -1,6 +1,9 @@
 package state
 
-import "github.com/meshwright/meshwright/api/intent"
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+)
 
 // RestrictsAddresses reports whether callers outside the mesh must match the CIDRs of one of the service's
 // clients. Otherwise they may call an exposed port from any address.
@@ -19,7 +22,7 @@ func (s *State) ListsAddresses(service *intent.Object) bool {
 // result matters only if the service restricts or audits its callers.
 func (s *State) RestrictsClient(client *intent.Object) bool {
 	if access := client.ClientSpec().Access; access != "" {
-		return access == intent.AccessListed
+		return access == v1.AccessListed
 	}
 	return s.HasAllowAccessPoint(client.Path)
 }
@@ -27,7 +30,7 @@ func (s *State) RestrictsClient(client *intent.Object) bool {
 // HasAllowAccessPoint reports whether a client has an access point with the action ALLOW.
 func (s *State) HasAllowAccessPoint(client intent.Path) bool {
 	for o := range s.List(intent.KindAccessPoint, client) {
-		if o.AccessPointSpec().Action == intent.Allow {
+		if o.AccessPointSpec().Action == v1.Allow {
 			return true
 		}
 	}

@@ -5,15 +5,16 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // RoleBindings yields the role bindings in effect for a user and the user's groups. A binding that names
 // several of these subjects is yielded once for each.
-func (s *State) RoleBindings(user string, groups []string) iter.Seq[*intent.RoleBindingSpec] {
-	return func(yield func(*intent.RoleBindingSpec) bool) {
-		subjects := []intent.Subject{{User: user}}
+func (s *State) RoleBindings(user string, groups []string) iter.Seq[*v1.RoleBindingSpec] {
+	return func(yield func(*v1.RoleBindingSpec) bool) {
+		subjects := []v1.Subject{{User: user}}
 		for _, g := range groups {
-			subjects = append(subjects, intent.Subject{Group: g})
+			subjects = append(subjects, v1.Subject{Group: g})
 		}
 		for _, subject := range subjects {
 			for p := range s.Lookup(BySubject, subjectKey(subject)) {
@@ -26,13 +27,13 @@ func (s *State) RoleBindings(user string, groups []string) iter.Seq[*intent.Role
 }
 
 // IsInEffect reports whether a role binding is in effect. A binding for a quarantined or retired cluster is not.
-func (s *State) IsInEffect(b *intent.RoleBindingSpec) bool {
+func (s *State) IsInEffect(b *v1.RoleBindingSpec) bool {
 	return b.Cluster == "" || !s.IsShutOut(intent.ParseClusterName(b.Cluster))
 }
 
 // subjectKey returns the index value for a subject. It has a prefix because a user and a group may have the
 // same name.
-func subjectKey(s intent.Subject) string {
+func subjectKey(s v1.Subject) string {
 	if s.User != "" {
 		return "user/" + s.User
 	}
@@ -64,8 +65,8 @@ func (s *State) HasClusterRole(user string, groups []string, cluster intent.Path
 	if s.IsShutOut(cluster) {
 		return false
 	}
-	isBound := func(subject intent.Subject) bool {
+	isBound := func(subject v1.Subject) bool {
 		return s.has(ByClusterRole, cluster.ClusterName()+"/"+subjectKey(subject))
 	}
-	return isBound(intent.Subject{User: user}) || slices.ContainsFunc(groups, func(g string) bool { return isBound(intent.Subject{Group: g}) })
+	return isBound(v1.Subject{User: user}) || slices.ContainsFunc(groups, func(g string) bool { return isBound(v1.Subject{Group: g}) })
 }

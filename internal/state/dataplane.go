@@ -5,11 +5,12 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // DataPlane returns the data plane of a group's app on a cluster. The placement's setting takes precedence over
 // the group's, which takes precedence over the cluster's.
-func (s *State) DataPlane(group intent.Path, app string, cluster *intent.Object) intent.DataPlane {
+func (s *State) DataPlane(group intent.Path, app string, cluster *intent.Object) v1.DataPlane {
 	if g := s.Get(group); g != nil {
 		spec := g.GroupSpec()
 		for i := range spec.Placements {
@@ -18,12 +19,12 @@ func (s *State) DataPlane(group intent.Path, app string, cluster *intent.Object)
 			}
 		}
 	}
-	return cmp.Or(cluster.ClusterSpec().DataPlane, intent.Sidecar)
+	return cmp.Or(cluster.ClusterSpec().DataPlane, v1.Sidecar)
 }
 
 // PlacementPlane is like [State.DataPlane] for the app in the group's i-th placement.
-func PlacementPlane(group *intent.GroupSpec, i int, cluster *intent.Object) intent.DataPlane {
-	return cmp.Or(group.Placements[i].DataPlane, group.DataPlane, cluster.ClusterSpec().DataPlane, intent.Sidecar)
+func PlacementPlane(group *intent.GroupSpec, i int, cluster *intent.Object) v1.DataPlane {
+	return cmp.Or(group.Placements[i].DataPlane, group.DataPlane, cluster.ClusterSpec().DataPlane, v1.Sidecar)
 }
 
 // MayUseAmbient reports, in constant time, whether any cluster or group specifies a data plane.
@@ -43,7 +44,7 @@ func (s *State) MayUseAmbient() bool {
 // hasAmbientFields reports whether o specifies a data plane.
 func hasAmbientFields(o *intent.Object) bool {
 	switch spec := o.Spec.(type) {
-	case *intent.ClusterSpec:
+	case *v1.ClusterSpec:
 		return spec != nil && spec.DataPlane != ""
 	case *intent.GroupSpec:
 		return spec != nil && (spec.DataPlane != "" || slices.ContainsFunc(spec.Placements, func(p intent.Placement) bool { return p.DataPlane != "" }))

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -13,9 +14,9 @@ import (
 func TestDescribeClusters(t *testing.T) {
 	path := func(digit rune) intent.Path { return intent.ClusterPath("edge", fmt.Sprintf("c%c", digit)) }
 	m := fleettest.NewMemoryStore()
-	m.MustApply(t, fleettest.PutOp(t, path('9'), &intent.ClusterSpec{}, "tier", "dc", "area", "north"))
+	m.MustApply(t, fleettest.PutOp(t, path('9'), &v1.ClusterSpec{}, "tier", "dc", "area", "north"))
 	for i, digit := range "012345678" {
-		m.MustApply(t, fleettest.PutOp(t, path(digit), &intent.ClusterSpec{Region: []string{"west", "mid", "east"}[i%4%3]}, "tier", "shop", "area", []string{"north", "south"}[i/5]))
+		m.MustApply(t, fleettest.PutOp(t, path(digit), &v1.ClusterSpec{Region: []string{"west", "mid", "east"}[i%4%3]}, "tier", "shop", "area", []string{"north", "south"}[i/5]))
 	}
 	for digits, want := range map[string]string{
 		"019":       "c0, c1, c9",

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // A draining route keeps routes available at east-west gateways for callers whose clusters have not received a
@@ -117,7 +118,7 @@ func (s *State) DrainingRouteCallers(r *intent.DrainingRouteSpec) []intent.Path 
 		for client := range s.List(intent.KindClient, svc.Path) {
 			selectors = append(selectors, s.clientPlacement(client))
 		}
-		if spec.ExternalSupport && visibility.scope != intent.ScopeDefault { // the service's ingress gateways call other clusters
+		if spec.ExternalSupport && visibility.scope != v1.ScopeDefault { // the service's ingress gateways call other clusters
 			selectors = append(selectors, visibility.servers)
 		}
 		for _, callers := range selectors {
@@ -135,9 +136,9 @@ func (s *State) DrainingRouteCallers(r *intent.DrainingRouteSpec) []intent.Path 
 // remoteCallers returns the clusters selected by callers that may reach an instance in another cluster.
 func (r Visibility) remoteCallers(callers intent.ClusterSelector) []intent.Path {
 	switch {
-	case r.scope == intent.ScopeCluster || len(r.state.SelectClusters(r.servers)) == 0:
+	case r.scope == v1.ScopeCluster || len(r.state.SelectClusters(r.servers)) == 0:
 		return nil
-	case r.scope == intent.ScopeDefault:
+	case r.scope == v1.ScopeDefault:
 		return r.clustersWithoutInstance(callers)
 	}
 	return slices.DeleteFunc(slices.Clone(r.state.SelectClusters(callers)), func(caller intent.Path) bool {
@@ -150,12 +151,12 @@ func (r Visibility) remoteCallers(callers intent.ClusterSelector) []intent.Path 
 func (r Visibility) callersOfServers(callers intent.ClusterSelector, route *intent.DrainingRouteSpec) []intent.Path {
 	byValue := map[string][]intent.Path{} // the value is "" unless the scope is shared
 	for _, server := range r.state.FormerServers(route) {
-		if value, _ := r.scope.ValueOf(r.state.Get(server)); len(r.ServersFor(server)) > 0 {
+		if value, _ := intent.ScopeValue(r.scope, r.state.Get(server)); len(r.ServersFor(server)) > 0 {
 			byValue[value] = append(byValue[value], server)
 		}
 	}
 	var lists [][]intent.Path
-	if r.scope == intent.ScopeDefault {
+	if r.scope == v1.ScopeDefault {
 		lists = append(lists, CommonClusters(route.Callers, r.state.SelectClusters(callers)))
 	}
 	for _, value := range slices.Sorted(maps.Keys(byValue)) {
@@ -178,7 +179,7 @@ func (r Visibility) isRetainedOn(server intent.Path) bool {
 // instance on server. This applies only to the default scope, which depends on where the instances are and is
 // not a boundary. An explicit scope takes effect immediately.
 func (r Visibility) retainedCallers(client *intent.Object, server intent.Path) (out []intent.Path) {
-	if r.scope != intent.ScopeDefault {
+	if r.scope != v1.ScopeDefault {
 		return nil
 	}
 	for _, o := range r.state.DrainingRoutes(r.service) {

@@ -4,11 +4,12 @@ import (
 	"iter"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // StateOf returns the store-assigned state of o, for an export.
-func (s *State) StateOf(o *intent.Object) *intent.ObjectState {
-	state := intent.ObjectState{CreatedAt: o.Metadata.CreatedAt, QuarantinedAt: o.Metadata.QuarantinedAt, RetiredAt: o.Metadata.RetiredAt}
+func (s *State) StateOf(o *intent.Object) *v1.ObjectState {
+	state := v1.ObjectState{CreatedAt: o.Metadata.CreatedAt, QuarantinedAt: o.Metadata.QuarantinedAt, RetiredAt: o.Metadata.RetiredAt}
 	if vip := s.VIP(s.HostWithVIP(o)); vip.V4.IsValid() {
 		state.VirtualAddresses = &vip
 	}

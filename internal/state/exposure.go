@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // ExternalHost returns the host that clients outside the mesh use to call a service: its external name, or else
@@ -64,7 +65,7 @@ func (s *State) ServicesWithCertificateOf(service *intent.Object) iter.Seq[*inte
 
 // certificateKey identifies the certificates that gateways use to serve HTTPS for a service. It returns "" if
 // gateways don't serve HTTPS for the service.
-func certificateKey(spec *intent.ServiceSpec) string {
+func certificateKey(spec *v1.ServiceSpec) string {
 	if e := spec.HTTPExposure(); e == nil || !e.IsTerminated() {
 		return ""
 	}
@@ -73,7 +74,7 @@ func certificateKey(spec *intent.ServiceSpec) string {
 }
 
 // certificateText returns a service's certificates, without the private key, in comparable form.
-func certificateText(spec *intent.ServiceSpec) [3]string {
+func certificateText(spec *v1.ServiceSpec) [3]string {
 	if c := spec.Certificates(); c != nil {
 		return [3]string{c.CredentialName, c.ServiceCertificate, c.CACertificate}
 	}
@@ -90,7 +91,7 @@ func (f *conflictFinder) findExposureConflicts() {
 	}
 	exposures, _ := spec.Exposures()
 	for _, e := range exposures {
-		if e.IngressPort == intent.IngressServicePort {
+		if e.IngressPort == v1.IngressServicePort {
 			f.findSameExternalPort(&e)
 		} else {
 			f.findSameExternalName(&e)
@@ -116,9 +117,9 @@ func (f *conflictFinder) findSameDNSName() {
 	}
 }
 
-func exposesOnlyPlainTCP(spec *intent.ServiceSpec) bool {
+func exposesOnlyPlainTCP(spec *v1.ServiceSpec) bool {
 	exposures, _ := spec.Exposures()
-	return !slices.ContainsFunc(exposures, func(e intent.Exposure) bool { return e.IngressPort != intent.IngressServicePort })
+	return !slices.ContainsFunc(exposures, func(e v1.Exposure) bool { return e.IngressPort != v1.IngressServicePort })
 }
 
 // findTenantWildcards finds wildcards in projects with tenants that match a name in another project. Such a
@@ -166,7 +167,7 @@ func (f *conflictFinder) findNestedWildcards() {
 	}
 	for other := range f.state.objectsAt(f.state.lookupPrefix(ByExternal, "*")) {
 		theirs := f.state.ExternalHost(other)
-		if !intent.IsWithinWildcard(host, theirs) && !intent.IsWithinWildcard(theirs, host) {
+		if !v1.IsWithinWildcard(host, theirs) && !v1.IsWithinWildcard(theirs, host) {
 			continue
 		}
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
@@ -176,7 +177,7 @@ func (f *conflictFinder) findNestedWildcards() {
 }
 
 // findSameExternalName checks a port at which services are distinguished by name.
-func (f *conflictFinder) findSameExternalName(e *intent.Exposure) {
+func (f *conflictFinder) findSameExternalName(e *v1.Exposure) {
 	host, spec := f.state.ExternalHost(f.own), f.own.ServiceSpec()
 	canDivide := dividesHostWith(f.own)
 	for other := range f.state.ServicesWithExternalHost(host) {
@@ -187,7 +188,7 @@ func (f *conflictFinder) findSameExternalName(e *intent.Exposure) {
 		isDivisible := canDivide(other)
 		isDivided := isDivisible && spec.PathPrefix() != theirs.PathPrefix()
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
-			claimed := func(port intent.IngressPort, remedy string) {
+			claimed := func(port v1.IngressPort, remedy string) {
 				v.In("externalName").Add("%q is already claimed on the %s port of the ingress gateways in cluster %s by %s: %s", host, port, cluster, document.Mention(other.Path), remedy)
 			}
 			isHTTP := e.Port.Protocol.IsHTTP()
@@ -201,9 +202,9 @@ func (f *conflictFinder) findSameExternalName(e *intent.Exposure) {
 				claimed(e.IngressPort, "choose another externalName or external.pathPrefix")
 			case usesPort(theirs, e.IngressPort):
 				claimed(e.IngressPort, "choose another externalName")
-			case isHTTP && spec.RedirectsToHTTPS() && usesPort(theirs, intent.IngressHTTP):
-				claimed(intent.IngressHTTP, "choose another externalName, or omit external.httpsRedirect")
-			case f.own.Path.Project() != other.Path.Project() && (usesPort(theirs, intent.IngressHTTP) || usesPort(theirs, intent.IngressHTTPS)):
+			case isHTTP && spec.RedirectsToHTTPS() && usesPort(theirs, v1.IngressHTTP):
+				claimed(v1.IngressHTTP, "choose another externalName, or omit external.httpsRedirect")
+			case f.own.Path.Project() != other.Path.Project() && (usesPort(theirs, v1.IngressHTTP) || usesPort(theirs, v1.IngressHTTPS)):
 				// A browser tries the HTTP port of an HTTPS site first, and sends the site's cookies there.
 				v.In("externalName").Add("%q on cluster %s is claimed by %s, and a name can belong to only one project across all ports: choose another externalName", host, cluster, document.Mention(other.Path))
 			}
@@ -212,17 +213,17 @@ func (f *conflictFinder) findSameExternalName(e *intent.Exposure) {
 }
 
 // usesPort reports whether gateways serve the service's external host on the given port.
-func usesPort(spec *intent.ServiceSpec, port intent.IngressPort) bool {
+func usesPort(spec *v1.ServiceSpec, port v1.IngressPort) bool {
 	exposures, _ := spec.Exposures()
-	return port == intent.IngressHTTP && spec.RedirectsToHTTPS() ||
-		slices.ContainsFunc(exposures, func(e intent.Exposure) bool { return e.IngressPort == port })
+	return port == v1.IngressHTTP && spec.RedirectsToHTTPS() ||
+		slices.ContainsFunc(exposures, func(e v1.Exposure) bool { return e.IngressPort == port })
 }
 
 // findSameExternalPort checks a plain TCP port against other services, and against the gateways' own ports.
-func (f *conflictFinder) findSameExternalPort(e *intent.Exposure) {
+func (f *conflictFinder) findSameExternalPort(e *v1.Exposure) {
 	port := e.Port.Port
 	at := func(v *field.Violations) *field.Violations {
-		if i := slices.IndexFunc(f.own.ServiceSpec().Ports, func(p intent.ServicePort) bool { return p.Port == port }); i >= 0 {
+		if i := slices.IndexFunc(f.own.ServiceSpec().Ports, func(p v1.ServicePort) bool { return p.Port == port }); i >= 0 {
 			v = v.In("ports").At(i)
 		}
 		return v.In("port")
@@ -239,9 +240,9 @@ func (f *conflictFinder) findSameExternalPort(e *intent.Exposure) {
 	}
 
 	var clusters []intent.Path
-	var first *intent.Gateway
+	var first *v1.Gateway
 	for _, cluster := range f.state.ServerClusters(f.own) {
-		for _, g := range f.state.Get(cluster).ClusterSpec().GatewaysOf(intent.Ingress) {
+		for _, g := range f.state.Get(cluster).ClusterSpec().GatewaysOf(v1.Ingress) {
 			if purposeOfPort(g, port) != "" {
 				clusters, first = append(clusters, cluster), cmp.Or(first, g)
 				break
@@ -254,7 +255,7 @@ func (f *conflictFinder) findSameExternalPort(e *intent.Exposure) {
 }
 
 // purposeOfPort returns "http", "https" or "tls" if port is one of the gateway's own ports, and "" otherwise.
-func purposeOfPort(g *intent.Gateway, port int) string {
+func purposeOfPort(g *v1.Gateway, port int) string {
 	if g.Ports == nil {
 		return ""
 	}
@@ -304,9 +305,9 @@ func (f *conflictFinder) findSameZone(host string, other *intent.Object) {
 
 // publishedZone returns the DNS zone in which a cluster publishes an external
 // name, or nil.
-func (s *State) publishedZone(cluster intent.Path, host string) *intent.DNSZone {
+func (s *State) publishedZone(cluster intent.Path, host string) *v1.DNSZone {
 	record := s.Get(cluster).ClusterSpec()
-	if record.DNS == nil || len(record.GatewaysOf(intent.Ingress)) == 0 || !record.DNS.Contains(host) {
+	if record.DNS == nil || len(record.GatewaysOf(v1.Ingress)) == 0 || !record.DNS.Contains(host) {
 		return nil
 	}
 	return record.DNS
@@ -314,14 +315,14 @@ func (s *State) publishedZone(cluster intent.Path, host string) *intent.DNSZone 
 
 // HasSameExposure reports whether a and b, two intents for one service, expose the port of e to callers outside
 // the mesh in the same way.
-func (s *State) HasSameExposure(a, b *intent.Object, e *intent.Exposure) bool {
+func (s *State) HasSameExposure(a, b *intent.Object, e *v1.Exposure) bool {
 	one, other := a.ServiceSpec(), b.ServiceSpec()
 	if e.Port.Protocol.IsHTTP() && (one.PathPrefix() != other.PathPrefix() || one.RedirectsToHTTPS() != other.RedirectsToHTTPS()) {
 		return false
 	}
 	exposures, _ := other.Exposures()
 	return s.ExternalHost(a) == s.ExternalHost(b) && reflect.DeepEqual(one.Certificates(), other.Certificates()) &&
-		slices.ContainsFunc(exposures, func(theirs intent.Exposure) bool {
+		slices.ContainsFunc(exposures, func(theirs v1.Exposure) bool {
 			return theirs.IngressPort == e.IngressPort && theirs.Port.Port == e.Port.Port
 		})
 }

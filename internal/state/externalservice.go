@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // ExternalServicesWithSameHost yields the external services that have the same namespace and host as external,
@@ -19,7 +20,7 @@ func (s *State) ExternalServicesWithSameHost(external *intent.Object) iter.Seq[*
 }
 
 // addExternalServiceKeys adds the index keys for an external service in namespace.
-func addExternalServiceKeys(namespace string, o *intent.ExternalServiceSpec, add func(Index, string)) {
+func addExternalServiceKeys(namespace string, o *v1.ExternalServiceSpec, add func(Index, string)) {
 	host := o.ExternalServiceName
 	add(ByExternalService, namespace+"/"+host)
 	add(ByExternalServiceHost, host)
@@ -66,7 +67,7 @@ func (f *conflictFinder) findExternalServiceConflicts() {
 
 // checkSharedEntry compares the spec with another external service of the same host in
 // the same namespace and cluster.
-func checkSharedEntry(o *intent.ExternalServiceSpec, v *field.Violations, other *intent.Object, cluster string) {
+func checkSharedEntry(o *v1.ExternalServiceSpec, v *field.Violations, other *intent.Object, cluster string) {
 	theirs := other.ExternalServiceSpec()
 	const together = "external services with the same host and namespace share one ServiceEntry"
 	if o.Port == theirs.Port {
@@ -85,7 +86,7 @@ func checkSharedEntry(o *intent.ExternalServiceSpec, v *field.Violations, other 
 
 // checkSharedPort compares o with another external service that has the same host, port, namespace and cluster.
 // Proxies can distinguish the two apps only by their labels.
-func checkSharedPort(o *intent.ExternalServiceSpec, v *field.Violations, other *intent.Object, cluster string) {
+func checkSharedPort(o *v1.ExternalServiceSpec, v *field.Violations, other *intent.Object, cluster string) {
 	theirs := other.ExternalServiceSpec()
 	switch {
 	case o.Protocol != theirs.Protocol:
@@ -99,7 +100,7 @@ func checkSharedPort(o *intent.ExternalServiceSpec, v *field.Violations, other *
 
 // findSameAddresses finds other hosts in the namespace whose calls proxies identify by the same address and
 // port.
-func (f *conflictFinder) findSameAddresses(spec *intent.ExternalServiceSpec) {
+func (f *conflictFinder) findSameAddresses(spec *v1.ExternalServiceSpec) {
 	for i, address := range spec.Addresses() {
 		for other := range f.state.objectsAt(f.state.Lookup(ByExternalServiceAddress, externalServiceAddressKey(f.state.Namespace(f.own.Path), address, spec.Port))) {
 			if other.ExternalServiceSpec().ExternalServiceName == spec.ExternalServiceName {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // GeneratorResults yields all generators' results for a cluster, ordered by generator name.
@@ -28,7 +29,7 @@ func (s *State) precedes(a, b intent.Path) bool {
 // OwnerOf returns the intent or other generator that owns o, an object in a generator's result, on the result's
 // cluster. It returns "" if the result's own generator may supply the object. The rules are the same as for
 // Istio resources, except that a generator never blocks an intent.
-func (s *State) OwnerOf(result *intent.Object, o *intent.KubernetesObject) intent.Path {
+func (s *State) OwnerOf(result *intent.Object, o *v1.KubernetesObject) intent.Path {
 	namespace, cluster := o.Metadata.Namespace, result.Path.ResultCluster()
 	for other := range s.Lookup(ByIstioResource, o.Key(namespace)) {
 		if s.Get(other).IstioResourceSpec().Clusters.Includes(s.Get(cluster)) {
@@ -79,7 +80,7 @@ func (s *State) hasRoutesIn(service *intent.Object, namespace string, cluster in
 
 // addGeneratedKeys adds index keys for everything in a generator's result that an intent or another generator
 // may own.
-func addGeneratedKeys(r *intent.GeneratorResultSpec, add func(Index, string)) {
+func addGeneratedKeys(r *v1.GeneratorResultSpec, add func(Index, string)) {
 	for i := range r.Objects {
 		o := &r.Objects[i].Resource
 		namespace := o.Metadata.Namespace
@@ -104,10 +105,10 @@ func (s *State) ResultsCompetingWith(o *intent.Object) iter.Seq[intent.Path] {
 	switch spec := o.Spec.(type) {
 	case *intent.IstioResourceSpec:
 		keys = []string{s.istioResourceKey(o)}
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		host := s.Host(o)
 		keys = []string{host, routedHost(host, ""), spec.ServiceName + "." + s.Namespace(o.Path) + ".svc"}
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		keys = []string{spec.ExternalServiceName}
 	case *intent.GroupSpec:
 		keys = []string{sidecarKey(spec.Namespace)}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Namespace returns the namespace of the group that is or contains p. It returns "" if there is no such group.
@@ -20,7 +21,7 @@ func (s *State) Namespace(p intent.Path) string {
 // or else its app's labels. Only a client can be stored without labels.
 func (s *State) PodLabels(o *intent.Object) string {
 	switch spec := o.Spec.(type) {
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		return cmp.Or(spec.AppLabel, s.AppLabels(o.Path.Group(), spec.App))
 	case *intent.ClientSpec:
 		return cmp.Or(spec.AppLabel, s.AppLabels(intent.ClientGroup(o), spec.App))

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Services inherit the clients of their group. These clients and their access points are computed when they are
@@ -79,7 +80,7 @@ func (s *State) inheritedWithin(k intent.Kind, p intent.Path) (out []*intent.Obj
 
 // appliesTo reports whether a service inherits a group's client. A service does not inherit its own app, whose
 // pods are peers rather than clients.
-func appliesTo(entry intent.GroupClient, service *intent.ServiceSpec) bool {
+func appliesTo(entry intent.GroupClient, service *v1.ServiceSpec) bool {
 	canCheckRequests := service.IsHTTP() && service.HasSidecar()
 	return entry.Name != service.App && (len(entry.Allow) == 0 || canCheckRequests)
 }
@@ -95,9 +96,9 @@ func inheritedObjects(k intent.Kind, client intent.Path, entry intent.GroupClien
 		}})
 	}
 	if k == intent.KindClient {
-		access := intent.AccessListed
+		access := v1.AccessListed
 		if len(entry.Allow) == 0 {
-			access = intent.AccessAll
+			access = v1.AccessAll
 		}
 		add(client, &intent.ClientSpec{App: entry.Name, Access: access, Namespaces: []string{}, CIDRs: []string{}})
 		return out
@@ -105,7 +106,7 @@ func inheritedObjects(k intent.Kind, client intent.Path, entry intent.GroupClien
 
 	for i, call := range entry.Allow {
 		method, path, _ := strings.Cut(call, " ")
-		add(client+"/access-points/allow-"+intent.Path(strconv.Itoa(i+1)), &intent.AccessPointSpec{Action: intent.Allow, Access: []string{method}, URL: []string{path}})
+		add(client+"/access-points/allow-"+intent.Path(strconv.Itoa(i+1)), &v1.AccessPointSpec{Action: v1.Allow, Access: []string{method}, URL: []string{path}})
 	}
 	return out
 }

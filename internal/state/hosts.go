@@ -8,10 +8,11 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // EntryHosts returns the hosts of a ServiceEntry, or nil for other kinds.
-func EntryHosts(o *intent.KubernetesObject) []string {
+func EntryHosts(o *v1.KubernetesObject) []string {
 	if o.Kind != "ServiceEntry" {
 		return nil
 	}
@@ -23,7 +24,7 @@ func EntryHosts(o *intent.KubernetesObject) []string {
 //
 // It returns nil for other kinds, for a rule with a workload selector, which always takes precedence, and for
 // Kubernetes names, which commonly have rules before their services have intents.
-func RuleHosts(o *intent.KubernetesObject) []string {
+func RuleHosts(o *v1.KubernetesObject) []string {
 	var spec struct {
 		Host             string
 		WorkloadSelector *struct{}
@@ -40,7 +41,7 @@ func RuleHosts(o *intent.KubernetesObject) []string {
 
 // specHosts returns the lowercased hosts in the resource's spec. It returns nil if the spec can't be decoded,
 // which Istio's validation rejects anyway.
-func specHosts(o *intent.KubernetesObject) []string {
+func specHosts(o *v1.KubernetesObject) []string {
 	var spec struct {
 		Hosts []string `json:"hosts"`
 	}
@@ -55,7 +56,7 @@ func specHosts(o *intent.KubernetesObject) []string {
 
 // servicesRoutedBy returns the services whose calls a VirtualService in namespace may route, or nil for other
 // kinds.
-func (s *State) servicesRoutedBy(o *intent.KubernetesObject, namespace string) []intent.Path {
+func (s *State) servicesRoutedBy(o *v1.KubernetesObject, namespace string) []intent.Path {
 	var out []intent.Path
 	hasServiceName := false
 	for _, host := range routedHosts(o, namespace) {
@@ -107,7 +108,7 @@ func (s *State) HasVirtualService(in, cluster *intent.Object, namespaces []strin
 
 // routedHosts returns the hosts for which a VirtualService routes calls inside the mesh. It returns nil for
 // other kinds, and for a VirtualService that applies only to gateways.
-func routedHosts(o *intent.KubernetesObject, namespace string) []string {
+func routedHosts(o *v1.KubernetesObject, namespace string) []string {
 	var spec struct {
 		Gateways []string `json:"gateways"`
 	}
@@ -166,9 +167,9 @@ func (s *State) namedHosts(o *intent.Object) []string {
 	var hosts []string
 	namespace := s.Namespace(o.Path)
 	switch spec := o.Spec.(type) {
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		hosts = []string{s.Host(o), s.ExternalHost(o), spec.ServiceName}
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		hosts = []string{spec.ExternalServiceName}
 	case *intent.IstioResourceSpec:
 		var fields hostFields
@@ -177,7 +178,7 @@ func (s *State) namedHosts(o *intent.Object) []string {
 			return []string{anyHost} // routes refer to it by name
 		case !slices.Contains([]string{"ServiceEntry", "DestinationRule", "VirtualService"}, r.Kind):
 			return nil
-		case json.Unmarshal(r.Spec, &fields) != nil || bytes.Contains(r.Spec, []byte(intent.GeneratedPrefix)):
+		case json.Unmarshal(r.Spec, &fields) != nil || bytes.Contains(r.Spec, []byte(v1.GeneratedPrefix)):
 			return []string{anyHost}
 		}
 		hosts, namespace = fields.all(), s.ResourceNamespace(o)

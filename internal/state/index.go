@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // An Index maps values to object paths. All indexes share a single tree with keys of the form "index NUL value
@@ -123,7 +124,7 @@ func (s *State) keysOf(o *intent.Object) []string {
 	var keys []string
 	add := func(c Index, value string) { keys = append(keys, indexKey(c, value, o.Path)) }
 	switch spec := o.Spec.(type) {
-	case *intent.ClusterSpec:
+	case *v1.ClusterSpec:
 		for _, a := range spec.Authorities {
 			add(ByAuthority, a)
 		}
@@ -157,7 +158,7 @@ func (s *State) keysOf(o *intent.Object) []string {
 		if spec.SidecarScope {
 			add(BySidecarScope, spec.Namespace)
 		}
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		s.addServiceKeys(o, spec, add)
 	case *intent.ClientSpec:
 		if spec.Group != nil {
@@ -166,30 +167,30 @@ func (s *State) keysOf(o *intent.Object) []string {
 		for _, ns := range spec.Namespaces {
 			add(ByClientNamespace, ns+string(intent.ClientGroup(o)))
 		}
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		addExternalServiceKeys(s.Namespace(o.Path), spec, add)
 	case *intent.IstioResourceSpec:
 		s.addResourceKeys(o, spec, add)
-	case *intent.GeneratorResultSpec:
+	case *v1.GeneratorResultSpec:
 		addGeneratedKeys(spec, add)
 	case *intent.RolloutSpec:
 		addRolloutKeys(spec, add)
 	case *intent.DrainingRouteSpec:
 		addDrainingRouteKeys(spec, add)
-	case *intent.RoleBindingSpec:
+	case *v1.RoleBindingSpec:
 		for _, subject := range spec.Subjects {
 			add(BySubject, subjectKey(subject))
-			if spec.Role == intent.ClusterRole {
+			if spec.Role == v1.ClusterRole {
 				add(ByClusterRole, spec.Cluster+"/"+subjectKey(subject))
 			}
 		}
-	case *intent.RoutingRuleSpec:
+	case *v1.RouteSpec:
 		for _, split := range spec.Split {
 			if split.Cluster != "" {
 				add(ByRoutedCluster, string(intent.ParseClusterName(split.Cluster)))
 			}
 		}
-		if other := spec.MirrorTarget(o.Path); other != "" {
+		if other := intent.MirrorTarget(spec, o.Path); other != "" {
 			add(ByMirror, string(other))
 		}
 	}
@@ -206,7 +207,7 @@ func (s *State) keysOf(o *intent.Object) []string {
 	return keys
 }
 
-func (s *State) addServiceKeys(o *intent.Object, spec *intent.ServiceSpec, add func(Index, string)) {
+func (s *State) addServiceKeys(o *intent.Object, spec *v1.ServiceSpec, add func(Index, string)) {
 	add(ByHost, s.Host(o))
 	add(ByGatewayHost, s.GatewayHost(o))
 	add(ByInstanceHost, hostOfInstance(s.Host(o)))
@@ -234,7 +235,7 @@ func (s *State) addServiceKeys(o *intent.Object, spec *intent.ServiceSpec, add f
 	}
 	exposures, _ := spec.Exposures()
 	for _, e := range exposures {
-		if e.IngressPort == intent.IngressServicePort {
+		if e.IngressPort == v1.IngressServicePort {
 			add(ByExternalPort, strconv.Itoa(e.Port.Port))
 		}
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/document"
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // findOtherIssuerKeys finds services that select the same pods but disagree on an issuer's keys or audiences.
@@ -19,7 +19,7 @@ func (f *conflictFinder) findOtherIssuerKeys() {
 	for other := range f.state.ServicesWithCommonPods(f.own) {
 		f.compare(JWTPart, other, func(v *field.Violations, cluster string) {
 			for i, j := range spec.JWT {
-				differs := func(t intent.JWTRule) bool { return t.Issuer == j.Issuer && !acceptsSameTokens(&t, &j) }
+				differs := func(t v1.JWTRule) bool { return t.Issuer == j.Issuer && !acceptsSameTokens(&t, &j) }
 				if slices.ContainsFunc(other.ServiceSpec().JWT, differs) {
 					v.In("jwt").At(i).Add("%s selects the same pods on cluster %s but accepts different tokens from issuer %q: use the same keys and audiences", document.Mention(other.Path), cluster, field.Clip(j.Issuer))
 				}
@@ -30,7 +30,7 @@ func (f *conflictFinder) findOtherIssuerKeys() {
 
 // acceptsSameTokens reports whether two rules for the same issuer accept the
 // same tokens.
-func acceptsSameTokens(j *intent.JWTRule, other *intent.JWTRule) bool {
+func acceptsSameTokens(j *v1.JWTRule, other *v1.JWTRule) bool {
 	sorted := func(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
 	return j.JWKSURI == other.JWKSURI && j.JWKS == other.JWKS && slices.Equal(sorted(j.Audiences), sorted(other.Audiences))
 }

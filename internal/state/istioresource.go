@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // ResourceNamespace returns the namespace of an Istio resource: its own, or
@@ -56,7 +57,7 @@ func (s *State) ResourcesWithAddress(address string) iter.Seq[*intent.Object] {
 }
 
 // EntryAddresses returns the addresses of a ServiceEntry, or nil for other kinds.
-func EntryAddresses(o *intent.KubernetesObject) []string {
+func EntryAddresses(o *v1.KubernetesObject) []string {
 	var spec struct {
 		Addresses []string `json:"addresses"`
 	}

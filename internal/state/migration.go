@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // canMigrate reports whether two objects are services in groups between which EMCO can migrate: the groups
@@ -31,7 +32,7 @@ func (s *State) AreVersions(a, b *intent.Object) bool {
 func migrationRank(o *intent.Object) int {
 	group := o.GroupSpec()
 	switch {
-	case slices.ContainsFunc(group.AppContexts, func(c intent.AppContext) bool { return c.Active && !c.Replaced }):
+	case slices.ContainsFunc(group.AppContexts, func(c v1.AppContext) bool { return c.Active && !c.Replaced }):
 		return 0
 	case len(group.Placements) == 0:
 		return 3

@@ -14,6 +14,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/timeline"
 )
@@ -51,7 +52,7 @@ func examples() map[string]*Outcome {
 	acknowledged := intent.Acknowledgment{Version: "9b74", Revision: 7, At: epoch}
 	return map[string]*Outcome{
 		"put":    put,
-		"delete": {Writes: Keys{1}, Objects: []StoredObject{{Path: a}}, ResetClusters: []intent.Path{a}, Tombstones: []Tombstone{{a, epoch, ClusterIdentity{"a.example", intent.CAFromHub, "retired"}}}},
+		"delete": {Writes: Keys{1}, Objects: []StoredObject{{Path: a}}, ResetClusters: []intent.Path{a}, Tombstones: []Tombstone{{a, epoch, ClusterIdentity{"a.example", v1.CAFromHub, "retired"}}}},
 		"rollout": {Writes: Keys{1}, Objects: []StoredObject{{rollout, &intent.Object{Path: rollout, Spec: &intent.RolloutSpec{
 			Changes: []intent.RolloutChange{{Method: intent.Put, Path: a}}, Aborted: map[intent.Path]intent.AbortedChange{a: {Added: []uint64{1}, Removed: []uint64{2}}},
 			Hold:     &intent.Hold{Versions: []intent.HeldVersion{{Path: a, Object: put.Objects[0].Body}}, Keys: put.Writes},

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // ClustersOfApp returns the clusters on which a group's app runs, in path
@@ -42,7 +43,7 @@ func (s *State) HasPlacement(group intent.Path, app string) bool {
 
 // clustersByLabel returns the clusters that match a selector. It looks up the
 // clusters with one of the labels, then filters them by the others.
-func (s *State) clustersByLabel(sel *intent.Selector) []intent.Path {
+func (s *State) clustersByLabel(sel *v1.Selector) []intent.Path {
 	if sel == nil || len(sel.MatchLabels) == 0 {
 		return nil
 	}
@@ -87,7 +88,7 @@ func (s *State) MissingClusters(o *intent.Object) (missing []intent.Path) {
 			}
 		}
 	}
-	if rule, ok := o.Spec.(*intent.RoutingRuleSpec); ok {
+	if rule, ok := o.Spec.(*v1.RouteSpec); ok {
 		for _, split := range rule.Split {
 			if cluster := intent.ParseClusterName(split.Cluster); split.Cluster != "" && s.Get(cluster) == nil {
 				missing = append(missing, cluster)

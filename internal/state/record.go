@@ -14,6 +14,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/timeline"
 )
 
@@ -76,7 +77,7 @@ func (o *StoredObject) UnmarshalCBOR(data []byte) error {
 // StoredVIP is a global host with its virtual addresses.
 type StoredVIP struct {
 	Host string `json:"host"`
-	intent.VIP
+	v1.VIP
 }
 
 // StoredHistoryEntry is a history entry, including the fields that the REST API does not show.
@@ -110,7 +111,7 @@ func (s *State) Records() iter.Seq[Record] {
 				}
 			}
 		}
-		_ = yieldTree(s.vips, yield, func(host string, vip intent.VIP) Record { return Record{VIP: &StoredVIP{host, vip}} }) &&
+		_ = yieldTree(s.vips, yield, func(host string, vip v1.VIP) Record { return Record{VIP: &StoredVIP{host, vip}} }) &&
 			yieldTree(s.statuses, yield, func(_ intent.Path, c intent.ClusterStatus) Record { return Record{Status: &c} }) &&
 			yieldTree(s.registrations, yield, func(_ intent.Path, c *intent.RegistrationStatus) Record { return Record{Registration: c} }) &&
 			yieldTree(s.tombstones, yield, func(_ intent.Path, t Tombstone) Record { return Record{Tombstone: &t} }) &&

@@ -1,12 +1,15 @@
 package state
 
-import "github.com/meshwright/meshwright/api/intent"
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+)
 
 // RecordOrDefault returns a cluster's record, or a default record if the cluster is not registered.
 func (s *State) RecordOrDefault(cluster intent.Path) *intent.Object {
 	o := s.Get(cluster)
 	if o == nil {
-		o = &intent.Object{Path: cluster, Spec: &intent.ClusterSpec{TrustDomain: intent.IstioTrustDomain}}
+		o = &intent.Object{Path: cluster, Spec: &v1.ClusterSpec{TrustDomain: intent.IstioTrustDomain}}
 		o.Normalize()
 	}
 	return o
@@ -21,7 +24,7 @@ func (s *State) IgnoredFields(cluster intent.Path) []string {
 	}
 	record := s.RecordOrDefault(cluster).ClusterSpec()
 	var names []string
-	for _, name := range intent.ClusterFields {
+	for _, name := range v1.ClusterFields {
 		if digest, ok := status.Ignored[name]; ok && digest != record.FieldDigest(name) {
 			names = append(names, name)
 		}

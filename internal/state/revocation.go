@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // RevokedBefore returns the time of a cluster's last revocation. Certificates for the cluster that were issued
@@ -36,9 +37,9 @@ type Tombstone struct {
 // A ClusterIdentity holds the fields of a cluster record that are fixed when the cluster's Istio is installed, and
 // whether the cluster had lost that identity.
 type ClusterIdentity struct {
-	TrustDomain   string          `json:"trustDomain"`
-	MeshCA        intent.CASource `json:"meshCA,omitempty"`
-	ShutOutReason string          `json:"shutOutReason,omitempty"` // see [intent.Object.ShutOutReason]
+	TrustDomain   string      `json:"trustDomain"`
+	MeshCA        v1.CASource `json:"meshCA,omitempty"`
+	ShutOutReason string      `json:"shutOutReason,omitempty"` // see [intent.Object.ShutOutReason]
 }
 
 // NewTombstone returns the tombstone for deleting a cluster that exists in s.

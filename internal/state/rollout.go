@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Rollouts returns all rollouts that the store keeps, oldest first.
@@ -115,7 +116,7 @@ func RolloutShares(r *intent.RolloutSpec) []intent.Path {
 	if r.Confined {
 		return r.Projects
 	}
-	return []intent.Path{intent.AllProjects}
+	return []intent.Path{v1.AllProjects}
 }
 
 // IsActiveRollout reports whether a rollout exists and has not ended.

@@ -7,10 +7,11 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // selectsWorkloads reports whether the resource has a workload selector.
-func selectsWorkloads(o *intent.KubernetesObject) bool {
+func selectsWorkloads(o *v1.KubernetesObject) bool {
 	var spec struct {
 		WorkloadSelector *struct {
 			Labels map[string]string `json:"labels"`
@@ -60,6 +61,6 @@ func (s *State) CompetingSidecars(group *intent.Object) iter.Seq[*intent.Object]
 
 // isNamespaceSidecar reports whether the resource is a Sidecar for all
 // workloads of its namespace.
-func isNamespaceSidecar(o *intent.KubernetesObject) bool {
+func isNamespaceSidecar(o *v1.KubernetesObject) bool {
 	return o.Group() == networkingAPI && o.Kind == "Sidecar" && !selectsWorkloads(o)
 }

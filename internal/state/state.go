@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/timeline"
 )
 
@@ -31,7 +32,7 @@ type State struct {
 
 	objects       [23]tree[intent.Path, *intent.Object]   // in the order of AllKinds
 	index         tree[string, intent.Path]               // see index.go
-	vips          tree[string, intent.VIP]                // by global host
+	vips          tree[string, v1.VIP]                    // by global host
 	statuses      tree[intent.Path, intent.ClusterStatus] // by cluster
 	byID          tree[string, numberedReceipt]           // receipts, by tenant and ID
 	bySeq         tree[string, string]                    // their keys in byID, by tenant and age
@@ -70,7 +71,7 @@ func New() *State {
 		settings:      intent.DefaultSettings(),
 		copying:       &sync.Mutex{},
 		index:         newTree[string, intent.Path](treeDegree),
-		vips:          newTree[string, intent.VIP](0),
+		vips:          newTree[string, v1.VIP](0),
 		statuses:      newTree[intent.Path, intent.ClusterStatus](0),
 		byID:          newTree[string, numberedReceipt](0),
 		bySeq:         newTree[string, string](0),

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // TestStoreIDIsSetOnce checks that a store keeps its first ID, even across snapshots, and that setting the ID
@@ -43,7 +44,7 @@ func clusterPath(name string) intent.Path { return intent.ClusterPath("acme", na
 func putClusters(s *State, names ...string) *Outcome {
 	tx := s.Begin(epoch)
 	for _, name := range names {
-		tx.Put(&intent.Object{Path: clusterPath(name), Metadata: intent.Metadata{Name: name}, Spec: &intent.ClusterSpec{}})
+		tx.Put(&intent.Object{Path: clusterPath(name), Metadata: intent.Metadata{Name: name}, Spec: &v1.ClusterSpec{}})
 	}
 	return tx.Outcome()
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // minPatternDomains is the smallest number of trust domains that a pattern replaces.
@@ -53,7 +54,7 @@ func (r Visibility) SummarizeDomains(client *intent.Object, allowsPatterns bool)
 		return DomainSummary{}
 	}
 	type key struct {
-		scope          intent.Scope
+		scope          v1.Scope
 		servers        selectionKey
 		allowsPatterns bool
 	}
@@ -137,7 +138,7 @@ func (s *State) describeDomains(clusters []*intent.Object, allowsPatterns bool) 
 	byPrefix := map[string][]string{}
 	for _, cluster := range clusters {
 		spec := cluster.ClusterSpec()
-		if prefix := patternPrefix(spec.TrustDomain); allowsPatterns && prefix != "" && spec.MeshCA == intent.CAFromHub {
+		if prefix := patternPrefix(spec.TrustDomain); allowsPatterns && prefix != "" && spec.MeshCA == v1.CAFromHub {
 			byPrefix[prefix] = append(byPrefix[prefix], spec.TrustDomain)
 		} else {
 			out.Listed = append(out.Listed, spec.TrustDomain)

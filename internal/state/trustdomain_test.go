@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -17,7 +18,7 @@ func TestCallerDomains(t *testing.T) {
 	for _, c := range []struct {
 		name            string
 		callers, others string // the clusters' trust domains; the suffix .south means the south region, and .own means that the cluster has its own CA
-		scope           intent.Scope
+		scope           v1.Scope
 		isNamed         bool // the placement lists the calling clusters by name
 		want            string
 	}{
@@ -35,17 +36,17 @@ func TestCallerDomains(t *testing.T) {
 		{name: "letters in an exclusion", callers: eight, others: "s-7a.x", want: "[] [{s- [s-7A s-7a]}]"},
 		{name: "exclusions that match callers", callers: eight + " s-20.x", others: "s-1.y s-2", want: "[s-1.x s-2.x s-20.x] [{s- [s-1. s-2]}]"},
 		{name: "a third excluded", callers: eight, others: "s-10.x s-11.x s-12.x s-13.x", want: "[" + eight + "] []"},
-		{name: "out of scope", callers: eight + " s-9.south", scope: intent.ScopeRegion, want: "[] [{s- [s-9.]}]"},
+		{name: "out of scope", callers: eight + " s-9.south", scope: v1.ScopeRegion, want: "[] [{s- [s-9.]}]"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m, server := fleettest.NewMemoryStore(), fleettest.ClusterPath(0)
-			m.MustApply(t, fleettest.PutOp(t, server, &intent.ClusterSpec{Region: "north"}))
-			callers := intent.Placement{App: "client", Selector: &intent.Selector{MatchLabels: map[string]string{"tier": "shop"}}}
+			m.MustApply(t, fleettest.PutOp(t, server, &v1.ClusterSpec{Region: "north"}))
+			callers := intent.Placement{App: "client", Selector: &v1.Selector{MatchLabels: map[string]string{"tier": "shop"}}}
 			var numbers []int
 			for i, domain := range strings.Fields(c.callers + " " + c.others) {
-				spec, tier := &intent.ClusterSpec{TrustDomain: domain, Region: "north", MeshCA: intent.CAFromHub}, "other"
+				spec, tier := &v1.ClusterSpec{TrustDomain: domain, Region: "north", MeshCA: v1.CAFromHub}, "other"
 				if strings.HasSuffix(domain, ".own") {
-					spec.MeshCA = intent.CAFromCluster
+					spec.MeshCA = v1.CAFromCluster
 				}
 				if strings.HasSuffix(domain, ".south") {
 					spec.Region = "south"

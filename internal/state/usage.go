@@ -1,6 +1,9 @@
 package state
 
-import "github.com/meshwright/meshwright/api/intent"
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+)
 
 // Usage is the amount of the store's resources that a project's intents use, including the versions that
 // rollouts hold. It is derived from the objects.
@@ -30,14 +33,14 @@ func visitUsage(p intent.Path, o *intent.Object, visit func(project intent.Path,
 		for held := range spec.Hold.Objects {
 			visitUsage(held.Path, held, visit)
 		}
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		u.Addresses = 1
 		for _, rule := range spec.JWT {
 			if rule.HasKeySet() {
 				u.KeySets++
 			}
 		}
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		if spec.NeedsVIP() {
 			u.Addresses = 1
 		}

@@ -5,12 +5,13 @@ import (
 	"net/netip"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // VIP returns the virtual addresses of a host, or the zero VIP if it has none.
 //
 //go:noinline
-func (s *State) VIP(host string) intent.VIP {
+func (s *State) VIP(host string) v1.VIP {
 	track(s.reads, addressSpace, host)
 	vip, _ := get(s.vips, host)
 	return vip
@@ -20,9 +21,9 @@ func (s *State) VIP(host string) intent.VIP {
 // an external service's host. No host can be both.
 func (s *State) HostWithVIP(o *intent.Object) string {
 	switch spec := o.Spec.(type) {
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		return s.Host(o)
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		if spec.NeedsVIP() {
 			return spec.ExternalServiceName
 		}
@@ -50,13 +51,13 @@ var instanceRangeV4, instanceRangeV6 = netip.MustParsePrefix("240.0.0.0/8"), net
 // The address differs from the host's own address, so that a request to the host's address is not pinned to one
 // instance. It also differs between hosts: ztunnel routes by address and ignores exportTo, so with a shared
 // address it could send one project's request to another project's service.
-func (s *State) InstanceVIP(host string) intent.VIP {
+func (s *State) InstanceVIP(host string) v1.VIP {
 	own, size := s.VIP(host).V4.As16(), VIPRangeSize(s.settings)
 	offset := binary.BigEndian.Uint32(own[12:]) % size
 	if s.settings.VIPv4.Contains(instanceRangeV4.Addr()) {
 		offset += size
 	}
-	return intent.VIP{V4: addrAt(instanceRangeV4, offset), V6: addrAt(instanceRangeV6, offset)}
+	return v1.VIP{V4: addrAt(instanceRangeV4, offset), V6: addrAt(instanceRangeV6, offset)}
 }
 
 // addrAt returns the address at an offset into a prefix.
@@ -72,7 +73,7 @@ func addrAt(p netip.Prefix, offset uint32) netip.Addr {
 }
 
 // vipKeys returns the index keys of a host's addresses.
-func vipKeys(v intent.VIP, host string) []string {
+func vipKeys(v v1.VIP, host string) []string {
 	return []string{indexKey(ByVIP, v.V4.String(), intent.Path(host)), indexKey(ByVIP, v.V6.String(), intent.Path(host))}
 }
 
@@ -88,7 +89,7 @@ func (s *State) TakenVIPs() int {
 }
 
 // SetVIP stores the addresses of a host, or releases them if vip is zero.
-func (tx *Txn) SetVIP(host string, vip intent.VIP) {
+func (tx *Txn) SetVIP(host string, vip v1.VIP) {
 	old := tx.next.VIP(host)
 	if old == vip {
 		return
@@ -111,11 +112,11 @@ func (tx *Txn) SetVIP(host string, vip intent.VIP) {
 }
 
 // IsFreeVIP reports whether no host uses either address, and no rollout has reserved them.
-func (s *State) IsFreeVIP(vip intent.VIP) bool {
+func (s *State) IsFreeVIP(vip v1.VIP) bool {
 	return !s.has(ByVIP, vip.V4.String()) && !s.has(ByVIP, vip.V6.String())
 }
 
 // VIPAt returns the addresses at an offset into the store's ranges.
-func (s *State) VIPAt(offset uint32) intent.VIP {
-	return intent.VIP{V4: addrAt(s.settings.VIPv4, offset), V6: addrAt(s.settings.VIPv6, offset)}
+func (s *State) VIPAt(offset uint32) v1.VIP {
+	return v1.VIP{V4: addrAt(s.settings.VIPv4, offset), V6: addrAt(s.settings.VIPv6, offset)}
 }

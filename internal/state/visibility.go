@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // A Visibility determines which instances of a service the callers in each cluster may reach. It is the only
-// place that interprets [intent.Scope]. It does not consider whether a gateway leads to an instance.
+// place that interprets [v1.Scope]. It does not consider whether a gateway leads to an instance.
 //
 // The lists that it returns are in path order, and callers must not modify them. Each list takes time
 // proportional to its length, after one pass over the placement that is shared by all States with the same
@@ -17,7 +17,7 @@ import (
 type Visibility struct {
 	state   *State
 	service *intent.Object
-	scope   intent.Scope
+	scope   v1.Scope
 	servers intent.ClusterSelector
 }
 
@@ -28,10 +28,10 @@ func (s *State) Visibility(service *intent.Object) Visibility {
 
 // scopeOf returns the scope that a service's intents specify. If they specify none, a locality policy or a
 // split by cluster implies the fleet scope.
-func (s *State) scopeOf(service *intent.Object) intent.Scope {
+func (s *State) scopeOf(service *intent.Object) v1.Scope {
 	spec := intent.MergeServiceSpecs(s.IntentsOfService(service))
-	if spec.Scope == intent.ScopeDefault && (spec.HasLocality() || s.RuleSplittingByCluster(service) != "") {
-		return intent.ScopeFleet
+	if spec.Scope == v1.ScopeDefault && (spec.HasLocality() || s.RuleSplittingByCluster(service) != "") {
+		return v1.ScopeFleet
 	}
 	return spec.Scope
 }
@@ -39,7 +39,7 @@ func (s *State) scopeOf(service *intent.Object) intent.Scope {
 // RuleSplittingByCluster returns the path of one of the service's routes that splits calls by cluster, or "".
 func (s *State) RuleSplittingByCluster(service *intent.Object) intent.Path {
 	for rule := range s.RulesOfService(service) {
-		if slices.ContainsFunc(rule.RoutingRuleSpec().Split, func(s routing.Split) bool { return s.Cluster != "" }) {
+		if slices.ContainsFunc(rule.RouteSpec().Split, func(s v1.Split) bool { return s.Cluster != "" }) {
 			return rule.Path
 		}
 	}
@@ -52,7 +52,7 @@ func (s *State) ServicesScopedByLabel(key string) iter.Seq[intent.Path] {
 }
 
 // Scope returns the scope that is in effect.
-func (r Visibility) Scope() intent.Scope { return r.scope }
+func (r Visibility) Scope() v1.Scope { return r.scope }
 
 // ServersFor returns the clusters whose instances a caller on a cluster may reach.
 func (r Visibility) ServersFor(caller intent.Path) []intent.Path {
@@ -60,11 +60,11 @@ func (r Visibility) ServersFor(caller intent.Path) []intent.Path {
 	if record == nil {
 		return nil
 	}
-	if value, ok := r.scope.ValueOf(record); ok {
+	if value, ok := intent.ScopeValue(r.scope, record); ok {
 		return r.clustersByValue(r.servers)[value]
 	}
 	switch isServer := contains(r.state.SelectClusters(r.servers), caller); {
-	case r.scope == intent.ScopeFleet, r.scope == intent.ScopeDefault && !isServer:
+	case r.scope == v1.ScopeFleet, r.scope == v1.ScopeDefault && !isServer:
 		return r.state.SelectClusters(r.servers)
 	case isServer:
 		return []intent.Path{caller}
@@ -106,13 +106,13 @@ func (r Visibility) splitCallers(client *intent.Object, server intent.Path) (sha
 
 // callersInScope is [Visibility.splitCallers] for the clusters of a selector, whether or not the service runs on the server.
 func (r Visibility) callersInScope(callers intent.ClusterSelector, server intent.Path) (shared []intent.Path, hasOwn bool) {
-	if value, ok := r.scope.ValueOf(r.state.Get(server)); ok {
+	if value, ok := intent.ScopeValue(r.scope, r.state.Get(server)); ok {
 		return r.clustersByValue(callers)[value], false
 	}
 	switch r.scope {
-	case intent.ScopeFleet:
+	case v1.ScopeFleet:
 		return r.state.SelectClusters(callers), false
-	case intent.ScopeDefault:
+	case v1.ScopeDefault:
 		shared = r.clustersWithoutInstance(callers)
 	}
 	return shared, contains(r.state.SelectClusters(callers), server)
@@ -120,11 +120,11 @@ func (r Visibility) callersInScope(callers intent.ClusterSelector, server intent
 
 // clustersByValue groups the clusters that selector matches by their value for a shared scope.
 func (r Visibility) clustersByValue(selector intent.ClusterSelector) map[string][]intent.Path {
-	type key intent.Scope
+	type key v1.Scope
 	return SummarizeClusters(r.state, selector, key(r.scope), func(clusters []*intent.Object) map[string][]intent.Path {
 		byValue := map[string][]intent.Path{}
 		for _, c := range clusters {
-			if value, ok := r.scope.ValueOf(c); ok {
+			if value, ok := intent.ScopeValue(r.scope, c); ok {
 				byValue[value] = append(byValue[value], c.Path)
 			}
 		}

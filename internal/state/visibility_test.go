@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -16,21 +16,21 @@ func TestReach(t *testing.T) {
 		{"eu", "a", "1"}, {"eu", "a", "2"}, {"eu", "b", "1"}, {"us", "a", ""}, {"", "", ""}, {"eu", "b", "2"}, {"", "", ""},
 	}
 	const fleet = "01234 01234 01234 01234 01234 01234 01234"
-	split := &intent.RoutingRuleSpec{Split: []routing.Split{{Weight: 100, Cluster: "edge/c0"}}}
+	split := &v1.RouteSpec{Split: []v1.Split{{Weight: 100, Cluster: "edge/c0"}}}
 	for _, c := range []struct {
 		name     string
-		scope    intent.Scope
-		locality *routing.Locality
-		rule     *intent.RoutingRuleSpec
+		scope    v1.Scope
+		locality *v1.Locality
+		rule     *v1.RouteSpec
 		want     string // for each calling cluster, the indexes of the clusters that serve it
 	}{
 		{name: "default", want: "0 1 2 3 4 01234 01234"},
-		{name: "locality", locality: &routing.Locality{}, want: fleet},
+		{name: "locality", locality: &v1.Locality{}, want: fleet},
 		{name: "split by cluster", rule: split, want: fleet},
-		{name: "other rule", rule: &intent.RoutingRuleSpec{Timeout: "1s"}, want: "0 1 2 3 4 01234 01234"},
+		{name: "other rule", rule: &v1.RouteSpec{Timeout: "1s"}, want: "0 1 2 3 4 01234 01234"},
 		{name: "cluster", scope: "cluster", want: "0 1 2 3 4 - -"},
 		{name: "zone", scope: "zone", want: "01 01 2 3 4 2 -"},
-		{name: "region", scope: "region", locality: &routing.Locality{}, rule: split, want: "012 012 012 3 4 012 -"},
+		{name: "region", scope: "region", locality: &v1.Locality{}, rule: split, want: "012 012 012 3 4 012 -"},
 		{name: "label", scope: "label:ring", want: "02 1 02 3 4 1 -"},
 		{name: "fleet", scope: "fleet", want: fleet},
 	} {
@@ -41,13 +41,13 @@ func TestReach(t *testing.T) {
 				if cluster.ring != "" {
 					labels = []string{"ring", cluster.ring}
 				}
-				store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), &intent.ClusterSpec{Region: cluster.region, Zone: cluster.zone}, labels...))
+				store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), &v1.ClusterSpec{Region: cluster.region, Zone: cluster.zone}, labels...))
 			}
 			store.MustApply(t, fleettest.GroupOps(t, 0, &intent.GroupSpec{Namespace: "shop", Placements: []intent.Placement{
 				{App: "server", Clusters: fleettest.ClusterRefs(0, 1, 2, 3, 4)}, {App: "client", Clusters: fleettest.ClusterRefs(0, 1, 2, 3, 4, 5, 6)},
 			}})...)
 			spec := fleettest.ServiceSpec(0)
-			spec.Scope, spec.TrafficPolicy = c.scope, &routing.TrafficPolicy{Locality: c.locality}
+			spec.Scope, spec.TrafficPolicy = c.scope, &v1.TrafficPolicy{Locality: c.locality}
 			store.MustApply(t, fleettest.PutOp(t, in, spec), fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec()))
 			if c.rule != nil {
 				store.MustApply(t, fleettest.PutOp(t, in+"/routing-rules/r", c.rule))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -34,7 +35,7 @@ func (w timedWrite) run(ctx context.Context, store state.Updater) string {
 		decisions++
 		time.Sleep(w.duration * time.Second)
 		tx := s.Begin(fleettest.Epoch)
-		tx.Put(&intent.Object{Path: fleettest.ClusterPath(w.cluster), Spec: &intent.ClusterSpec{}})
+		tx.Put(&intent.Object{Path: fleettest.ClusterPath(w.cluster), Spec: &v1.ClusterSpec{}})
 		return tx.Outcome(), nil
 	})
 	if errors.Is(err, intent.ErrUnavailable) && errors.Is(err, context.DeadlineExceeded) {

@@ -17,6 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/testing/process"
@@ -35,7 +36,7 @@ func BenchmarkAgents(b *testing.B) {
 	store.MustApply(b, fleettest.PutOp(b, fleettest.GroupPath(0), &intent.GroupSpec{Namespace: "shop"}), fleettest.PutOp(b, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
 	change := func(i, version int) {
 		op := route(b, i, fmt.Sprint("v", version))
-		op.Object.IstioResourceSpec().Clusters = intent.ClusterSelector{Selector: &intent.Selector{MatchLabels: map[string]string{"fleet": "all"}}}
+		op.Object.IstioResourceSpec().Clusters = intent.ClusterSelector{Selector: &v1.Selector{MatchLabels: map[string]string{"fleet": "all"}}}
 		store.MustApply(b, op)
 	}
 	for i := range resources {

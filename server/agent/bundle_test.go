@@ -11,6 +11,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/process"
@@ -79,7 +80,7 @@ func TestBundle(t *testing.T) {
 	h := f.startHub("")
 	c := withKubernetes(t, f.config(fleettest.ClusterPath(1), h))
 	a := startAgent(t, c)
-	record := func(change func(*intent.ClusterSpec)) intent.Op {
+	record := func(change func(*v1.ClusterSpec)) intent.Op {
 		spec := fleettest.ClusterSpec(1)
 		change(spec)
 		return fleettest.PutOp(t, fleettest.ClusterPath(1), spec, "index", "1")
@@ -92,10 +93,10 @@ func TestBundle(t *testing.T) {
 		{rawObject(t, resource.NetworkPolicy, `{"podSelector":{}}`), "Namespace NetworkPolicy"},
 		{rawObject(t, resource.HTTPRoute, `{"hostnames":["a.example"]}`), "Namespace NetworkPolicy HTTPRoute"},
 		{externalServiceWithKey(t, "first"), sidecarKinds},
-		{record(func(s *intent.ClusterSpec) { s.Istio = &intent.IstioInstall{Version: "1.29.6", Revision: "canary"} }), sidecarKinds},
-		{record(func(s *intent.ClusterSpec) { s.DataPlane = intent.Ambient }), "Namespace NetworkPolicy ServiceEntry HTTPRoute"},
-		{record(func(*intent.ClusterSpec) {}), sidecarKinds},
-		{record(func(s *intent.ClusterSpec) { s.Delivery = intent.DeliverBundle }), "Namespace Secret NetworkPolicy ServiceEntry DestinationRule VirtualService EnvoyFilter HTTPRoute"},
+		{record(func(s *v1.ClusterSpec) { s.Istio = &v1.IstioInstall{Version: "1.29.6", Revision: "canary"} }), sidecarKinds},
+		{record(func(s *v1.ClusterSpec) { s.DataPlane = v1.Ambient }), "Namespace NetworkPolicy ServiceEntry HTTPRoute"},
+		{record(func(*v1.ClusterSpec) {}), sidecarKinds},
+		{record(func(s *v1.ClusterSpec) { s.Delivery = v1.DeliverBundle }), "Namespace Secret NetworkPolicy ServiceEntry DestinationRule VirtualService EnvoyFilter HTTPRoute"},
 	} {
 		f.store.MustApply(t, step.op)
 		want := f.waitForBundle(a, h)
@@ -121,7 +122,7 @@ func TestPolicyCopies(t *testing.T) {
 	checkBundle(t, a, f.waitForBundle(a, h), "Namespace EnvoyFilter PeerAuthentication AuthorizationPolicy")
 
 	spec := fleettest.ClusterSpec(0)
-	spec.Delivery = intent.DeliverXDS
+	spec.Delivery = v1.DeliverXDS
 	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), spec, "index", "0"))
 	checkBundle(t, a, f.waitForBundle(a, h), "Namespace")
 }

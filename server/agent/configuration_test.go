@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/fleettest"
@@ -87,7 +87,7 @@ func TestIstioRevision(t *testing.T) {
 	putRoutes(t, f, "first", 1, 3)
 	h, r := f.startHubAndAgent()
 	spec := fleettest.ClusterSpec(1)
-	spec.Istio = &intent.IstioInstall{Version: "1.29.6", Revision: "canary"}
+	spec.Istio = &v1.IstioInstall{Version: "1.29.6", Revision: "canary"}
 	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(1), spec, "index", "1"))
 	f.waitInSync(r, h)
 	own := fleettest.IstioResourceSpec("own", 1)
@@ -118,7 +118,7 @@ func TestBundleDelivery(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, r := f.startHubAndAgent()
 	spec := fleettest.ClusterSpec(1)
-	spec.Delivery = intent.DeliverBundle
+	spec.Delivery = v1.DeliverBundle
 	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(1), spec, "index", "1"))
 	f.waitInSync(r, h)
 	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(1), fleettest.ClusterSpec(1), "index", "1"))

@@ -17,6 +17,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -253,7 +254,7 @@ func TestRestoreInPlace(t *testing.T) {
 	guest.AppLabel, guest.ServiceAccount = "app=guest", "guest"
 	putGuest := fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/guest", guest)
 	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(2), stolen), fleettest.PutOp(t, fleettest.GroupPath(0), group), putGuest,
-		fleettest.PutOp(t, admin, &intent.RoleBindingSpec{Role: intent.Admin, Subjects: []intent.Subject{{User: "eve"}}}))
+		fleettest.PutOp(t, admin, &v1.RoleBindingSpec{Role: v1.Admin, Subjects: []v1.Subject{{User: "eve"}}}))
 	backup, h := f.store.State(), f.startHub("")
 	f.store.MustApply(t, fleettest.RemoveOp(admin), fleettest.RemoveOp(putGuest.Path))
 	r := f.startInSync(f.config(fleettest.ClusterPath(0), h), h)
@@ -300,7 +301,7 @@ func TestLostQuarantine(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f, cluster := newFleet(t, fleettest.Fleet(t, 3)), fleettest.ClusterPath(0)
 			stolen, open := fleettest.ClusterSpec(2), *f.store.State().Get(fleettest.ServicePath(0, 0)).ServiceSpec()
-			stolen.TrustDomain, open.Authorization = "stolen.example", intent.AuthorizeOpen
+			stolen.TrustDomain, open.Authorization = "stolen.example", v1.AuthorizeOpen
 			f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(2), stolen), fleettest.PutOp(t, fleettest.ServicePath(0, 0), &open),
 				fleettest.RemoveOp(clientPath(0)), fleettest.PutOp(t, clientPath(0)+"2", fleettest.ClientSpec()))
 			backup, h := f.store.State(), f.startHub("")
@@ -332,7 +333,7 @@ func TestLostQuarantine(t *testing.T) {
 func TestLostQuarantineOfUnrelatedCluster(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	stolen := intent.ClusterPath("edge", "stolen")
-	f.store.MustApply(t, fleettest.PutOp(t, stolen, &intent.ClusterSpec{TrustDomain: "stolen.example"}))
+	f.store.MustApply(t, fleettest.PutOp(t, stolen, &v1.ClusterSpec{TrustDomain: "stolen.example"}))
 	backup, h := f.store.State(), f.startHub("")
 	r := f.startInSync(f.config(fleettest.ClusterPath(0), h), h)
 	before := servedVersions(r)

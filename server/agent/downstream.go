@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -42,7 +43,7 @@ func (a *Agent) listenDownstream(own *configuration) (*downstream, error) {
 type clusterStore struct{ state *state.State }
 
 func newClusterStore(cluster intent.Path) (clusterStore, error) {
-	record := &intent.Object{Path: cluster, Metadata: intent.Metadata{Name: cluster.Name()}, Spec: &intent.ClusterSpec{}}
+	record := &intent.Object{Path: cluster, Metadata: intent.Metadata{Name: cluster.Name()}, Spec: &v1.ClusterSpec{}}
 	record.Normalize()
 	st, _, err := rules.Apply(state.New(), rules.Command{Kind: rules.Transact, Ops: []intent.Op{{Method: intent.Put, Path: cluster, Object: record}}})
 	return clusterStore{st}, err

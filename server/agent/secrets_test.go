@@ -22,6 +22,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/process"
@@ -36,10 +37,10 @@ import (
 func externalServiceWithKey(t *testing.T, name string) intent.Op {
 	t.Helper()
 	pair := fleettest.KeyPair()
-	return fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg/outbound-intents/"+intent.Path(name), &intent.ExternalServiceSpec{
+	return fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg/outbound-intents/"+intent.Path(name), &v1.ExternalServiceSpec{
 		App: "client", AppLabel: "app=client", ExternalServiceName: name + ".example", Port: 80, Protocol: "HTTP",
-		TLS: &intent.ExternalServiceTLS{
-			Mode: intent.TLSMutual, ClientCertificate: pair.ServiceCertificate, ClientPrivateKey: pair.ServicePrivateKey, CACertificate: pair.ServiceCertificate,
+		TLS: &v1.ExternalServiceTLS{
+			Mode: v1.TLSMutual, ClientCertificate: pair.ServiceCertificate, ClientPrivateKey: pair.ServicePrivateKey, CACertificate: pair.ServiceCertificate,
 		},
 	})
 }
@@ -86,8 +87,8 @@ func storesKey(t *testing.T, c Config) (found bool) {
 // read the cluster's other objects.
 func TestWhoGetsSecrets(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
-	f.store.MustApply(t, externalServiceWithKey(t, "first"), fleettest.PutOp(t, "/v2/role-bindings/other", &intent.RoleBindingSpec{
-		Role: intent.ClusterRole, Cluster: "edge/c1", Subjects: []intent.Subject{{User: access.AgentName(fleettest.ClusterPath(0))}},
+	f.store.MustApply(t, externalServiceWithKey(t, "first"), fleettest.PutOp(t, "/v2/role-bindings/other", &v1.RoleBindingSpec{
+		Role: v1.ClusterRole, Cluster: "edge/c1", Subjects: []v1.Subject{{User: access.AgentName(fleettest.ClusterPath(0))}},
 	}))
 	h := f.startHub("")
 	c := withKubernetes(t, f.config(fleettest.ClusterPath(1), h))

@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/process"
@@ -179,7 +180,7 @@ func TestFirstSyncCost(t *testing.T) {
 	}
 	cluster := fleettest.ClusterPath(0)
 	var costs []int
-	for _, delivery := range []intent.Delivery{intent.DeliverBoth, intent.DeliverBundle} {
+	for _, delivery := range []v1.Delivery{v1.DeliverBoth, v1.DeliverBundle} {
 		spec := fleettest.ClusterSpec(0)
 		spec.Delivery = delivery
 		f.store.MustApply(t, fleettest.PutOp(t, cluster, spec, "index", "0"))

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/agentpb"
@@ -121,7 +122,7 @@ func TestThiefCannotAskForApproval(t *testing.T) {
 			t.Fatalf("got %q, want %q", got, want)
 		}
 	}
-	h.apply(intent.PutOp(shop, &intent.ClusterSpec{MeshCA: intent.CAFromHub}))
+	h.apply(intent.PutOp(shop, &v1.ClusterSpec{MeshCA: v1.CAFromHub}))
 	expect(thief.join(h, h.token()), "")
 	for _, change := range []rules.QuarantineChange{{Cluster: shop}, {Cluster: shop, IsRelease: true, NeedsNewTrustDomain: true}} {
 		h.now = h.now.Add(time.Minute)

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/peer"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/meshca/meshcatest"
@@ -24,7 +25,7 @@ func TestIssuedMeshCAs(t *testing.T) {
 		t.Fatal("a hub without an issuing CA issued a mesh CA")
 	}
 	h.apply(intent.PutOp(intent.MeshCAPath, &intent.MeshCASpec{Current: meshcatest.Encode(t, meshcatest.NewIssuingCA(t, h.now)), ChangedAt: h.now}))
-	h.apply(fleettest.PutOp(t, shop, &intent.ClusterSpec{MeshCA: intent.CAFromHub}))
+	h.apply(fleettest.PutOp(t, shop, &v1.ClusterSpec{MeshCA: v1.CAFromHub}))
 	for range 2 {
 		if _, err := h.IssueMeshCA(ctx, request); err != nil {
 			t.Fatal(err)

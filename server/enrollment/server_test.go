@@ -21,6 +21,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/agentpb"
@@ -65,7 +66,7 @@ func newHub(t *testing.T) *hub {
 		Registerer: h.registry, Now: func() time.Time { return h.now },
 		Authenticate: func(context.Context) (intent.Path, error) { return shop, nil },
 	})
-	h.apply(intent.Op{Method: intent.Put, Path: shop, Object: &intent.Object{Metadata: intent.Metadata{Name: shop.Name()}, Spec: &intent.ClusterSpec{}}})
+	h.apply(intent.Op{Method: intent.Put, Path: shop, Object: &intent.Object{Metadata: intent.Metadata{Name: shop.Name()}, Spec: &v1.ClusterSpec{}}})
 	h.replaceCA()
 	return h
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/lint"
@@ -31,19 +31,19 @@ func validateWrite(t testing.TB, m *fleettest.MemoryStore, canRead func(intent.P
 func TestLargeObjectsAreRefused(t *testing.T) {
 	long := strings.Repeat("x", 900)
 	service := fleettest.ServiceSpec(0)
-	service.JWT = []intent.JWTRule{{Issuer: "a", JWKSURI: "https://a.example/keys"}}
+	service.JWT = []v1.JWTRule{{Issuer: "a", JWKSURI: "https://a.example/keys"}}
 	for i := range 31 {
-		service.Ports = append(service.Ports, intent.ServicePort{Port: 2000 + i, Protocol: "HTTP"})
+		service.Ports = append(service.Ports, v1.ServicePort{Port: 2000 + i, Protocol: "HTTP"})
 	}
-	ap, rule := &intent.AccessPointSpec{Action: intent.Allow, Access: []string{"GET"}}, &intent.RoutingRuleSpec{}
+	ap, rule := &v1.AccessPointSpec{Action: v1.Allow, Access: []string{"GET"}}, &v1.RouteSpec{}
 	for i := range 250 {
 		ap.URL = append(ap.URL, fmt.Sprint("/", i, long))
 	}
 	for i := range 10 {
-		ap.Users = append(ap.Users, intent.User{Issuer: "a", Claims: map[string][]string{fmt.Sprint("c", i): {"x"}}})
+		ap.Users = append(ap.Users, v1.User{Issuer: "a", Claims: map[string][]string{fmt.Sprint("c", i): {"x"}}})
 	}
 	for i := range 32 {
-		rule.Match = append(rule.Match, routing.Match{Path: &routing.StringMatch{Exact: fmt.Sprint("/", i)}})
+		rule.Match = append(rule.Match, v1.Match{Path: &v1.StringMatch{Exact: fmt.Sprint("/", i)}})
 	}
 	named := fleettest.ServiceSpec(0)
 	named.GlobalName = strings.Repeat(strings.Repeat("x", 59)+".", 4) + "com"
@@ -91,7 +91,7 @@ func TestFieldsUnknownToRelease(t *testing.T) {
 			for _, release := range []string{"", "1.29", "1.30.4", "1.31.0", "1.32.1", "1.33.0-alpha.0", "2.0.0"} {
 				m := fleettest.NewMemoryStore()
 				cluster := fleettest.ClusterSpec(0)
-				cluster.Istio = &intent.IstioInstall{Version: release}
+				cluster.Istio = &v1.IstioInstall{Version: release}
 				m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), cluster), fleettest.PutOp(t, fleettest.GroupPath(0), fleettest.GroupSpec("shop", 0, 0)))
 				m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
 				raw := fleettest.IstioResourceSpec("r", 0)

@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
 func TestAmbientRefused(t *testing.T) {
-	for want, spec := range map[string]*intent.ClusterSpec{
-		"only from the API server": {DataPlane: intent.Ambient, Delivery: intent.DeliverXDS},
-		"require Istio 1.24":       {DataPlane: intent.Mixed, Istio: &intent.IstioInstall{Version: "1.23"}},
+	for want, spec := range map[string]*v1.ClusterSpec{
+		"only from the API server": {DataPlane: v1.Ambient, Delivery: v1.DeliverXDS},
+		"require Istio 1.24":       {DataPlane: v1.Mixed, Istio: &v1.IstioInstall{Version: "1.23"}},
 	} {
 		if _, err := validateWrite(t, fleettest.Fleet(t, 2), nil, fleettest.PutOp(t, fleettest.ClusterPath(0), spec)); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("got %v, want an error with %q", err, want)
@@ -26,11 +27,11 @@ func TestSidecarGroupInAmbientCluster(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	for group := range m.State().List(intent.KindGroup, "") {
 		spec := *group.GroupSpec()
-		spec.DataPlane = intent.Sidecar
+		spec.DataPlane = v1.Sidecar
 		m.MustApply(t, fleettest.PutOp(t, group.Path, &spec))
 	}
-	for delivery, want := range map[intent.Delivery]string{"": "<nil>", intent.DeliverXDS: "only from the API server"} {
-		record := fleettest.PutOp(t, fleettest.ClusterPath(0), &intent.ClusterSpec{DataPlane: intent.Mixed, Delivery: delivery})
+	for delivery, want := range map[v1.Delivery]string{"": "<nil>", v1.DeliverXDS: "only from the API server"} {
+		record := fleettest.PutOp(t, fleettest.ClusterPath(0), &v1.ClusterSpec{DataPlane: v1.Mixed, Delivery: delivery})
 		if _, err := validateWrite(t, m, nil, record); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("delivery %q: got %v, want %q", delivery, err, want)
 		}
@@ -45,24 +46,24 @@ func TestCallsThatNeedSidecars(t *testing.T) {
 			"so app client needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app originate TLS itself"
 	)
 	service := fleettest.ServicePath(0, 0)
-	group := func(server, client intent.DataPlane, serverClusters ...int) intent.Op {
+	group := func(server, client v1.DataPlane, serverClusters ...int) intent.Op {
 		return fleettest.PutOp(t, fleettest.GroupPath(0), &intent.GroupSpec{Namespace: "shop", Placements: []intent.Placement{
 			{App: "server", DataPlane: server, Clusters: fleettest.ClusterRefs(serverClusters...)},
-			{App: "client", DataPlane: client, Selector: &intent.Selector{MatchLabels: map[string]string{"index": "1"}}},
+			{App: "client", DataPlane: client, Selector: &v1.Selector{MatchLabels: map[string]string{"index": "1"}}},
 		}})
 	}
-	externalService := func(spec intent.ExternalServiceSpec) intent.Op {
+	externalService := func(spec v1.ExternalServiceSpec) intent.Op {
 		spec.App, spec.ExternalServiceName, spec.Port, spec.Protocol = "client", "bank.example.com", 80, "HTTP"
 		return fleettest.PutOp(t, service.Parent()+"/outbound-intents/bank", &spec)
 	}
 	ambientCluster := func(i int) intent.Op {
-		return fleettest.PutOp(t, fleettest.ClusterPath(i), &intent.ClusterSpec{DataPlane: intent.Ambient}, "index", "1")
+		return fleettest.PutOp(t, fleettest.ClusterPath(i), &v1.ClusterSpec{DataPlane: v1.Ambient}, "index", "1")
 	}
-	local := group(intent.Ambient, intent.Ambient, 0, 1)
-	withTLS := externalService(intent.ExternalServiceSpec{TLS: &intent.ExternalServiceTLS{Mode: intent.TLSSimple}})
+	local := group(v1.Ambient, v1.Ambient, 0, 1)
+	withTLS := externalService(v1.ExternalServiceSpec{TLS: &v1.ExternalServiceTLS{Mode: v1.TLSSimple}})
 	addClient, removeClient := fleettest.PutOp(t, service+"/clients/c", fleettest.ClientSpec()), fleettest.RemoveOp(service+"/clients/c")
 	known, fleetWide := fleettest.ServiceSpec(0), fleettest.ServiceSpec(0)
-	known.TargetPort, fleetWide.TargetPort, fleetWide.Scope = 8080, 8080, intent.ScopeFleet
+	known.TargetPort, fleetWide.TargetPort, fleetWide.Scope = 8080, 8080, v1.ScopeFleet
 	withoutTargetPort := fleettest.PutOp(t, service, fleettest.ServiceSpec(0))
 	const guessed = "service p/ca/v1/g0/tg/in0 on cluster c1: calls go directly to the service's pods when it has ambient pods or clients: set each port's targetPort to match the Kubernetes Service"
 
@@ -71,25 +72,25 @@ func TestCallsThatNeedSidecars(t *testing.T) {
 		write  intent.Op
 		want   string // the error
 	}{
-		"an ambient client":                {nil, group("", intent.Ambient, 0), remote},
-		"a mixed client":                   {nil, group("", intent.Mixed, 0), remote},
-		"an ambient service":               {nil, group(intent.Ambient, "", 0), remote},
+		"an ambient client":                {nil, group("", v1.Ambient, 0), remote},
+		"a mixed client":                   {nil, group("", v1.Mixed, 0), remote},
+		"an ambient service":               {nil, group(v1.Ambient, "", 0), remote},
 		"a new client":                     {[]intent.Op{removeClient, ambientCluster(1)}, addClient, remote},
-		"the service leaves a cluster":     {[]intent.Op{local}, group(intent.Ambient, intent.Ambient, 0), remote},
+		"the service leaves a cluster":     {[]intent.Op{local}, group(v1.Ambient, v1.Ambient, 0), remote},
 		"TLS origination":                  {[]intent.Op{local}, withTLS, external},
-		"an egress gateway":                {[]intent.Op{local}, externalService(intent.ExternalServiceSpec{EgressGateway: true}), external},
+		"an egress gateway":                {[]intent.Op{local}, externalService(v1.ExternalServiceSpec{EgressGateway: true}), external},
 		"an app with TLS turns ambient":    {[]intent.Op{withTLS}, local, external},
-		"a removed targetPort":             {[]intent.Op{group(intent.Ambient, "", 1)}, withoutTargetPort, guessed},
-		"an ambient client, no targetPort": {[]intent.Op{withoutTargetPort}, group("", intent.Ambient, 1), guessed},
+		"a removed targetPort":             {[]intent.Op{group(v1.Ambient, "", 1)}, withoutTargetPort, guessed},
+		"an ambient client, no targetPort": {[]intent.Op{withoutTargetPort}, group("", v1.Ambient, 1), guessed},
 
-		"sidecars, no targetPort":        {[]intent.Op{ambientCluster(1), group("", intent.Sidecar, 0)}, withoutTargetPort, ""},
+		"sidecars, no targetPort":        {[]intent.Op{ambientCluster(1), group("", v1.Sidecar, 0)}, withoutTargetPort, ""},
 		"a cluster, no targetPort":       {[]intent.Op{withoutTargetPort}, ambientCluster(0), ""},
 		"a revocation, no targetPort":    {[]intent.Op{withoutTargetPort, local}, removeClient, ""},
-		"a mixed service":                {nil, group(intent.Mixed, "", 0), ""},
+		"a mixed service":                {nil, group(v1.Mixed, "", 0), ""},
 		"calls within each cluster":      {nil, local, ""},
 		"local calls with a wide scope":  {[]intent.Op{local}, fleettest.PutOp(t, service, fleetWide), ""},
-		"a plain external service":       {[]intent.Op{local}, externalService(intent.ExternalServiceSpec{}), ""},
-		"sidecars on an ambient cluster": {[]intent.Op{group("", intent.Sidecar, 0), ambientCluster(1)}, withTLS, ""},
+		"a plain external service":       {[]intent.Op{local}, externalService(v1.ExternalServiceSpec{}), ""},
+		"sidecars on an ambient cluster": {[]intent.Op{group("", v1.Sidecar, 0), ambientCluster(1)}, withTLS, ""},
 		"a changed cluster":              {[]intent.Op{withTLS}, ambientCluster(1), ""},
 		"a new cluster":                  {[]intent.Op{group("", "", 0), withTLS}, ambientCluster(2), ""},
 		"a later write of the service":   {[]intent.Op{ambientCluster(1)}, fleettest.PutOp(t, service, fleetWide), ""},

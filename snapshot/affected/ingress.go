@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -40,7 +41,7 @@ func (f *finder) addWildcardServices(st *state.State, project state.Change) {
 // A serverUse holds the properties of a service that affect other services with the same certificate.
 type serverUse struct {
 	host         string
-	certificates *intent.Certificates
+	certificates *v1.Certificates
 	clusters     []intent.Path
 	conflicts    []state.Conflict
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -90,14 +91,14 @@ func (f *finder) addSidecarGroupsFor(st *state.State, unit *intent.Object) {
 		}
 	}
 	switch spec := unit.Spec.(type) {
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		add(st.Namespace(unit.Path), func() []intent.Path { return st.ClustersOfApp(unit.Path.Group(), spec.App) }) // the service's pods may call each other
 		for client := range st.List(intent.KindClient, unit.Path) {
 			for _, namespace := range st.ClientNamespaces(client) {
 				add(namespace, func() []intent.Path { return st.ClientClusters(client) })
 			}
 		}
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		add(st.Namespace(unit.Path), func() []intent.Path { return plan.UnitClusters(st, unit) })
 	case *intent.IstioResourceSpec:
 		if t := resource.Types[resource.ServiceEntry]; spec.Resource.Group() == t.Group && spec.Resource.Kind == t.Kind {

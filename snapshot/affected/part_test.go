@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -12,7 +13,7 @@ import (
 func TestPartsAfterWriteOfAccessPoint(t *testing.T) {
 	service := fleettest.ServicePath(0, 0)
 	client, ambient := fleettest.ClientSpec(), fleettest.GroupSpec("shop", 0, 0)
-	client.CIDRs, ambient.DataPlane = []string{"192.0.2.0/24"}, intent.Ambient
+	client.CIDRs, ambient.DataPlane = []string{"192.0.2.0/24"}, v1.Ambient
 	addCIDRs := []intent.Op{fleettest.PutOp(t, service+"/clients/c", client)}
 	for name, test := range map[string]struct {
 		before, with []intent.Op

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -27,7 +28,7 @@ type peerFinder struct {
 // peer. The result is the same for both States; otherwise a cluster would appear to gain or lose the unit.
 func (p *peerFinder) peersOf(unit *intent.Object) (peers []intent.Path, areKnown bool) {
 	switch spec := unit.Spec.(type) {
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		find, _ := p.ofServices.LoadOrStore(unit.Path, sync.OnceValues(func() ([]intent.Path, bool) { return p.peersOfServices(false, unit.Path) }))
 		return find.(func() ([]intent.Path, bool))()
 	case *intent.DrainingRouteSpec: // a draining route has few clusters, so check them all
@@ -75,7 +76,7 @@ func (p *peerFinder) changesEverywhere(service *intent.Object) bool {
 		return true
 	}
 	for rule := range next.List(intent.KindRoutingRule, service.Path) {
-		for _, split := range rule.RoutingRuleSpec().Split {
+		for _, split := range rule.RouteSpec().Split {
 			_, ran := slices.BinarySearch(before, intent.ParseClusterName(split.Cluster))
 			if _, runs := slices.BinarySearch(after, intent.ParseClusterName(split.Cluster)); ran != runs {
 				return true

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -21,14 +21,14 @@ func TestUnitsOfEditedGroup(t *testing.T) {
 			g.Placements = append(g.Placements, intent.Placement{App: "new", Clusters: fleettest.ClusterRefs(2)})
 		}, []intent.Path{group}},
 		"the server's clusters":   {func(g *intent.GroupSpec) { g.Placements[0].Clusters = fleettest.ClusterRefs(2) }, []intent.Path{group, service, uncalled}},
-		"the client's data plane": {func(g *intent.GroupSpec) { g.Placements[1].DataPlane = intent.Mixed }, []intent.Path{group, service, external}},
+		"the client's data plane": {func(g *intent.GroupSpec) { g.Placements[1].DataPlane = v1.Mixed }, []intent.Path{group, service, external}},
 		"the client's account":    {func(g *intent.GroupSpec) { g.ServiceAccounts = map[string]string{"client": "other"} }, []intent.Path{group, service, external}},
 		"the namespace":           {func(g *intent.GroupSpec) { g.Namespace = "other" }, []intent.Path{group, service, uncalled, external}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			store := fleettest.Fleet(t, 3)
 			store.MustApply(t, fleettest.PutOp(t, uncalled, fleettest.ServiceSpec(1)),
-				fleettest.PutOp(t, external, &intent.ExternalServiceSpec{App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP"}))
+				fleettest.PutOp(t, external, &v1.ExternalServiceSpec{App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP"}))
 			spec := fleettest.GroupSpec("shop", 0, 1)
 			test.edit(spec)
 			if got, _ := Units(store.MustChange(t, fleettest.PutOp(t, group, spec))); !slices.Equal(got, test.want) {
@@ -42,7 +42,7 @@ func TestUnitsOfEditedGroup(t *testing.T) {
 func TestUnitsOfMirrorTarget(t *testing.T) {
 	service := func(i int) intent.Path { return fleettest.ServicePath(0, i) }
 	mirror := func(from, to int) intent.Op {
-		return fleettest.PutOp(t, service(from)+"/routing-rules/copy", &intent.RoutingRuleSpec{Mirror: &routing.Mirror{Inbound: service(to).Name()}})
+		return fleettest.PutOp(t, service(from)+"/routing-rules/copy", &v1.RouteSpec{Mirror: &v1.Mirror{Inbound: service(to).Name()}})
 	}
 	store := fleettest.Fleet(t, 2)
 	for i, name := range []int{0, 0, 2, 3, 4} { // the first two intents describe the same service

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -92,13 +93,13 @@ const duplicateWarning = "this bundle contains Istio objects that the cluster al
 
 // WarnOfDuplicates adds a warning to q if xDS also delivers some of the requested objects. current is the
 // cluster's current delivery mode, which may differ from the mode in an earlier snapshot.
-func (q *Query) WarnOfDuplicates(snap *snapshot.Snapshot, current intent.Delivery) {
+func (q *Query) WarnOfDuplicates(snap *snapshot.Snapshot, current v1.Delivery) {
 	summary := snap.Summary()
 	isDuplicated := func(t *resource.Type) bool {
 		_, objects := summary.XDSVersion(t.ID)
 		return objects > 0 && q.Includes(summary, t)
 	}
-	if current != intent.DeliverBundle && slices.ContainsFunc(resource.XDSTypes, isDuplicated) {
+	if current != v1.DeliverBundle && slices.ContainsFunc(resource.XDSTypes, isDuplicated) {
 		q.Warnings = append(q.Warnings, duplicateWarning)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/timeline"
 	"github.com/meshwright/meshwright/snapshot"
@@ -63,7 +64,7 @@ func hashLine(snap *snapshot.Snapshot, t *resource.Type) []byte {
 
 // DescriptionOf returns the description of the snapshot that c was created from.
 func DescriptionOf(c *agentpb.Checkpoint) snapshot.Description {
-	return snapshot.Description{Delivery: intent.Delivery(c.Delivery), HasAmbientPods: c.HasAmbientPods, SecretsVersion: c.SecretsVersion}
+	return snapshot.Description{Delivery: v1.Delivery(c.Delivery), HasAmbientPods: c.HasAmbientPods, SecretsVersion: c.SecretsVersion}
 }
 
 // ErrReplaced is returned instead of a checkpoint if the snapshot has been superseded by a newer one.

@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 func TestEffects(t *testing.T) {
 	service, shop := fleettest.ServicePath(0, 0), fleettest.ClusterSpec(1)
-	shop.Delivery = intent.DeliverBundle
+	shop.Delivery = v1.DeliverBundle
 	reporting := fleettest.ClusterSpec(1)
 	reporting.ReportFailedCalls = true
 	withApp := fleettest.GroupSpec("shop", 0, 1)

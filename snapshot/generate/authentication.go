@@ -4,7 +4,7 @@ import (
 	security "istio.io/api/security/v1beta1"
 	apitype "istio.io/api/type/v1beta1"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -35,7 +35,7 @@ func addRequestAuthentication(in *plan.Inbound, out output) {
 	}
 }
 
-func jwtRules(rules []intent.JWTRule) []*security.JWTRule {
+func jwtRules(rules []v1.JWTRule) []*security.JWTRule {
 	var out []*security.JWTRule
 	for _, j := range rules {
 		out = append(out, &security.JWTRule{

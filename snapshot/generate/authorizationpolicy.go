@@ -6,6 +6,7 @@ import (
 	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -43,21 +44,21 @@ func addZtunnelPolicies(in *plan.Inbound, out output) {
 	if len(in.Access.Policies) == 0 {
 		return
 	}
-	rules, origins := map[intent.Action][]*security.Rule{}, map[intent.Action][]intent.Path{}
+	rules, origins := map[v1.Action][]*security.Rule{}, map[v1.Action][]intent.Path{}
 	for _, policy := range in.Access.Policies {
 		rules[policy.Action] = append(rules[policy.Action], authorizationPolicy(&policy, out.cluster.TrustDomain).Rules...)
 		origins[policy.Action] = append(append(origins[policy.Action], policy.Owner), policy.Origins...)
 	}
 
 	selector := workloadSelector(in.Pods.Labels)
-	if allowed, isRestricted := rules[intent.Allow]; isRestricted {
-		out.add(resource.AuthorizationPolicy, in.Pods.Namespace, roleAllow, &security.AuthorizationPolicy{Selector: selector, Rules: allowed}, origins[intent.Allow]...)
+	if allowed, isRestricted := rules[v1.Allow]; isRestricted {
+		out.add(resource.AuthorizationPolicy, in.Pods.Namespace, roleAllow, &security.AuthorizationPolicy{Selector: selector, Rules: allowed}, origins[v1.Allow]...)
 	}
-	deny := &security.AuthorizationPolicy{Selector: selector, Action: security.AuthorizationPolicy_DENY, Rules: rules[intent.Deny]}
+	deny := &security.AuthorizationPolicy{Selector: selector, Action: security.AuthorizationPolicy_DENY, Rules: rules[v1.Deny]}
 	if len(deny.Rules) == 0 { // Istio rejects a DENY policy without rules
 		deny.Rules = []*security.Rule{ambient.RuleForNobody()}
 	}
-	out.add(resource.AuthorizationPolicy, in.Pods.Namespace, roleDeny, deny, origins[intent.Deny]...)
+	out.add(resource.AuthorizationPolicy, in.Pods.Namespace, roleDeny, deny, origins[v1.Deny]...)
 }
 
 func policyName(policy *plan.Policy) string {
@@ -73,7 +74,7 @@ func policyName(policy *plan.Policy) string {
 		role = naming.Peers
 	case policy.Kind == plan.QuarantinePolicy:
 		role = naming.Quarantine
-	case policy.Action == intent.Deny:
+	case policy.Action == v1.Deny:
 		role = roleDeny
 	}
 	if policy.IsDryRun {
@@ -86,7 +87,7 @@ func policyName(policy *plan.Policy) string {
 // has one rule for each combination of source and scope.
 func authorizationPolicy(policy *plan.Policy, trustDomain string) *security.AuthorizationPolicy {
 	spec := &security.AuthorizationPolicy{}
-	if policy.Action == intent.Deny {
+	if policy.Action == v1.Deny {
 		spec.Action = security.AuthorizationPolicy_DENY
 	}
 	for _, rule := range policy.Rules {
@@ -131,7 +132,7 @@ type source struct {
 	principals, notPrincipals []string
 	cidrs                     []string
 	namespaces, notNamespaces []string
-	when                      []intent.Condition
+	when                      []v1.Condition
 }
 
 // sources returns the sources that identify callers on a cluster in trustDomain.
@@ -157,13 +158,13 @@ func sources(callers *plan.Callers, trustDomain string) (out []source) {
 	// exclusions may include this cluster, because its own callers are already listed as exact identities.
 	for _, pattern := range callers.Patterns {
 		if len(patterns) > 0 {
-			prefix := intent.Condition{Key: "source.principal", Values: []string{pattern.Prefix + "*"}}
-			out = append(out, source{principals: principals(patterns), notPrincipals: prefixMatches(pattern.Excluded), when: []intent.Condition{prefix}})
+			prefix := v1.Condition{Key: "source.principal", Values: []string{pattern.Prefix + "*"}}
+			out = append(out, source{principals: principals(patterns), notPrincipals: prefixMatches(pattern.Excluded), when: []v1.Condition{prefix}})
 		}
 	}
 	if r := callers.Remote; r != nil {
-		sni := intent.Condition{Key: "connection.sni", Values: gatewaySNIs(r.Hosts)}
-		out = append(out, source{principals: prefixMatches(r.Prefixes), notPrincipals: prefixMatches(r.ExceptPrefixes), when: []intent.Condition{sni}})
+		sni := v1.Condition{Key: "connection.sni", Values: gatewaySNIs(r.Hosts)}
+		out = append(out, source{principals: prefixMatches(r.Prefixes), notPrincipals: prefixMatches(r.ExceptPrefixes), when: []v1.Condition{sni}})
 	}
 	if len(local) > 0 {
 		out = append(out, localTrustDomainSource(local))
@@ -197,7 +198,7 @@ const localTrustDomain = intent.IstioTrustDomain
 // substitute the trust domain in a pattern that covers only part of the identity, so the source matches the
 // identity's prefix and suffix separately and requires both.
 func localTrustDomainSource(identities []plan.Identity) source {
-	s := source{when: []intent.Condition{{Key: "source.principal", Values: []string{localTrustDomain + "/*"}}}}
+	s := source{when: []v1.Condition{{Key: "source.principal", Values: []string{localTrustDomain + "/*"}}}}
 	for _, id := range identities {
 		if id.ServiceAccount == plan.AnyAccount {
 			s.namespaces = append(s.namespaces, id.Namespace)
@@ -220,7 +221,7 @@ func addressSource(a *plan.Addresses) source {
 		s.principals = []string{"*"}
 	}
 	if names := gatewaySNIs(a.ExceptHosts); len(names) > 0 {
-		s.when = []intent.Condition{{Key: "connection.sni", NotValues: names}}
+		s.when = []v1.Condition{{Key: "connection.sni", NotValues: names}}
 	}
 	return s
 }

@@ -13,6 +13,7 @@ import (
 	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -52,14 +53,14 @@ func TestDeletions(t *testing.T) {
 			return intent.Op{Method: intent.Put, Path: path, Object: &o}
 		}
 	}
-	service := func(change func(*intent.ServiceSpec)) write {
-		return edit(ledger, func(s intent.Spec) { change(s.(*intent.ServiceSpec)) })
+	service := func(change func(*v1.ServiceSpec)) write {
+		return edit(ledger, func(s intent.Spec) { change(s.(*v1.ServiceSpec)) })
 	}
 	client := func(path intent.Path, change func(*intent.ClientSpec)) write {
 		return edit(path, func(s intent.Spec) { change(s.(*intent.ClientSpec)) })
 	}
-	point := func(path intent.Path, change func(*intent.AccessPointSpec)) write {
-		return edit(path, func(s intent.Spec) { change(s.(*intent.AccessPointSpec)) })
+	point := func(path intent.Path, change func(*v1.AccessPointSpec)) write {
+		return edit(path, func(s intent.Spec) { change(s.(*v1.AccessPointSpec)) })
 	}
 	group := func(change func(*intent.GroupSpec)) write {
 		return edit(bank, func(s intent.Spec) { change(s.(*intent.GroupSpec)) })
@@ -72,7 +73,7 @@ func TestDeletions(t *testing.T) {
 		return out
 	}
 	one := func(w write) []write { return []write{w} }
-	alsoDescribed := func(path intent.Path, change func(*intent.ServiceSpec)) write {
+	alsoDescribed := func(path intent.Path, change func(*v1.ServiceSpec)) write {
 		return func(t *testing.T, m *fleettest.MemoryStore) intent.Op {
 			spec := fleettest.CopySpec(ledger, m.State().Get(ledger).ServiceSpec())
 			spec.ExternalSupport = false
@@ -80,7 +81,7 @@ func TestDeletions(t *testing.T) {
 			return fleettest.PutOp(t, path, spec)
 		}
 	}
-	same := func(*intent.ServiceSpec) {}
+	same := func(*v1.ServiceSpec) {}
 	for _, c := range []struct {
 		name  string
 		steps []write // each step is a separate write
@@ -96,31 +97,31 @@ func TestDeletions(t *testing.T) {
 		{"the inbound, and its policies", remove(ledger), wider},
 		{"the inbound, while another describes its service", append(one(alsoDescribed(vault, same)), remove(ledger)...), narrower},
 		{"another inbound of the service", append(one(alsoDescribed(vault, same)), remove(vault)...), narrower},
-		{"an inbound that describes another service now", append(one(alsoDescribed(vault, same)), alsoDescribed(ledger, func(s *intent.ServiceSpec) {
+		{"an inbound that describes another service now", append(one(alsoDescribed(vault, same)), alsoDescribed(ledger, func(s *v1.ServiceSpec) {
 			s.AppLabel, s.ServiceName = "app=other", "other"
 		})), narrower},
 
-		{"url", one(point(teller+"/access-points/read", func(a *intent.AccessPointSpec) { a.URL = []string{} })), guarded},
-		{"access", one(point(teller+"/access-points/read", func(a *intent.AccessPointSpec) { a.Access = []string{} })), guarded},
-		{"ports", one(point(teller+"/access-points/read", func(a *intent.AccessPointSpec) { a.Ports = []int{} })), "/spec/ports"},
-		{"users", one(point(teller+"/access-points/staff", func(a *intent.AccessPointSpec) { a.Users = []intent.User{} })), "/spec/users"},
-		{"subjects", one(point(teller+"/access-points/staff", func(a *intent.AccessPointSpec) { a.Users[0].Subjects = []string{} })), "/spec/users/0/subjects"},
-		{"claims", one(point(teller+"/access-points/staff", func(a *intent.AccessPointSpec) { a.Users[0].Claims = map[string][]string{} })), "/spec/users/0/claims"},
-		{"when", one(point(teller+"/access-points/staff", func(a *intent.AccessPointSpec) { a.When = []intent.Condition{} })), "/spec/when"},
-		{"url of a DENY", one(point(teller+"/access-points/no-admin", func(a *intent.AccessPointSpec) { a.URL = []string{} })), narrower},
+		{"url", one(point(teller+"/access-points/read", func(a *v1.AccessPointSpec) { a.URL = []string{} })), guarded},
+		{"access", one(point(teller+"/access-points/read", func(a *v1.AccessPointSpec) { a.Access = []string{} })), guarded},
+		{"ports", one(point(teller+"/access-points/read", func(a *v1.AccessPointSpec) { a.Ports = []int{} })), "/spec/ports"},
+		{"users", one(point(teller+"/access-points/staff", func(a *v1.AccessPointSpec) { a.Users = []v1.User{} })), "/spec/users"},
+		{"subjects", one(point(teller+"/access-points/staff", func(a *v1.AccessPointSpec) { a.Users[0].Subjects = []string{} })), "/spec/users/0/subjects"},
+		{"claims", one(point(teller+"/access-points/staff", func(a *v1.AccessPointSpec) { a.Users[0].Claims = map[string][]string{} })), "/spec/users/0/claims"},
+		{"when", one(point(teller+"/access-points/staff", func(a *v1.AccessPointSpec) { a.When = []v1.Condition{} })), "/spec/when"},
+		{"url of a DENY", one(point(teller+"/access-points/no-admin", func(a *v1.AccessPointSpec) { a.URL = []string{} })), narrower},
 
 		{"namespaces", one(client(auditor, func(s *intent.ClientSpec) { s.Namespaces = []string{} })), guarded},
 		{"one of the namespaces", one(client(auditor, func(s *intent.ClientSpec) { s.Namespaces = s.Namespaces[:1] })), narrower},
 		{"cidrs of a client without namespaces", one(client(office, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
 		{"the last client with cidrs", remove(auditor, office), narrower},
 		{"the last cidrs", append(remove(office), client(auditor, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
-		{"the inbound with the cidrs, while another exposes its service", append(one(alsoDescribed(vault, func(s *intent.ServiceSpec) { s.ExternalSupport = true })), remove(ledger)...), narrower},
+		{"the inbound with the cidrs, while another exposes its service", append(one(alsoDescribed(vault, func(s *v1.ServiceSpec) { s.ExternalSupport = true })), remove(ledger)...), narrower},
 		{"cidrs of a client with namespaces", one(client(auditor, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
 
-		{"jwt as an empty list", one(service(func(s *intent.ServiceSpec) { s.JWT = []intent.JWTRule{} })), "/spec/jwt"},
-		{"the issuer of an access point's users", one(service(func(s *intent.ServiceSpec) { s.JWT = s.JWT[1:] })), "/spec/jwt"},
-		{"the last issuer, whose tokens external callers need", append(remove(teller+"/access-points/staff"), service(func(s *intent.ServiceSpec) { s.JWT = nil })), guarded},
-		{"audiences", one(service(func(s *intent.ServiceSpec) { s.JWT[0].Audiences = []string{} })), "/spec/jwt/0/audiences"},
+		{"jwt as an empty list", one(service(func(s *v1.ServiceSpec) { s.JWT = []v1.JWTRule{} })), "/spec/jwt"},
+		{"the issuer of an access point's users", one(service(func(s *v1.ServiceSpec) { s.JWT = s.JWT[1:] })), "/spec/jwt"},
+		{"the last issuer, whose tokens external callers need", append(remove(teller+"/access-points/staff"), service(func(s *v1.ServiceSpec) { s.JWT = nil })), guarded},
+		{"audiences", one(service(func(s *v1.ServiceSpec) { s.JWT[0].Audiences = []string{} })), "/spec/jwt/0/audiences"},
 
 		{"the placement of a client's app", one(group(func(s *intent.GroupSpec) { s.Placements = s.Placements[:1] })), narrower},
 		{"all placements: the service runs nowhere", one(group(func(s *intent.GroupSpec) { s.Placements = nil })), wider},
@@ -178,7 +179,7 @@ func TestOwnTrustDomain(t *testing.T) {
 			continue
 		}
 		cluster := slices.Collect(st.List(intent.KindCluster, ""))[0]
-		manifests := func(domain string, plane intent.DataPlane, isForZtunnel bool) string {
+		manifests := func(domain string, plane v1.DataPlane, isForZtunnel bool) string {
 			spec := *cluster.ClusterSpec()
 			spec.TrustDomain, spec.DataPlane = domain, plane
 			next := fleettest.MustTransact(t, st, fleettest.Epoch, intent.Op{Method: intent.Put, Path: cluster.Path, Object: &intent.Object{Metadata: cluster.Metadata, Spec: &spec}})
@@ -188,15 +189,15 @@ func TestOwnTrustDomain(t *testing.T) {
 				return isForZtunnel && (!isPolicy || len(policy.TargetRefs) > 0)
 			})))
 		}
-		one := manifests("one.example", intent.Sidecar, false)
-		if diff := cmp.Diff(one, manifests("two.example", intent.Sidecar, false)); diff != "" {
+		one := manifests("one.example", v1.Sidecar, false)
+		if diff := cmp.Diff(one, manifests("two.example", v1.Sidecar, false)); diff != "" {
 			t.Errorf("the objects of %s depend on the trust domain:\n%s", in, diff)
 		}
 		withAlias += strings.Count(one, "cluster.local/ns/")
 		if st.Len(intent.KindExternalService)+st.Len(intent.KindIstioResource) > 0 {
 			continue // ztunnel does not enforce gateway policies, and IstioResource policies are not rewritten
 		}
-		mixed := manifests("one.example", intent.Mixed, true)
+		mixed := manifests("one.example", v1.Mixed, true)
 		if withName += strings.Count(mixed, "one.example/ns/"); strings.Contains(mixed, "cluster.local/ns/") {
 			t.Errorf("ztunnel gets cluster.local for one.example in %s: %s", in, mixed)
 		}
@@ -215,23 +216,23 @@ func bankFleet(t *testing.T) *fleettest.MemoryStore {
 	for i, domain := range []string{"one.example", "two.example"} {
 		spec := fleettest.ClusterSpec(i)
 		spec.TrustDomain = domain
-		spec.Gateways = append(spec.Gateways, intent.Gateway{Name: "ingressgateway", Role: intent.Ingress, Addresses: []string{"192.0.2.1"}})
+		spec.Gateways = append(spec.Gateways, v1.Gateway{Name: "ingressgateway", Role: v1.Ingress, Addresses: []string{"192.0.2.1"}})
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), spec))
 	}
 	on := func(app string, i int) intent.Placement {
 		return intent.Placement{App: app, Clusters: fleettest.ClusterRefs(i)}
 	}
-	known := intent.JWTRule{Issuer: "staff", JWKSURI: "https://staff.example/keys", Audiences: []string{"ledger"}}
-	public := intent.JWTRule{Issuer: "public", JWKSURI: "https://public.example/keys"}
+	known := v1.JWTRule{Issuer: "staff", JWKSURI: "https://staff.example/keys", Audiences: []string{"ledger"}}
+	public := v1.JWTRule{Issuer: "public", JWKSURI: "https://public.example/keys"}
 	m.MustApply(t,
 		fleettest.PutOp(t, bank, &intent.GroupSpec{Namespace: "bank", Placements: []intent.Placement{on("ledger", 0), on("teller", 1), on("clerk", 1)}, ServiceAccounts: map[string]string{"teller": "teller"}}),
 		fleettest.PutOp(t, branch, &intent.GroupSpec{Namespace: "branch", Placements: []intent.Placement{on("auditor", 0)}}),
 		fleettest.PutOp(t, bank+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}),
-		fleettest.PutOp(t, ledger, &intent.ServiceSpec{
+		fleettest.PutOp(t, ledger, &v1.ServiceSpec{
 			App: "ledger", AppLabel: "app=ledger", ServiceName: "ledger", Port: 80, Protocol: "HTTP",
-			ExternalSupport: true, JWT: []intent.JWTRule{known, public},
+			ExternalSupport: true, JWT: []v1.JWTRule{known, public},
 		}))
-	client := func(path intent.Path, spec *intent.ClientSpec, points map[string]*intent.AccessPointSpec) {
+	client := func(path intent.Path, spec *intent.ClientSpec, points map[string]*v1.AccessPointSpec) {
 		spec.App, spec.AppLabel = path.Name(), "app="+path.Name()
 		m.MustApply(t, fleettest.PutOp(t, path, spec))
 		for name, point := range points {
@@ -239,20 +240,20 @@ func bankFleet(t *testing.T) *fleettest.MemoryStore {
 		}
 	}
 	all := []string{"*"}
-	read := &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/read"}, Access: []string{"GET"}, Ports: []int{80}}
-	staff := &intent.AccessPointSpec{
-		Action: intent.Allow, URL: []string{"/write"}, Access: all,
-		Users: []intent.User{{Issuer: "staff", Subjects: []string{"ann"}, Claims: map[string][]string{"desk": {"front"}}}},
-		When:  []intent.Condition{{Key: "request.headers[x-shift]", Values: []string{"day"}}},
+	read := &v1.AccessPointSpec{Action: v1.Allow, URL: []string{"/read"}, Access: []string{"GET"}, Ports: []int{80}}
+	staff := &v1.AccessPointSpec{
+		Action: v1.Allow, URL: []string{"/write"}, Access: all,
+		Users: []v1.User{{Issuer: "staff", Subjects: []string{"ann"}, Claims: map[string][]string{"desk": {"front"}}}},
+		When:  []v1.Condition{{Key: "request.headers[x-shift]", Values: []string{"day"}}},
 	}
-	noAdmin := &intent.AccessPointSpec{Action: intent.Deny, URL: []string{"/admin"}, Access: all}
-	everything := map[string]*intent.AccessPointSpec{"all": {Action: intent.Allow, URL: all, Access: all}}
-	client(teller, &intent.ClientSpec{Namespaces: []string{}, CIDRs: []string{}}, map[string]*intent.AccessPointSpec{"read": read, "staff": staff, "no-admin": noAdmin})
+	noAdmin := &v1.AccessPointSpec{Action: v1.Deny, URL: []string{"/admin"}, Access: all}
+	everything := map[string]*v1.AccessPointSpec{"all": {Action: v1.Allow, URL: all, Access: all}}
+	client(teller, &intent.ClientSpec{Namespaces: []string{}, CIDRs: []string{}}, map[string]*v1.AccessPointSpec{"read": read, "staff": staff, "no-admin": noAdmin})
 	client(clerk, &intent.ClientSpec{Namespaces: []string{"desk"}, CIDRs: []string{}}, everything)
 	client(auditor, &intent.ClientSpec{
 		Namespaces: []string{"audit", "control"}, CIDRs: []string{"10.9.0.0/16"},
 		Group: &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "branch"},
-	}, map[string]*intent.AccessPointSpec{"no-admin": noAdmin})
+	}, map[string]*v1.AccessPointSpec{"no-admin": noAdmin})
 	client(office, &intent.ClientSpec{Namespaces: []string{}, CIDRs: []string{"10.7.0.0/16"}}, everything)
 	return m
 }

@@ -11,7 +11,7 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -110,7 +110,7 @@ func serviceRule(s *plan.Service, host string, subsets []plan.Subset) *networkin
 	policy := podPolicy(s, s.HasServiceInAggregate())
 	// Policies that allow callers by address refuse Istio's default server name, because the east-west gateway
 	// also accepts that name.
-	if s.AdmitsAddresses && s.TLSMode == intent.TLSMutual {
+	if s.AdmitsAddresses && s.TLSMode == v1.TLSMutual {
 		policy.Tls.Sni = s.KubernetesHost
 	}
 	// The gateway also applies the host's TCP idle timeout. It can't see individual requests, so it would cut
@@ -121,7 +121,7 @@ func serviceRule(s *plan.Service, host string, subsets []plan.Subset) *networkin
 	}
 	// Audit mode must not break calls to pods that have no sidecar yet, so let Istio's auto mTLS decide for
 	// each pod.
-	if s.IsAudited && s.TLSMode == intent.TLSMutual {
+	if s.IsAudited && s.TLSMode == v1.TLSMutual {
 		policy.Tls = nil
 	}
 
@@ -157,7 +157,7 @@ func resetPolicy(inherited *networking.TrafficPolicy) *networking.TrafficPolicy 
 		policy.OutlierDetection = &networking.OutlierDetection{Consecutive_5XxErrors: wrapperspb.UInt32(0)}
 	}
 	if inherited.LoadBalancer != nil || inherited.OutlierDetection != nil {
-		policy.LoadBalancer = loadBalancerSettings(&routing.LoadBalancing{Type: "LEAST_REQUEST"})
+		policy.LoadBalancer = loadBalancerSettings(&v1.LoadBalancing{Type: "LEAST_REQUEST"})
 		setLocality(policy, false)
 	}
 	return policy
@@ -190,12 +190,12 @@ func podPolicy(s *plan.Service, failsOver bool) *networking.TrafficPolicy {
 	return policy
 }
 
-// clientTLSMode converts a TLS mode from [intent.Management] to Istio's client TLS mode.
+// clientTLSMode converts a TLS mode from [v1.Management] to Istio's client TLS mode.
 func clientTLSMode(mode string) networking.ClientTLSSettings_TLSmode {
 	switch mode {
-	case intent.TLSSimple:
+	case v1.TLSSimple:
 		return networking.ClientTLSSettings_SIMPLE
-	case intent.TLSNone:
+	case v1.TLSNone:
 		return networking.ClientTLSSettings_DISABLE
 	}
 	return networking.ClientTLSSettings_ISTIO_MUTUAL
@@ -250,7 +250,7 @@ func entryTrafficPolicy(s *plan.Service, e *plan.Entry, gatewaySubset string) *n
 
 // setPortTLS overrides the TLS settings for one port. Port-level settings replace the whole policy, so it
 // copies the rest of the policy into them.
-func setPortTLS(policy *networking.TrafficPolicy, port intent.ServicePort, tls *networking.ClientTLSSettings) *networking.TrafficPolicy_PortTrafficPolicy {
+func setPortTLS(policy *networking.TrafficPolicy, port v1.ServicePort, tls *networking.ClientTLSSettings) *networking.TrafficPolicy_PortTrafficPolicy {
 	settings := &networking.TrafficPolicy_PortTrafficPolicy{
 		Port: &networking.PortSelector{Number: uint32(port.Port)}, Tls: tls,
 		LoadBalancer: policy.LoadBalancer, ConnectionPool: policy.ConnectionPool, OutlierDetection: policy.OutlierDetection,
@@ -287,7 +287,7 @@ func detectFailures(policy *networking.TrafficPolicy) {
 		tcp.ConnectTimeout = durationpb.New(failoverConnectTimeout)
 	}
 	if policy.OutlierDetection == nil {
-		policy.OutlierDetection = outlierDetection(&routing.CircuitBreaking{}, false)
+		policy.OutlierDetection = outlierDetection(&v1.CircuitBreaking{}, false)
 	}
 	d := policy.OutlierDetection
 	d.MaxEjectionPercent, d.MinHealthPercent = cmp.Or(d.MaxEjectionPercent, 100), 1
@@ -295,7 +295,7 @@ func detectFailures(policy *networking.TrafficPolicy) {
 }
 
 // setLocality sets whether proxies prefer the nearest endpoints.
-func setLocality(policy *networking.TrafficPolicy, isOrdered bool, failover ...routing.Failover) {
+func setLocality(policy *networking.TrafficPolicy, isOrdered bool, failover ...v1.Failover) {
 	setting := &networking.LocalityLoadBalancerSetting{Enabled: wrapperspb.Bool(isOrdered)}
 	for _, f := range failover {
 		setting.Failover = append(setting.Failover, &networking.LocalityLoadBalancerSetting_Failover{From: f.From, To: f.To})
@@ -349,7 +349,7 @@ func httpSettings(pool *networking.ConnectionPoolSettings) *networking.Connectio
 	return pool.Http
 }
 
-func loadBalancerSettings(lb *routing.LoadBalancing) *networking.LoadBalancerSettings {
+func loadBalancerSettings(lb *v1.LoadBalancing) *networking.LoadBalancerSettings {
 	out := &networking.LoadBalancerSettings{}
 	if lb.Type != "" {
 		out.LbPolicy = &networking.LoadBalancerSettings_Simple{
@@ -368,7 +368,7 @@ func loadBalancerSettings(lb *routing.LoadBalancing) *networking.LoadBalancerSet
 	return out
 }
 
-func consistentHash(h *routing.ConsistentHash) *networking.LoadBalancerSettings_ConsistentHashLB {
+func consistentHash(h *v1.ConsistentHash) *networking.LoadBalancerSettings_ConsistentHashLB {
 	out := &networking.LoadBalancerSettings_ConsistentHashLB{}
 	switch {
 	case h.HTTPHeader != "":
@@ -399,7 +399,7 @@ func cookieTTL(ttl string) *durationpb.Duration {
 	return protoDuration(ttl)
 }
 
-func connectionPool(c *routing.CircuitBreaking, http bool) *networking.ConnectionPoolSettings {
+func connectionPool(c *v1.CircuitBreaking, http bool) *networking.ConnectionPoolSettings {
 	out := &networking.ConnectionPoolSettings{}
 	if c.MaxConnections > 0 || c.ConnectTimeout != "" {
 		out.Tcp = &networking.ConnectionPoolSettings_TCPSettings{
@@ -425,7 +425,7 @@ func connectionPool(c *routing.CircuitBreaking, http bool) *networking.Connectio
 // cluster. The application's own 500 responses don't indicate that the cluster is unhealthy, so only gateway
 // errors count: 502, 503, 504 and connection failures. If the intent sets consecutive5xxErrors, that setting is
 // used instead.
-func outlierDetection(c *routing.CircuitBreaking, endpointsArePods bool) *networking.OutlierDetection {
+func outlierDetection(c *v1.CircuitBreaking, endpointsArePods bool) *networking.OutlierDetection {
 	out := &networking.OutlierDetection{
 		Consecutive_5XxErrors: wrapperspb.UInt32(defaultConsecutiveErrors),
 		Interval:              protoDuration(c.Interval),

@@ -7,7 +7,7 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 	security "istio.io/api/security/v1beta1"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -29,7 +29,7 @@ import (
 // the service's host. It forwards TCP, and TLS that the app originates itself, as opaque bytes.
 
 // egressPort returns the TLS port of the gateway's Service.
-func egressPort(g *intent.Gateway) uint32 {
+func egressPort(g *v1.Gateway) uint32 {
 	if g.Ports == nil || g.Ports.HTTPS == 0 {
 		return 443
 	}

@@ -6,7 +6,7 @@ import (
 
 	networking "istio.io/api/networking/v1alpha3"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -76,7 +76,7 @@ func addExternalEntry(e *plan.ExternalService, out output) {
 // port is set as the target port.
 func externalServicePort(o *plan.Outbound) *networking.ServicePort {
 	s := &networking.ServicePort{
-		Number: uint32(o.Spec.Port), Name: intent.PortName(o.Spec.Protocol, o.Spec.Port), Protocol: string(o.Spec.Protocol),
+		Number: uint32(o.Spec.Port), Name: v1.PortName(o.Spec.Protocol, o.Spec.Port), Protocol: string(o.Spec.Protocol),
 	}
 	if target := o.Spec.TargetPort(); target != o.Spec.Port {
 		s.TargetPort = uint32(target)
@@ -84,11 +84,11 @@ func externalServicePort(o *plan.Outbound) *networking.ServicePort {
 	return s
 }
 
-func resolution(o *intent.ExternalServiceSpec) networking.ServiceEntry_Resolution {
+func resolution(o *v1.ExternalServiceSpec) networking.ServiceEntry_Resolution {
 	return networking.ServiceEntry_Resolution(networking.ServiceEntry_Resolution_value[o.Resolution])
 }
 
-func externalServiceEndpoints(o *intent.ExternalServiceSpec) []*networking.WorkloadEntry {
+func externalServiceEndpoints(o *v1.ExternalServiceSpec) []*networking.WorkloadEntry {
 	var out []*networking.WorkloadEntry
 	for _, address := range o.Endpoints {
 		out = append(out, &networking.WorkloadEntry{Address: address})

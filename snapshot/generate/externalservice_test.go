@@ -9,6 +9,7 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -72,7 +73,7 @@ func tlsAtPort(rule *networking.DestinationRule, port uint32) *networking.Client
 
 // tlsOfApp returns the TLS settings of the subset that calls from the external service's app are routed to, or
 // nil.
-func tlsOfApp(resources []resource.Config, namespace string, rule *networking.DestinationRule, o *intent.ExternalServiceSpec) *networking.ClientTLSSettings {
+func tlsOfApp(resources []resource.Config, namespace string, rule *networking.DestinationRule, o *v1.ExternalServiceSpec) *networking.ClientTLSSettings {
 	var tls *networking.ClientTLSSettings
 	follow := func(port uint32, labels map[string]string, to *networking.Destination) {
 		if key, value := intent.SplitLabel(o.AppLabel); tls == nil && port == uint32(o.Port) && labels[key] == value {
@@ -101,9 +102,9 @@ func tlsOfApp(resources []resource.Config, namespace string, rule *networking.De
 
 // checkEgress checks that calls to one port of an external host go through the egress
 // gateway, which must have one object of each kind for them.
-func checkEgress(t testing.TB, resources []resource.Config, entry *networking.ServiceEntry, tls *networking.ClientTLSSettings, o *intent.ExternalServiceSpec) {
+func checkEgress(t testing.TB, resources []resource.Config, entry *networking.ServiceEntry, tls *networking.ClientTLSSettings, o *v1.ExternalServiceSpec) {
 	t.Helper()
-	name := intent.PortName(o.Protocol, o.Port)
+	name := v1.PortName(o.Protocol, o.Port)
 	if len(entry.Endpoints) != 1 || !strings.Contains(entry.Endpoints[0].Address, ".svc.") || tls.GetMode() != networking.ClientTLSSettings_ISTIO_MUTUAL {
 		t.Errorf("%s does not go through the gateway: %v", entry.Hosts[0], entry)
 		return

@@ -6,7 +6,7 @@ import (
 
 	networking "istio.io/api/networking/v1alpha3"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -24,7 +24,7 @@ func addEastWestGateway(s *plan.Service, out output) {
 		hosts = append(hosts, e.Host)
 	}
 	spec := &networking.Gateway{Selector: s.EastWestGateway.Selector}
-	for i, port := range intent.ListenerPorts(plan.TLSPort(s.EastWestGateway), plan.DefaultTLSPort) {
+	for i, port := range v1.ListenerPorts(plan.TLSPort(s.EastWestGateway), plan.DefaultTLSPort) {
 		spec.Servers = append(spec.Servers, &networking.Server{
 			Port:  &networking.Port{Number: uint32(port), Name: serverPortName("tls", i), Protocol: "TLS"},
 			Hosts: slices.Compact(slices.Clone(hosts)),

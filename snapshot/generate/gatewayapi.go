@@ -8,6 +8,7 @@ import (
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/kubernetes"
@@ -17,7 +18,7 @@ import (
 
 // A gatewayRoute is a Kubernetes Gateway API route for one gateway listener.
 type gatewayRoute struct {
-	gateway  *intent.Gateway
+	gateway  *v1.Gateway
 	listener *plan.Listener
 	spec     proto.Message
 	mirrored []string // the services that the route mirrors calls to
@@ -72,7 +73,7 @@ func listenerOwner(x *plan.Ingress, l *plan.Listener) intent.Path {
 // supportsRoute reports whether an Istio release supports a route kind by default, in the API version that is
 // generated. TLSRoute requires 1.30 and TCPRoute requires 1.31. The HTTP routes work in every release that
 // supports the Gateway API.
-func supportsRoute(install *intent.IstioInstall, id resource.TypeID) bool {
+func supportsRoute(install *v1.IstioInstall, id resource.TypeID) bool {
 	return install.Supports(map[resource.TypeID]int{resource.TLSRoute: 30, resource.TCPRoute: 31}[id])
 }
 
@@ -112,7 +113,7 @@ func addGatewayAPIIngress(x *plan.Ingress, routes []gatewayRoute, out output) {
 
 // gatewayListener returns the Gateway API listener for e on gateway g. Only routes in the gateway's namespace
 // may attach to it.
-func gatewayListener(x *plan.Ingress, g *intent.Gateway, e *plan.Listener) gatewayv1.Listener {
+func gatewayListener(x *plan.Ingress, g *v1.Gateway, e *plan.Listener) gatewayv1.Listener {
 	id, protocol := routeType(e)
 	at := e.GatewayPorts(g)
 	l := gatewayv1.Listener{
@@ -124,7 +125,7 @@ func gatewayListener(x *plan.Ingress, g *intent.Gateway, e *plan.Listener) gatew
 			Kinds:      []gatewayv1.RouteGroupKind{{Group: new(gatewayv1.Group(resource.GatewayAPI)), Kind: gatewayv1.Kind(resource.Types[id].Kind)}},
 		},
 	}
-	if e.IngressPort != intent.IngressServicePort { // the API allows no host name on a TCP listener
+	if e.IngressPort != v1.IngressServicePort { // the API allows no host name on a TCP listener
 		l.Hostname = new(gatewayv1.Hostname(x.Host))
 	}
 	switch {
@@ -150,7 +151,7 @@ func routeType(e *plan.Listener) (resource.TypeID, gatewayv1.ProtocolType) {
 		return resource.GRPCRoute, http
 	case e.Port.Protocol.IsHTTP():
 		return resource.HTTPRoute, http
-	case e.IngressPort == intent.IngressHTTPS: // TLS is passed through, or terminated and forwarded as TCP
+	case e.IngressPort == v1.IngressHTTPS: // TLS is passed through, or terminated and forwarded as TCP
 		return resource.TLSRoute, gatewayv1.TLSProtocolType
 	}
 	return resource.TCPRoute, gatewayv1.TCPProtocolType
@@ -158,7 +159,7 @@ func routeType(e *plan.Listener) (resource.TypeID, gatewayv1.ProtocolType) {
 
 // gatewayAPIRoute returns the route from a listener to the service. Routing rules can
 // be translated only for HTTP.
-func gatewayAPIRoute(x *plan.Ingress, g *intent.Gateway, e *plan.Listener, t *kubernetes.Translation) proto.Message {
+func gatewayAPIRoute(x *plan.Ingress, g *v1.Gateway, e *plan.Listener, t *kubernetes.Translation) proto.Message {
 	parents, hosts := routeParents(x, g, e), []gatewayv1.Hostname{gatewayv1.Hostname(x.Host)}
 	switch id, _ := routeType(e); id {
 	case resource.GRPCRoute:
@@ -176,7 +177,7 @@ func gatewayAPIRoute(x *plan.Ingress, g *intent.Gateway, e *plan.Listener, t *ku
 }
 
 // redirectRoute returns the route that redirects plain HTTP to HTTPS.
-func redirectRoute(x *plan.Ingress, g *intent.Gateway) proto.Message {
+func redirectRoute(x *plan.Ingress, g *v1.Gateway) proto.Message {
 	redirect := &gatewayv1.HTTPRequestRedirectFilter{Scheme: new("https"), Port: new(gatewayv1.PortNumber(g.Ports.HTTPS)), StatusCode: new(301)}
 	return kubernetes.NewSpec(&gatewayv1.HTTPRoute{Spec: gatewayv1.HTTPRouteSpec{
 		CommonRouteSpec: routeParents(x, g, &redirectListener),
@@ -186,7 +187,7 @@ func redirectRoute(x *plan.Ingress, g *intent.Gateway) proto.Message {
 }
 
 // routeParents returns the parent reference that attaches a route to listener l of gateway g.
-func routeParents(x *plan.Ingress, g *intent.Gateway, l *plan.Listener) gatewayv1.CommonRouteSpec {
+func routeParents(x *plan.Ingress, g *v1.Gateway, l *plan.Listener) gatewayv1.CommonRouteSpec {
 	return gatewayv1.CommonRouteSpec{ParentRefs: []gatewayv1.ParentReference{{
 		Name:        gatewayv1.ObjectName(naming.Object(listenerOwner(x, l), externalRole(g))),
 		SectionName: new(gatewayv1.SectionName(listenerName(l))),

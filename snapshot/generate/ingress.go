@@ -12,7 +12,7 @@ import (
 	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -78,11 +78,11 @@ func sharedGatewayName(x *plan.Ingress, l *plan.Listener, role naming.Role) stri
 }
 
 // redirectListener is the listener that redirects plain HTTP to HTTPS.
-var redirectListener = plan.Listener{Exposure: intent.Exposure{Port: intent.ServicePort{Protocol: "HTTP"}, IngressPort: intent.IngressHTTP}}
+var redirectListener = plan.Listener{Exposure: v1.Exposure{Port: v1.ServicePort{Protocol: "HTTP"}, IngressPort: v1.IngressHTTP}}
 
 // addIstioRedirect adds a Gateway whose only route redirects to HTTPS. Istio's httpsRedirect is not used,
 // because such a server would also have the service's routes and can only redirect to port 443.
-func addIstioRedirect(x *plan.Ingress, g *intent.Gateway, out output) {
+func addIstioRedirect(x *plan.Ingress, g *v1.Gateway, out output) {
 	role, hosts := redirectRole(g), []string{x.Host}
 	redirect := &networking.HTTPRedirect{Scheme: "https", RedirectPort: &networking.HTTPRedirect_Port{Port: uint32(g.Ports.HTTPS)}}
 	out.add(resource.Gateway, g.Namespace, role, &networking.Gateway{Selector: g.Selector, Servers: gatewayServers(x, g, &redirectListener, hosts)})
@@ -104,7 +104,7 @@ func addAddressFilters(x *plan.Ingress, out output) {
 				continue
 			}
 			when := []*security.Condition{{Key: "connection.sni", Values: []string{x.Host}}}
-			if l.IngressPort == intent.IngressServicePort {
+			if l.IngressPort == v1.IngressServicePort {
 				when = []*security.Condition{{Key: "destination.port", Values: []string{strconv.Itoa(g.TargetPort(l.Port.Port))}}}
 			}
 			rule := &security.Rule{When: when}
@@ -123,7 +123,7 @@ func addAddressFilters(x *plan.Ingress, out output) {
 }
 
 // gatewayServers returns the servers that expose listener l for hosts on gateway g.
-func gatewayServers(x *plan.Ingress, g *intent.Gateway, l *plan.Listener, hosts []string) (servers []*networking.Server) {
+func gatewayServers(x *plan.Ingress, g *v1.Gateway, l *plan.Listener, hosts []string) (servers []*networking.Server) {
 	for i, port := range l.GatewayPorts(g) {
 		server := gatewayServer(x, l, port, serverPortName(listenerName(l), i))
 		for _, host := range hosts {
@@ -138,7 +138,7 @@ func gatewayServers(x *plan.Ingress, g *intent.Gateway, l *plan.Listener, hosts 
 func gatewayServer(x *plan.Ingress, e *plan.Listener, port int, name string) *networking.Server {
 	server := &networking.Server{Port: &networking.Port{Number: uint32(port), Name: name, Protocol: "TCP"}}
 	switch {
-	case e.IngressPort == intent.IngressHTTP:
+	case e.IngressPort == v1.IngressHTTP:
 		server.Port.Protocol = "HTTP" // this includes HTTP/2 and therefore gRPC
 	case e.IsPassthrough():
 		server.Port.Protocol = "TLS"
@@ -158,18 +158,18 @@ func gatewayServer(x *plan.Ingress, e *plan.Listener, port int, name string) *ne
 
 // listenerName returns the name of the gateway port for e.
 func listenerName(e *plan.Listener) string {
-	if e.IngressPort == intent.IngressServicePort {
+	if e.IngressPort == v1.IngressServicePort {
 		return fmt.Sprint("tcp-", e.Port.Port)
 	}
 	return string(e.IngressPort)
 }
 
 // ingressRoutes returns the routes from a gateway to the service.
-func ingressRoutes(x *plan.Ingress, g *intent.Gateway) *networking.VirtualService {
+func ingressRoutes(x *plan.Ingress, g *v1.Gateway) *networking.VirtualService {
 	spec := &networking.VirtualService{}
 	for _, e := range x.Listeners {
 		switch {
-		case e.Port.Protocol.IsHTTP(): // there is only one such port, see [intent.ServiceSpec.Exposures]
+		case e.Port.Protocol.IsHTTP(): // there is only one such port, see [v1.ServiceSpec.Exposures]
 			spec.Http = virtualHostRoutes(x.VirtualHost, &e)
 		case e.IsPassthrough():
 			route := &networking.TLSRoute{Route: routeDestinations(e.Destinations)}
@@ -200,7 +200,7 @@ func virtualHostRoutes(h *plan.VirtualHost, l *plan.Listener) []*networking.HTTP
 	}
 	if h.PathPrefix != "" { // /prefix/..%2Fadmin must not reach an app that decodes it
 		routes = slices.Insert(routes, 0, &networking.HTTPRoute{
-			Match:          []*networking.HTTPMatchRequest{{Uri: stringMatch(routing.StringMatch{Regex: ".*%(2[fF]|5[cC]).*"})}},
+			Match:          []*networking.HTTPMatchRequest{{Uri: stringMatch(v1.StringMatch{Regex: ".*%(2[fF]|5[cC]).*"})}},
 			DirectResponse: &networking.HTTPDirectResponse{Status: 400},
 		})
 	}
@@ -229,5 +229,5 @@ func pathHeader(prefixes ...string) map[string]*networking.StringMatch {
 	for _, prefix := range prefixes {
 		quoted = append(quoted, regexp.QuoteMeta(prefix))
 	}
-	return map[string]*networking.StringMatch{":path": stringMatch(routing.StringMatch{Regex: "(" + strings.Join(quoted, "|") + ")([/?].*)?"})}
+	return map[string]*networking.StringMatch{":path": stringMatch(v1.StringMatch{Regex: "(" + strings.Join(quoted, "|") + ")([/?].*)?"})}
 }

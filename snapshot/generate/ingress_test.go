@@ -16,6 +16,7 @@ import (
 	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -58,7 +59,7 @@ func checkIngress(t testing.TB, resources []resource.Config) {
 			if server.Port.Protocol == "HTTPS" {
 				claim(r.Name, r.Namespace, spec.Selector, server.Port.Number, "certificate", server.Tls.CredentialName)
 			}
-			if secret := server.GetTls().GetCredentialName(); strings.HasPrefix(secret, intent.GeneratedPrefix) && !slices.ContainsFunc(resources, func(o resource.Config) bool {
+			if secret := server.GetTls().GetCredentialName(); strings.HasPrefix(secret, v1.GeneratedPrefix) && !slices.ContainsFunc(resources, func(o resource.Config) bool {
 				return o.Type.ID == resource.Secret && o.Namespace == r.Namespace && o.Name == secret
 			}) {
 				t.Errorf("Gateway %s/%s uses Secret %s, which does not exist", r.Namespace, r.Name, secret)
@@ -95,7 +96,7 @@ func TestKeyStaysInSecret(t *testing.T) {
 	st := fleettest.ReadFleet(t, "testdata/external-mutual/in.yaml")
 	cluster := st.Get("/v2/cluster-providers/edge/clusters/a")
 	manifests, problems := clusterGolden(t, st, cluster)
-	var service *intent.ServiceSpec
+	var service *v1.ServiceSpec
 	for o := range st.List(intent.KindService, "") {
 		service = o.ServiceSpec()
 	}
@@ -126,7 +127,7 @@ func TestExternalTokens(t *testing.T) {
 		service = *o
 	}
 	spec := *service.ServiceSpec()
-	spec.JWT = []intent.JWTRule{{Issuer: "https://two.example", JWKSURI: "https://two.example/keys"}, {Issuer: "one", JWKS: `{"keys":[{"kty":"OKP","crv":"Ed25519","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]}`}}
+	spec.JWT = []v1.JWTRule{{Issuer: "https://two.example", JWKSURI: "https://two.example/keys"}, {Issuer: "one", JWKS: `{"keys":[{"kty":"OKP","crv":"Ed25519","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]}`}}
 	service.Spec = &spec
 	st = fleettest.MustTransact(t, st, fleettest.Epoch, intent.Op{Method: intent.Put, Path: service.Path, Object: &service})
 	resources, problems := clusterObjects(st, st.Get("/v2/cluster-providers/edge/clusters/a"))

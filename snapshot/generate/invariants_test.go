@@ -10,6 +10,7 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/check"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -52,7 +53,7 @@ type generatedFleet struct {
 // remoteGateway is an east-west gateway and its cluster.
 type remoteGateway struct {
 	cluster *intent.Object
-	gateway intent.Gateway
+	gateway v1.Gateway
 }
 
 // newGeneratedFleet generates the objects of all clusters.
@@ -67,7 +68,7 @@ func newGeneratedFleet(st *state.State) *generatedFleet {
 	}
 	for cluster := range st.List(intent.KindCluster, "") {
 		f.objects[cluster.Path], _ = clusterObjects(st, cluster)
-		for _, g := range cluster.ClusterSpec().GatewaysOf(intent.EastWest) {
+		for _, g := range cluster.ClusterSpec().GatewaysOf(v1.EastWest) {
 			for _, address := range g.Addresses {
 				f.gateways[address] = remoteGateway{cluster, *g}
 			}
@@ -96,7 +97,7 @@ func (f *generatedFleet) checkOldestRelease(t testing.TB, cluster *intent.Object
 	if _, isStated := cluster.ClusterSpec().Istio.MinorRelease(); isStated {
 		return
 	}
-	oldest := &intent.Object{Spec: &intent.ClusterSpec{Istio: &intent.IstioInstall{Version: fmt.Sprint("1.", intent.OldestIstioRelease)}}}
+	oldest := &intent.Object{Spec: &v1.ClusterSpec{Istio: &v1.IstioInstall{Version: fmt.Sprint("1.", v1.OldestIstioRelease)}}}
 	for r := range specsOf[any](f, cluster.Path) {
 		if err := check.ValidateRelease(r.Type, r.Spec, oldest); err != nil {
 			t.Errorf("%s on %s: %v", nameOf(r), cluster.Path, err)
@@ -210,7 +211,7 @@ func (f *generatedFleet) checkKinds(t testing.TB, cluster *intent.Object) {
 }
 
 // checkService checks that no Istio objects are generated for a service outside the mesh.
-func checkService(t testing.TB, spec *intent.ServiceSpec, r *resource.Config) {
+func checkService(t testing.TB, spec *v1.ServiceSpec, r *resource.Config) {
 	t.Helper()
 	if !spec.IsInMesh() && r.Type.IsXDS() {
 		t.Errorf("%s %s is an object of Istio for a service without a mesh", r.Type.Kind, r.Name)

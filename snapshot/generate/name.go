@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -32,13 +33,13 @@ const (
 )
 
 // externalRole returns the role of objects for one ingress gateway.
-func externalRole(g *intent.Gateway) naming.Role { return roleExternal + naming.Role("-"+g.Name) }
+func externalRole(g *v1.Gateway) naming.Role { return roleExternal + naming.Role("-"+g.Name) }
 
 // instanceRole returns the role of the objects for the per-cluster name of the service's instance on cluster.
 func instanceRole(cluster intent.Path) naming.Role { return naming.Role("on/" + cluster.ClusterName()) }
 
 // redirectRole returns the role of the objects that make ingress gateway g redirect to HTTPS.
-func redirectRole(g *intent.Gateway) naming.Role { return naming.Role("redirect-" + g.Name) }
+func redirectRole(g *v1.Gateway) naming.Role { return naming.Role("redirect-" + g.Name) }
 
 // RetainedPrefix is the name prefix of temporary copies of removed objects; see [RetainedName].
 const RetainedPrefix = naming.Prefix + "retained-"

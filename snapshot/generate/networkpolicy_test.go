@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -20,10 +21,10 @@ import (
 func TestNetworkPolicyAdmitsIngressGateway(t *testing.T) {
 	m := fleettest.NewMemoryStore()
 	record := fleettest.ClusterSpec(0)
-	record.Gateways = []intent.Gateway{{Name: "in", Role: intent.Ingress, Namespace: "edge", Selector: map[string]string{"istio": "in"}}}
+	record.Gateways = []v1.Gateway{{Name: "in", Role: v1.Ingress, Namespace: "edge", Selector: map[string]string{"istio": "in"}}}
 	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), record), fleettest.PutOp(t, fleettest.GroupPath(0), fleettest.GroupSpec("shop", 0, 0)), fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
 	spec := fleettest.ServiceSpec(0)
-	spec.Management, spec.Authorization = &intent.Management{SidecarProxy: "no"}, intent.AuthorizeClients
+	spec.Management, spec.Authorization = &v1.Management{SidecarProxy: "no"}, v1.AuthorizeClients
 	op := fleettest.PutOp(t, fleettest.ServicePath(0, 0), spec)
 	op.Object.ServiceSpec().ExternalSupport = true
 	client := fleettest.ServicePath(0, 0) + "/clients/c"

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
@@ -187,7 +188,7 @@ func checkPromises(t *testing.T, name, protocol string, promises []string) {
 // treated as one.
 func protocolsOf(st *state.State) []string {
 	var out []string
-	add := func(p intent.Protocol) {
+	add := func(p v1.Protocol) {
 		switch {
 		case p == "HTTP2" || p == "GRPC-WEB":
 			p = "HTTP"

@@ -12,6 +12,7 @@ import (
 	apitype "istio.io/api/type/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -110,9 +111,9 @@ func (f *generatedFleet) checkSelector(cluster *intent.Object, r *resource.Confi
 	for _, origin := range r.Origins {
 		var label string
 		switch spec := f.state.Get(origin).Spec.(type) {
-		case *intent.ServiceSpec:
+		case *v1.ServiceSpec:
 			label = f.state.PodLabels(f.state.Get(origin))
-		case *intent.ExternalServiceSpec:
+		case *v1.ExternalServiceSpec:
 			label = spec.AppLabel
 		}
 		if label != "" && intent.FormatLabels(labels) == label && r.Namespace == f.state.Namespace(origin) {
@@ -124,14 +125,14 @@ func (f *generatedFleet) checkSelector(cluster *intent.Object, r *resource.Confi
 
 // isGateway reports whether labels select one of the cluster's gateways in namespace.
 func (f *generatedFleet) isGateway(cluster *intent.Object, namespace string, labels map[string]string) bool {
-	of := func(g intent.Gateway) bool { return g.Namespace == namespace && maps.Equal(g.Selector, labels) }
+	of := func(g v1.Gateway) bool { return g.Namespace == namespace && maps.Equal(g.Selector, labels) }
 	return slices.ContainsFunc(cluster.ClusterSpec().Gateways, of)
 }
 
 // checkSecret checks that a Secret exists if its name has the prefix of generated objects. All other Secrets
 // are created by users.
 func (f *generatedFleet) checkSecret(cluster intent.Path, r *resource.Config, name string, report reportFunc) {
-	if strings.HasPrefix(name, intent.GeneratedPrefix) && !f.hasObject(cluster, resource.Secret, r.Namespace, name) {
+	if strings.HasPrefix(name, v1.GeneratedPrefix) && !f.hasObject(cluster, resource.Secret, r.Namespace, name) {
 		report(r, "its namespace has no Secret %s", name)
 	}
 }
@@ -173,7 +174,7 @@ func (f *generatedFleet) checkGatewayAPI(cluster intent.Path, r *resource.Config
 		for _, c := range refs {
 			ref, _ := c.(map[string]any)
 			name, _ := ref["name"].(string)
-			if strings.HasPrefix(name, intent.GeneratedPrefix) && !f.hasObject(cluster, resource.Secret, namespaceOf(r, ref), name) {
+			if strings.HasPrefix(name, v1.GeneratedPrefix) && !f.hasObject(cluster, resource.Secret, namespaceOf(r, ref), name) {
 				report(r, "there is no Secret %v", ref)
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/kubernetes"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -76,7 +77,7 @@ func callingClients(s *plan.Service) []intent.Path {
 	return out
 }
 
-func kubernetesPorts(ports []intent.ServicePort) []corev1.ServicePort {
+func kubernetesPorts(ports []v1.ServicePort) []corev1.ServicePort {
 	var out []corev1.ServicePort
 	for _, port := range ports {
 		out = append(out, corev1.ServicePort{

@@ -8,7 +8,7 @@ import (
 
 	networking "istio.io/api/networking/v1alpha3"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -90,7 +90,7 @@ func addEntry(s *plan.Service, e *plan.Entry, exportTo []string, out output) {
 func renameGatewayPorts(s *plan.Service, spec *networking.ServiceEntry) {
 	for _, port := range spec.Ports {
 		port.Name = fmt.Sprint("gateway-", port.Number)
-		for i := 2; slices.ContainsFunc(s.Ports, func(p intent.ServicePort) bool { return p.Name == port.Name }); i++ {
+		for i := 2; slices.ContainsFunc(s.Ports, func(p v1.ServicePort) bool { return p.Name == port.Name }); i++ {
 			port.Name = fmt.Sprint("gateway-", port.Number, "-", i)
 		}
 	}
@@ -139,7 +139,7 @@ func selectPods(s *plan.Service, spec *networking.ServiceEntry) {
 	}
 }
 
-func entryPorts(ports []intent.ServicePort) []*networking.ServicePort {
+func entryPorts(ports []v1.ServicePort) []*networking.ServicePort {
 	var out []*networking.ServicePort
 	for _, port := range ports {
 		out = append(out, &networking.ServicePort{Number: uint32(port.Port), Name: port.Name, Protocol: string(port.Protocol)})
@@ -185,7 +185,7 @@ func workloadEntries(s *plan.Service, e *plan.Entry) []*networking.WorkloadEntry
 // endpoint to TLS passthrough gateways.
 func endpointLabels(e *plan.Entry, endpoint *plan.Endpoint) map[string]string {
 	labels := map[string]string{}
-	if e.TLSMode == intent.TLSMutual {
+	if e.TLSMode == v1.TLSMutual {
 		labels["security.istio.io/tlsMode"] = "istio"
 	}
 	for _, subset := range e.Subsets {
@@ -205,9 +205,9 @@ func endpointLabels(e *plan.Entry, endpoint *plan.Endpoint) map[string]string {
 // on the same address. Istio requires at least one port, so a service without HTTP ports gets an unused
 // placeholder port.
 func aliasEntry(s *plan.Service, exportTo []string) *networking.ServiceEntry {
-	ports := slices.DeleteFunc(slices.Clone(s.Ports), func(port intent.ServicePort) bool { return !port.Protocol.IsHTTP() })
+	ports := slices.DeleteFunc(slices.Clone(s.Ports), func(port v1.ServicePort) bool { return !port.Protocol.IsHTTP() })
 	if len(ports) == 0 {
-		ports = []intent.ServicePort{unusedPort(s.Ports)}
+		ports = []v1.ServicePort{unusedPort(s.Ports)}
 	}
 	return &networking.ServiceEntry{
 		Hosts:      []string{s.Alias()},
@@ -220,9 +220,9 @@ func aliasEntry(s *plan.Service, exportTo []string) *networking.ServiceEntry {
 }
 
 // unusedPort returns a port that is not among others.
-func unusedPort(others []intent.ServicePort) intent.ServicePort {
-	port := intent.ServicePort{Name: "unused", Port: 1, Protocol: "TCP"}
-	for slices.ContainsFunc(others, func(s intent.ServicePort) bool { return s.Port == port.Port }) {
+func unusedPort(others []v1.ServicePort) v1.ServicePort {
+	port := v1.ServicePort{Name: "unused", Port: 1, Protocol: "TCP"}
+	for slices.ContainsFunc(others, func(s v1.ServicePort) bool { return s.Port == port.Port }) {
 		port.Port++
 	}
 	return port

@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 	networking "istio.io/api/networking/v1alpha3"
 
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -108,13 +108,13 @@ func httpMatch(m *plan.RouteMatch) *networking.HTTPMatchRequest {
 		Headers: stringMatches(m.Headers), QueryParams: stringMatches(m.QueryParams), Method: methodMatch(m.Methods),
 		Port: uint32(m.Port), SourceNamespace: m.SourceNamespace, SourceLabels: m.SourceLabels,
 	}
-	if m.Path != (routing.StringMatch{}) {
+	if m.Path != (v1.StringMatch{}) {
 		match.Uri = stringMatch(m.Path)
 	}
 	return match
 }
 
-func stringMatch(m routing.StringMatch) *networking.StringMatch {
+func stringMatch(m v1.StringMatch) *networking.StringMatch {
 	switch {
 	case m.Exact != "":
 		return &networking.StringMatch{MatchType: &networking.StringMatch_Exact{Exact: m.Exact}}
@@ -124,7 +124,7 @@ func stringMatch(m routing.StringMatch) *networking.StringMatch {
 	return &networking.StringMatch{MatchType: &networking.StringMatch_Regex{Regex: m.Regex}}
 }
 
-func stringMatches(m map[string]routing.StringMatch) map[string]*networking.StringMatch {
+func stringMatches(m map[string]v1.StringMatch) map[string]*networking.StringMatch {
 	if len(m) == 0 {
 		return nil
 	}
@@ -141,16 +141,16 @@ func methodMatch(methods []string) *networking.StringMatch {
 		return nil
 	}
 	if len(methods) == 1 {
-		return stringMatch(routing.StringMatch{Exact: methods[0]})
+		return stringMatch(v1.StringMatch{Exact: methods[0]})
 	}
 	quoted := make([]string, len(methods))
 	for i, m := range methods {
 		quoted[i] = regexp.QuoteMeta(m)
 	}
-	return stringMatch(routing.StringMatch{Regex: strings.Join(quoted, "|")})
+	return stringMatch(v1.StringMatch{Regex: strings.Join(quoted, "|")})
 }
 
-func httpRetries(r *routing.Retries) *networking.HTTPRetry {
+func httpRetries(r *v1.Retries) *networking.HTTPRetry {
 	if r == nil {
 		return nil
 	}
@@ -161,7 +161,7 @@ func httpRetries(r *routing.Retries) *networking.HTTPRetry {
 	return out
 }
 
-func httpFault(f *routing.Fault) *networking.HTTPFaultInjection {
+func httpFault(f *v1.Fault) *networking.HTTPFaultInjection {
 	if f == nil {
 		return nil
 	}
@@ -181,11 +181,11 @@ func httpFault(f *routing.Fault) *networking.HTTPFaultInjection {
 	return out
 }
 
-func httpHeaders(h *routing.Headers) *networking.Headers {
+func httpHeaders(h *v1.Headers) *networking.Headers {
 	if h == nil {
 		return nil
 	}
-	change := func(c *routing.HeaderChange) *networking.Headers_HeaderOperations {
+	change := func(c *v1.HeaderChange) *networking.Headers_HeaderOperations {
 		if c == nil {
 			return nil
 		}
@@ -204,7 +204,7 @@ func escapeHeaderValues(headers map[string]string) map[string]string {
 	return escaped
 }
 
-func corsPolicy(c *routing.CORS) *networking.CorsPolicy {
+func corsPolicy(c *v1.CORS) *networking.CorsPolicy {
 	if c == nil {
 		return nil
 	}

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/kubernetes"
@@ -116,7 +116,7 @@ func versionService(s *plan.Service, subset plan.Subset) proto.Message {
 	for _, port := range s.Ports {
 		if port.Protocol.IsHTTP() {
 			spec.Ports = append(spec.Ports, corev1.ServicePort{
-				Name: intent.PortName(port.Protocol, port.Port), Protocol: corev1.ProtocolTCP, Port: int32(port.Port), TargetPort: intstr.FromInt(port.PodPort()),
+				Name: v1.PortName(port.Protocol, port.Port), Protocol: corev1.ProtocolTCP, Port: int32(port.Port), TargetPort: intstr.FromInt(port.PodPort()),
 			})
 		}
 	}

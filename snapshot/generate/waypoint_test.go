@@ -7,12 +7,12 @@ import (
 	"strings"
 	"testing"
 
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 
 	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
@@ -35,8 +35,8 @@ func TestLeftOutServiceHasNoWaypoint(t *testing.T) {
 	m := fleettest.Clusters(t, 1)
 	for i, label := range []string{"first", "second"} {
 		group, service := fleettest.GroupSpec("shop", 0, 0), fleettest.ServiceSpec(i)
-		group.DataPlane = intent.Ambient
-		group.Placements[0] = intent.Placement{App: "server", Selector: &intent.Selector{MatchLabels: map[string]string{label: "true"}}}
+		group.DataPlane = v1.Ambient
+		group.Placements[0] = intent.Placement{App: "server", Selector: &v1.Selector{MatchLabels: map[string]string{label: "true"}}}
 		service.ServiceName, service.GlobalName = "shared", label+".example"
 		ops := fleettest.ServiceOps(t, i, 0)
 		ops[0] = fleettest.PutOp(t, fleettest.ServicePath(i, 0), service)
@@ -62,11 +62,11 @@ func TestWaypointRoutesFitRelease(t *testing.T) {
 	}{{"", 302, true}, {"", 307, false}, {"1.29.6", 307, false}, {"1.30.0", 307, true}} {
 		m := fleettest.NewMemoryStore()
 		record, group, service := fleettest.ClusterSpec(0), fleettest.GroupSpec("shop", 0, 0), fleettest.ServiceSpec(0)
-		record.Istio, group.DataPlane, service.TargetPort = &intent.IstioInstall{Version: test.version}, intent.Ambient, 8080
+		record.Istio, group.DataPlane, service.TargetPort = &v1.IstioInstall{Version: test.version}, v1.Ambient, 8080
 		path := fleettest.ServicePath(0, 0)
 		m.MustApply(t, append(fleettest.GroupOps(t, 0, group), fleettest.PutOp(t, fleettest.ClusterPath(0), record), fleettest.PutOp(t, path, service),
-			fleettest.PutOp(t, path+"/routing-rules/r", &intent.RoutingRuleSpec{Timeout: "1s", Match: []routing.Match{{Methods: []string{"GET"}}}}),
-			fleettest.PutOp(t, path+"/routing-rules/moved", &intent.RoutingRuleSpec{Redirect: &routing.Redirect{Scheme: "https", Status: test.status}}))...)
+			fleettest.PutOp(t, path+"/routing-rules/r", &v1.RouteSpec{Timeout: "1s", Match: []v1.Match{{Methods: []string{"GET"}}}}),
+			fleettest.PutOp(t, path+"/routing-rules/moved", &v1.RouteSpec{Redirect: &v1.Redirect{Scheme: "https", Status: test.status}}))...)
 
 		st := m.State()
 		if got := generate.HasHTTPRoutes(plan.Build(st, st.Get(path), st.Get(fleettest.ClusterPath(0)))); got != test.want {
@@ -88,7 +88,7 @@ func (f *generatedFleet) checkAmbient(t testing.TB, cluster *intent.Object) {
 			existing[r.Namespace+"/"+r.Name] = true
 		}
 		for _, target := range ambient.Targets(r.Spec) {
-			if !strings.HasPrefix(f.labelOf(cluster.Path, target.Kind, r.Namespace, target.Name, ambient.UseWaypointLabel), intent.GeneratedPrefix) {
+			if !strings.HasPrefix(f.labelOf(cluster.Path, target.Kind, r.Namespace, target.Name, ambient.UseWaypointLabel), v1.GeneratedPrefix) {
 				t.Errorf("%s on %s: its target %s has no waypoint", nameOf(r), cluster.Path, target)
 			}
 		}
@@ -97,7 +97,7 @@ func (f *generatedFleet) checkAmbient(t testing.TB, cluster *intent.Object) {
 		t.Errorf("%s uses the waypoints %v, and has %v", cluster.Path, used, existing)
 	}
 	for in := range f.state.List(intent.KindService, "") {
-		if slices.Contains(f.state.ServerClusters(in), cluster.Path) && plan.ServedPlane(f.state, in, cluster) == intent.Ambient {
+		if slices.Contains(f.state.ServerClusters(in), cluster.Path) && plan.ServedPlane(f.state, in, cluster) == v1.Ambient {
 			checkZtunnelPolicies(t, f.state, in, cluster)
 		}
 	}
@@ -126,7 +126,7 @@ func checkZtunnelPolicies(t testing.TB, st *state.State, service, cluster *inten
 // isGatewayPolicy reports whether a policy selects an ingress gateway. Gateways are Envoy proxies in every data
 // plane mode.
 func isGatewayPolicy(p *security.AuthorizationPolicy, cluster *intent.Object) bool {
-	return slices.ContainsFunc(cluster.ClusterSpec().GatewaysOf(intent.Ingress), func(g *intent.Gateway) bool { return maps.Equal(g.Selector, p.Selector.MatchLabels) })
+	return slices.ContainsFunc(cluster.ClusterSpec().GatewaysOf(v1.Ingress), func(g *v1.Gateway) bool { return maps.Equal(g.Selector, p.Selector.MatchLabels) })
 }
 
 // TestGoldenCasesInAmbientMode checks the general invariants, including Istio's validation, for every golden
@@ -134,13 +134,13 @@ func isGatewayPolicy(p *security.AuthorizationPolicy, cluster *intent.Object) bo
 func TestGoldenCasesInAmbientMode(t *testing.T) {
 	cases, _ := filepath.Glob("testdata/*/in.yaml") // TestGolden fails if there are no cases
 	for _, in := range cases {
-		for _, plane := range []intent.DataPlane{intent.Ambient, intent.Mixed} {
+		for _, plane := range []v1.DataPlane{v1.Ambient, v1.Mixed} {
 			t.Run(filepath.Base(filepath.Dir(in))+"/"+string(plane), func(t *testing.T) {
 				st := fleettest.ReadFleet(t, in)
 				var ops []intent.Op
 				for o := range st.List(intent.KindCluster, "") {
 					spec := *o.ClusterSpec()
-					spec.DataPlane, spec.MeshCA = plane, intent.CAFromCluster
+					spec.DataPlane, spec.MeshCA = plane, v1.CAFromCluster
 					ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: &intent.Object{Metadata: o.Metadata, Spec: &spec}})
 				}
 				checkFleet(t, fleettest.MustTransact(t, st, fleettest.Epoch, ops...))
@@ -154,10 +154,10 @@ func TestGoldenCasesInAmbientMode(t *testing.T) {
 // ztunnel can't inspect paths.
 func TestSidecarPoliciesCloseZtunnel(t *testing.T) {
 	m, group, service := fleettest.NewMemoryStore(), fleettest.GroupSpec("shop", 0, 0), fleettest.ServicePath(0, 0)
-	group.DataPlane = intent.Sidecar
+	group.DataPlane = v1.Sidecar
 	deny := fleettest.AccessPointSpec("DELETE")
-	deny.Action = intent.Deny
-	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), &intent.ClusterSpec{DataPlane: intent.Mixed}))
+	deny.Action = v1.Deny
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), &v1.ClusterSpec{DataPlane: v1.Mixed}))
 	m.MustApply(t, fleettest.GroupOps(t, 0, group)...)
 	m.MustApply(t, fleettest.PutOp(t, service, fleettest.ServiceSpec(0)), fleettest.PutOp(t, service+"/clients/c", fleettest.ClientSpec()))
 	admitsAnybody := func() bool {

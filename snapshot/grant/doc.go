@@ -1,4 +1,4 @@
-// Package grant checks a tenant's write against its project's grants ([intent.ProjectSpec]). Anything that the
+// Package grant checks a tenant's write against its project's grants ([v1.ProjectSpec]). Anything that the
 // project does not grant is rejected.
 //
 // [CheckObjects] inspects every field of the objects that the write generates. fields.go defines a rule for

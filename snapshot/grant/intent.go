@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -28,7 +29,7 @@ func (p *project) checkIntent(o *intent.Object, find finder) *intent.Error {
 	var all field.Violations
 	v := all.In("spec")
 	switch spec := o.Spec.(type) {
-	case *intent.LogicalCloudSpec:
+	case *v1.LogicalCloudSpec:
 		v.In("namespace").Check(p.checkNamespace(spec.Namespace))
 	case *intent.GroupSpec:
 		if spec.Namespace != "" { // if empty, the store fills in the logical cloud's namespace
@@ -37,17 +38,17 @@ func (p *project) checkIntent(o *intent.Object, find finder) *intent.Error {
 		for i := range spec.Placements {
 			p.checkClusterSelector(spec.Placements[i].ClusterSelector(), v.In("placements").At(i))
 		}
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		p.checkService(spec, v)
 	case *intent.ClientSpec:
 		p.checkClient(o, find, v)
-	case *intent.RoutingRuleSpec:
+	case *v1.RouteSpec:
 		for i, split := range spec.Split {
 			if split.Cluster != "" {
 				v.In("split").At(i).In("cluster").Check(p.checkCluster(split.Cluster))
 			}
 		}
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		v.In("externalServiceName").Check(p.checkCalledHost(spec.ExternalServiceName))
 		for i, address := range spec.Endpoints {
 			v.In("endpoints").At(i).Check(p.checkAddress(address))
@@ -73,7 +74,7 @@ func (p *project) checkIntent(o *intent.Object, find finder) *intent.Error {
 }
 
 func (p *project) checkClusterSelector(selector intent.ClusterSelector, v *field.Violations) {
-	if p.clusters[intent.AllClusters] {
+	if p.clusters[v1.AllClusters] {
 		return
 	}
 	for i, ref := range selector.Clusters {
@@ -88,7 +89,7 @@ func (p *project) checkClusterSelector(selector intent.ClusterSelector, v *field
 	}
 }
 
-func (p *project) checkService(spec *intent.ServiceSpec, v *field.Violations) {
+func (p *project) checkService(spec *v1.ServiceSpec, v *field.Violations) {
 	if spec.GlobalName != "" {
 		v.In("globalName").Check(p.checkHost(spec.GlobalName))
 	}
@@ -97,7 +98,7 @@ func (p *project) checkService(spec *intent.ServiceSpec, v *field.Violations) {
 	}
 	exposures, _ := spec.Exposures()
 	for _, e := range exposures {
-		if e.IngressPort == intent.IngressServicePort {
+		if e.IngressPort == v1.IngressServicePort {
 			v.In("externalSupport").Check(p.checkIngressPort(e.Port.Port))
 		}
 	}

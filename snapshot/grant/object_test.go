@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -17,11 +18,11 @@ import (
 // TestObjectsInSharedNamespaces checks objects that the generator must never produce: objects in a gateway's
 // namespace that would affect more than the project's own hosts and ports.
 func TestObjectsInSharedNamespaces(t *testing.T) {
-	p := &project{path: "/v2/projects/games", state: state.New(), ProjectSpec: &intent.ProjectSpec{
+	p := &project{path: "/v2/projects/games", state: state.New(), ProjectSpec: &v1.ProjectSpec{
 		Namespaces: []string{"games"}, HostSuffixes: []string{"games.example"}, ExternalHosts: []string{"example.com"}, IngressPorts: []int{5432},
 	}}
-	scope := &unitScope{project: p, unit: &intent.Object{Path: "/v2/projects/games"}, plan: &plan.Unit{Cluster: plan.Cluster{ClusterSpec: &intent.ClusterSpec{
-		Gateways: []intent.Gateway{{Namespace: "edge", Selector: map[string]string{"istio": "in"}, TCPPorts: []intent.PortMapping{{Port: 5432, TargetPort: 15432}}}},
+	scope := &unitScope{project: p, unit: &intent.Object{Path: "/v2/projects/games"}, plan: &plan.Unit{Cluster: plan.Cluster{ClusterSpec: &v1.ClusterSpec{
+		Gateways: []v1.Gateway{{Namespace: "edge", Selector: map[string]string{"istio": "in"}, TCPPorts: []v1.PortMapping{{Port: 5432, TargetPort: 15432}}}},
 	}}}}
 	const (
 		networking, security, gatewayAPI = "networking.istio.io/v1 ", "security.istio.io/v1 ", "gateway.networking.k8s.io/v1 "
@@ -49,7 +50,7 @@ func TestObjectsInSharedNamespaces(t *testing.T) {
 			t.Fatal(err)
 		}
 		version, kind, _ := strings.Cut(test.kind, " ")
-		o := &intent.KubernetesObject{APIVersion: version, Kind: kind, Metadata: intent.KubernetesMetadata{Name: "x"}, Spec: json.RawMessage(spec)}
+		o := &v1.KubernetesObject{APIVersion: version, Kind: kind, Metadata: v1.KubernetesMetadata{Name: "x"}, Spec: json.RawMessage(spec)}
 		config, violation := generate.Decode(plan.RawObject{Object: o, Namespace: "edge"})
 		if violation != nil {
 			t.Fatal(violation)

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
@@ -22,7 +23,7 @@ const defaultClusterDomain = "cluster.local"
 // A project checks values against a project's grants. Each check method returns a description of the missing
 // grant, as a sentence without a subject, or "" if the value is granted.
 type project struct {
-	*intent.ProjectSpec
+	*v1.ProjectSpec
 	path     intent.Path
 	state    *state.State
 	clusters map[string]bool // the spec's clusters as a set, since there may be thousands
@@ -51,12 +52,12 @@ func (p *project) require(isGranted bool, noun, value, list string) string {
 }
 
 func (p *project) hasCluster(cluster *intent.Object) bool {
-	return p.clusters[intent.AllClusters] || p.ClusterSelector.Matches(cluster.Metadata.Labels) || p.clusters[cluster.Path.ClusterName()]
+	return p.clusters[v1.AllClusters] || p.ClusterSelector.Matches(cluster.Metadata.Labels) || p.clusters[cluster.Path.ClusterName()]
 }
 
 func (p *project) checkCluster(name string) string {
 	record := p.state.Get(intent.ParseClusterName(name))
-	isListed := p.clusters[intent.AllClusters] || p.clusters[name]
+	isListed := p.clusters[v1.AllClusters] || p.clusters[name]
 	isGranted := isListed || record != nil && p.hasCluster(record)
 	return p.require(isGranted, "cluster", name, "clusters")
 }
@@ -64,7 +65,7 @@ func (p *project) checkCluster(name string) string {
 // checkSelector checks that all clusters with the given labels are granted, including clusters that are added
 // later.
 func (p *project) checkSelector(labels map[string]string) string {
-	if p.clusters[intent.AllClusters] || p.ClusterSelector.Matches(labels) {
+	if p.clusters[v1.AllClusters] || p.ClusterSelector.Matches(labels) {
 		return ""
 	}
 	return fmt.Sprintf("could select a cluster that is not granted: the selector must include all labels in spec.clusterSelector of %s, which an admin sets", document.Name(p.path))

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -54,14 +55,14 @@ func (s *unitScope) hasConsentingCaller(cluster intent.Path) bool {
 func (s *unitScope) sharesNamespace(namespace string) bool {
 	cluster := s.plan.Cluster.ClusterSpec
 	return s.callerNamespaces[namespace] || namespace == plan.RootNamespace(cluster) ||
-		slices.ContainsFunc(cluster.Gateways, func(g intent.Gateway) bool { return g.Namespace == namespace })
+		slices.ContainsFunc(cluster.Gateways, func(g v1.Gateway) bool { return g.Namespace == namespace })
 }
 
 // gateway returns the cluster's gateway that runs in the given namespace and has exactly the given label
 // selector, or nil if there is none.
-func (s *unitScope) gateway(namespace string, selector map[string]string) *intent.Gateway {
+func (s *unitScope) gateway(namespace string, selector map[string]string) *v1.Gateway {
 	gateways := s.plan.Cluster.Gateways
-	if i := slices.IndexFunc(gateways, func(g intent.Gateway) bool { return g.Namespace == namespace && maps.Equal(g.Selector, selector) }); i >= 0 {
+	if i := slices.IndexFunc(gateways, func(g v1.Gateway) bool { return g.Namespace == namespace && maps.Equal(g.Selector, selector) }); i >= 0 {
 		return &gateways[i]
 	}
 	return nil
@@ -95,7 +96,7 @@ func (s *unitScope) hasAddress(address string) bool {
 			return true
 		}
 	}
-	if slices.ContainsFunc(cluster.Gateways, func(g intent.Gateway) bool { return address == g.Name+cluster.ServiceDomain(g.Namespace) }) {
+	if slices.ContainsFunc(cluster.Gateways, func(g v1.Gateway) bool { return address == g.Name+cluster.ServiceDomain(g.Namespace) }) {
 		return true
 	}
 	if s.serverAddresses == nil && s.unit.Kind() == intent.KindService {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -70,7 +71,7 @@ func (p *project) istioWarnings() (out []string) {
 	for cluster := range p.state.List(intent.KindCluster, "") {
 		spec := cluster.ClusterSpec()
 		for _, namespace := range p.Namespaces {
-			hasGateway := slices.ContainsFunc(spec.Gateways, func(g intent.Gateway) bool { return g.Namespace == namespace })
+			hasGateway := slices.ContainsFunc(spec.Gateways, func(g v1.Gateway) bool { return g.Namespace == namespace })
 			if (hasGateway || namespace == plan.RootNamespace(spec)) && p.hasCluster(cluster) {
 				out = append(out, fmt.Sprintf("Istio or a gateway runs in namespace %s, so the project's editors can affect the traffic of all projects", namespace))
 			}
@@ -111,7 +112,7 @@ func intersect[T comparable](a, b []T) []T {
 
 // sharedHosts returns the host suffixes granted to project one that overlap with hosts granted to project
 // other.
-func sharedHosts(st *state.State, one, other *intent.ProjectSpec) (out []string) {
+func sharedHosts(st *state.State, one, other *v1.ProjectSpec) (out []string) {
 	owned := slices.Concat(other.HostSuffixes, other.ExternalHosts)
 	for _, namespace := range other.Namespaces {
 		for _, domain := range namespaceDomains(st) {

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -155,7 +156,7 @@ func partsOf(st *state.State, unit *intent.Object) []intent.Path {
 // checkUnit returns the unit's violations on the first cluster that has any.
 func (p *project) checkUnit(d *diff.Diff, unit *intent.Object) (faults []string) {
 	scope, clusters := newUnitScope(p, unit), plan.UnitClusters(p.state, unit)
-	if !p.clusters[intent.AllClusters] {
+	if !p.clusters[v1.AllClusters] {
 		for _, cluster := range p.state.RecordsOf(clusters) {
 			if !p.hasCluster(cluster) && !scope.hasConsentingCaller(cluster.Path) {
 				return []string{p.checkCluster(cluster.Path.ClusterName())}

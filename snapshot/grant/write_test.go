@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -61,7 +62,7 @@ func (a *admin) follow(err error) (isFollowed bool) {
 	return isFollowed
 }
 
-func (a *admin) grant(project intent.Path, spec *intent.ProjectSpec) {
+func (a *admin) grant(project intent.Path, spec *v1.ProjectSpec) {
 	o := &intent.Object{Path: project, Metadata: intent.Metadata{Name: project.Name()}, Spec: spec}
 	a.state = fleettest.MustTransact(a.t, a.state, time.Time{}, intent.Op{Method: intent.Put, Path: project, Object: o})
 }
@@ -73,7 +74,7 @@ func newAdmin(t *testing.T, st *state.State, added map[string]bool, clusters ...
 	for _, kind := range []intent.Kind{intent.KindGroup, intent.KindService, intent.KindExternalService} {
 		for o := range st.List(kind, "") {
 			if a.state.Project(o.Path) == nil {
-				a.grant(o.Path.Project(), &intent.ProjectSpec{Clusters: clusters})
+				a.grant(o.Path.Project(), &v1.ProjectSpec{Clusters: clusters})
 			}
 			if kind != intent.KindGroup || len(slices.Collect(st.List(intent.KindIstioResource, o.Path))) == 0 {
 				writes = append(writes, []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}})
@@ -105,7 +106,7 @@ func eachFleet(t *testing.T, f func(*testing.T, *state.State)) {
 // needs a grant is missing from intent.go.
 func TestClaimsCoverObjects(t *testing.T) {
 	eachFleet(t, func(t *testing.T, st *state.State) {
-		a, writes := newAdmin(t, st, map[string]bool{}, intent.AllClusters)
+		a, writes := newAdmin(t, st, map[string]bool{}, v1.AllClusters)
 		for _, ops := range writes {
 			for err := CheckIntents(a.state, ops); err != nil; err = CheckIntents(a.state, ops) {
 				if !a.follow(err) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -41,7 +42,7 @@ func startUpdater(t *testing.T) *fleettest.MemoryStore {
 func acceptTokens(t *testing.T, uris ...string) intent.Op {
 	spec := fleettest.ServiceSpec(0)
 	for _, uri := range uris {
-		spec.JWT = append(spec.JWT, intent.JWTRule{Issuer: uri, JWKSURI: uri})
+		spec.JWT = append(spec.JWT, v1.JWTRule{Issuer: uri, JWKSURI: uri})
 	}
 	return fleettest.PutOp(t, fleettest.ServicePath(0, 0), spec)
 }
@@ -110,7 +111,7 @@ func TestSlowServerDelaysOnlyItsProject(t *testing.T) {
 	for i := range 2 * maxConcurrentFetches {
 		uris = append(uris, fmt.Sprint(slow.URL, "/", i))
 	}
-	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0).Project(), &intent.ProjectSpec{}), acceptTokens(t, uris...))
+	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0).Project(), &v1.ProjectSpec{}), acceptTokens(t, uris...))
 	wait.True(t, "the fetches wait", func() bool { return waiting.Load() == maxConcurrentFetches })
 
 	uri := accesstest.NewIssuer(t).URL + "/keys"

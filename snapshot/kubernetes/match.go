@@ -10,7 +10,7 @@ import (
 
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -40,13 +40,13 @@ func (t *Translation) matches(blocks []plan.RouteMatch) []gatewayv1.HTTPRouteMat
 // characters while the Gateway API compares path elements. Neither can a regular expression, because the API
 // ranks it below the prefix "/", so no call would reach it. For a waypoint, all prefixes and regular
 // expressions are instead translated to regular expressions.
-func (t *Translation) path(m routing.StringMatch) *gatewayv1.HTTPPathMatch {
+func (t *Translation) path(m v1.StringMatch) *gatewayv1.HTTPPathMatch {
 	if t.usesRegex && m.Exact == "" {
 		pattern := cmp.Or(m.Regex, regexp.QuoteMeta(m.Prefix)+".*")
 		t.require(len(pattern) <= 1024)
 		return &gatewayv1.HTTPPathMatch{Type: new(gatewayv1.PathMatchRegularExpression), Value: &pattern}
 	}
-	if m == (routing.StringMatch{}) || m.Prefix == "/" {
+	if m == (v1.StringMatch{}) || m.Prefix == "/" {
 		return &gatewayv1.HTTPPathMatch{Type: new(gatewayv1.PathMatchPathPrefix), Value: new(cmp.Or(t.PathPrefix, "/"))}
 	}
 	t.require(isRoutePath(m.Exact) && t.PathPrefix == "") // an exact path could belong to another service
@@ -83,7 +83,7 @@ var (
 )
 
 // valueMatches translates the matches of headers or query parameters.
-func (t *Translation) valueMatches(of map[string]routing.StringMatch, maxValue int) []valueMatch {
+func (t *Translation) valueMatches(of map[string]v1.StringMatch, maxValue int) []valueMatch {
 	var out []valueMatch
 	seen := map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(of)) {

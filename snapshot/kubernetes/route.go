@@ -13,8 +13,7 @@ import (
 
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
-	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -23,8 +22,8 @@ import (
 // translation is marked as lossy. A lossy translation must not be used, because calls would be routed
 // differently than inside the mesh.
 type Translation struct {
-	Istio   *intent.IstioInstall // the Istio installation that reads the routes
-	Service plan.Destination     // the destination of the routes
+	Istio   *v1.IstioInstall // the Istio installation that reads the routes
+	Service plan.Destination // the destination of the routes
 
 	Namespace string // the service's namespace
 	Domain    string // host name suffix for services in Namespace, such as ".shop.svc.cluster.local"
@@ -83,7 +82,7 @@ func (t *Translation) HTTPRules(routes []plan.HTTPRoute) []gatewayv1.HTTPRouteRu
 }
 
 // hasStandardActions reports whether the API has a filter or field for each action of a rule.
-func hasStandardActions(r *intent.RoutingRuleSpec) bool {
+func hasStandardActions(r *v1.RouteSpec) bool {
 	return r.Retries == nil && r.Fault == nil && r.CORS == nil
 }
 
@@ -199,7 +198,7 @@ func (t *Translation) httpFilters(r plan.HTTPRoute) []gatewayv1.HTTPRouteFilter 
 // redirect translates a redirect. If no scheme is specified, the API uses the gateway's port, while Istio uses
 // the request's port. The results are guaranteed to match only if the port is the scheme's default, which the
 // Location header omits.
-func (t *Translation) redirect(d *routing.Redirect) *gatewayv1.HTTPRequestRedirectFilter {
+func (t *Translation) redirect(d *v1.Redirect) *gatewayv1.HTTPRequestRedirectFilter {
 	out := &gatewayv1.HTTPRequestRedirectFilter{StatusCode: new(cmp.Or(d.Status, 301)), Hostname: t.hostname(d.Authority), Path: t.fullPath(d.URI)}
 	if *out.StatusCode > 302 {
 		t.requireIstio(30)
@@ -218,7 +217,7 @@ func (t *Translation) redirect(d *routing.Redirect) *gatewayv1.HTTPRequestRedire
 
 // rewrite translates a rewrite. Istio replaces only the matched part of the path, which
 // is the whole path if the match is exact.
-func (t *Translation) rewrite(r *routing.Rewrite, blocks []plan.RouteMatch) *gatewayv1.HTTPURLRewriteFilter {
+func (t *Translation) rewrite(r *v1.Rewrite, blocks []plan.RouteMatch) *gatewayv1.HTTPURLRewriteFilter {
 	isPart := func(m plan.RouteMatch) bool { return m.Path.Exact == "" }
 	t.require(r.URI == "" || len(blocks) > 0 && !slices.ContainsFunc(blocks, isPart))
 	return &gatewayv1.HTTPURLRewriteFilter{Hostname: t.hostname(r.Authority), Path: t.fullPath(r.URI)}
@@ -259,7 +258,7 @@ func (t *Translation) mirror(to plan.Destination, percent float64) *gatewayv1.HT
 	return out
 }
 
-func (t *Translation) headerFilters(h *routing.Headers) (request, response *gatewayv1.HTTPHeaderFilter) {
+func (t *Translation) headerFilters(h *v1.Headers) (request, response *gatewayv1.HTTPHeaderFilter) {
 	if h == nil {
 		return nil, nil
 	}
@@ -268,7 +267,7 @@ func (t *Translation) headerFilters(h *routing.Headers) (request, response *gate
 
 // headerFilter translates header modifications. The API allows only one modification per header. It also has no
 // way to escape a %, which Envoy would treat as the start of a variable.
-func (t *Translation) headerFilter(h *routing.HeaderChange) *gatewayv1.HTTPHeaderFilter {
+func (t *Translation) headerFilter(h *v1.HeaderChange) *gatewayv1.HTTPHeaderFilter {
 	if h == nil || len(h.Set)+len(h.Add)+len(h.Remove) == 0 {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -17,21 +18,21 @@ func accessPointWarnings(st *state.State, service *intent.Object) []plan.Problem
 	for o := range st.List(intent.KindClient, service.Path) {
 		c := plan.NewClient(st, o)
 		allow, deny := c.SplitByAction()
-		if c.Spec.Access == intent.AccessAll {
+		if c.Spec.Access == v1.AccessAll {
 			allow = nil
 		}
 		for _, ap := range c.AccessPoints {
-			if w.spec.Authorization == intent.AuthorizeOpen {
+			if w.spec.Authorization == v1.AuthorizeOpen {
 				w.warn(ap.Path, "this rule has no effect, because the service's authorization is open and allows all callers")
 				continue
 			}
-			if c.Spec.Access == intent.AccessAll && ap.Spec.Action == intent.Allow {
+			if c.Spec.Access == v1.AccessAll && ap.Spec.Action == v1.Allow {
 				w.warn(ap.Path, "this rule has no effect, because the client has access: all; set access: listed")
 				continue
 			}
 			w.warnings = append(w.warnings, plan.AccessPointProblems(w.spec, ap)...)
 			w.warnOfEncodedPaths(&ap)
-			if ap.Spec.Action == intent.Deny {
+			if ap.Spec.Action == v1.Deny {
 				w.warnOfMissingToken(&ap, allow)
 				w.warnOfOtherSpellings(&ap)
 			} else {
@@ -64,7 +65,7 @@ func outsideCallerWarnings(st *state.State, service *intent.Object) []plan.Probl
 type accessPointWarner struct {
 	state    *state.State
 	service  *intent.Object
-	spec     *intent.ServiceSpec
+	spec     *v1.ServiceSpec
 	warnings []plan.Problem
 }
 
@@ -150,12 +151,12 @@ func isOpenEnded(path string) bool {
 
 // isGRPCOnly reports whether every HTTP port uses gRPC. gRPC servers accept only one spelling of a path.
 func (w *accessPointWarner) isGRPCOnly() bool {
-	return !slices.ContainsFunc(w.spec.AllPorts(), func(port intent.ServicePort) bool { return port.Protocol.IsHTTP() && port.Protocol != "GRPC" })
+	return !slices.ContainsFunc(w.spec.AllPorts(), func(port v1.ServicePort) bool { return port.Protocol.IsHTTP() && port.Protocol != "GRPC" })
 }
 
 // coversAccess reports whether access point a matches every call that b matches. It may return a false negative
 // for path templates.
-func (w *accessPointWarner) coversAccess(a, b *intent.AccessPointSpec) bool {
+func (w *accessPointWarner) coversAccess(a, b *v1.AccessPointSpec) bool {
 	if len(a.Users)+len(a.When) > 0 {
 		return false
 	}
@@ -166,7 +167,7 @@ func (w *accessPointWarner) coversAccess(a, b *intent.AccessPointSpec) bool {
 
 // overlapsAccess reports whether some call may match both access points, apart from users and
 // conditions.
-func (w *accessPointWarner) overlapsAccess(a, b *intent.AccessPointSpec) bool {
+func (w *accessPointWarner) overlapsAccess(a, b *v1.AccessPointSpec) bool {
 	aMethods, aPaths := plan.HTTPLimits(a)
 	bMethods, bPaths := plan.HTTPLimits(b)
 	return anyWithin(w.allPorts(a), w.allPorts(b), equal) && anyWithin(aMethods, bMethods, equal) &&
@@ -174,7 +175,7 @@ func (w *accessPointWarner) overlapsAccess(a, b *intent.AccessPointSpec) bool {
 }
 
 // allPorts returns the workload ports that ap lists. An empty result means all ports.
-func (w *accessPointWarner) allPorts(ap *intent.AccessPointSpec) []string {
+func (w *accessPointWarner) allPorts(ap *v1.AccessPointSpec) []string {
 	ports := plan.WorkloadPorts(w.spec, ap)
 	return append(ports.HTTP, ports.TCP...)
 }

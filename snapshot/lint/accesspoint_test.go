@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -149,7 +149,7 @@ func TestDeniedPaths(t *testing.T) {
 		{"/*", []string{"/", "/admin"}, nil},
 		{"*/", []string{"/", "/admin/"}, []string{"/admin"}},
 	} {
-		_, patterns := plan.HTTPLimits(&intent.AccessPointSpec{Action: intent.Deny, URL: []string{test.path}})
+		_, patterns := plan.HTTPLimits(&v1.AccessPointSpec{Action: v1.Deny, URL: []string{test.path}})
 		isDenied := func(path string) bool {
 			return slices.ContainsFunc(patterns, func(pattern string) bool { return pathWithin(path, pattern) })
 		}

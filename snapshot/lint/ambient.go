@@ -7,6 +7,7 @@ import (
 	apitype "istio.io/api/type/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/generate"
@@ -19,7 +20,7 @@ import (
 // ambientFailoverWarnings warns of callers that would fail over with sidecars, and don't in ambient mode.
 func ambientFailoverWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	visibility := st.Visibility(service)
-	if scope := visibility.Scope(); !st.MayUseAmbient() || scope == intent.ScopeDefault || scope == intent.ScopeCluster {
+	if scope := visibility.Scope(); !st.MayUseAmbient() || scope == v1.ScopeDefault || scope == v1.ScopeCluster {
 		return nil
 	}
 	clients := slices.Collect(st.List(intent.KindClient, service.Path))
@@ -49,7 +50,7 @@ func waypointRouteWarnings(st *state.State, service *intent.Object) clusterWarne
 		"Redirects with status 303, 307 or 308 require an istio.version of 1.30 or later in the cluster record"
 	return warnWhere(message, func(cluster *intent.Object) bool {
 		return st.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, cluster) &&
-			plan.ServedPlane(st, service, cluster) == intent.Ambient && !generate.HasHTTPRoutes(diff.Generate(st, services[0], cluster).Plan)
+			plan.ServedPlane(st, service, cluster) == v1.Ambient && !generate.HasHTTPRoutes(diff.Generate(st, services[0], cluster).Plan)
 	})
 }
 
@@ -62,7 +63,7 @@ func remoteCallerWarnings(st *state.State, service *intent.Object) clusterWarner
 	message := "clients or ingress gateways in other clusters can call only the pods that have sidecars, so their calls fail as the pods move to ambient mode: " +
 		"set dataPlane to sidecar for app " + app + ", or run the service in its callers' clusters"
 	return warnWhere(message, func(cluster *intent.Object) bool {
-		if !st.IsAppOnCluster(group, app, cluster) || st.DataPlane(group, app, cluster) != intent.Mixed {
+		if !st.IsAppOnCluster(group, app, cluster) || st.DataPlane(group, app, cluster) != v1.Mixed {
 			return false
 		}
 		s := diff.Generate(st, st.IntentsOfService(service)[0], cluster).Plan.Service
@@ -108,9 +109,9 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 			return []string{"routes and the traffic policy have no effect on ambient clients, because a service with management.sidecarProxy: no has no waypoint: remove that setting"}
 		case plan.WaypointOf(st, service, cluster) == "":
 			return out
-		case len(spec.JWT) > 0 && !intent.RestrictsCallers(service) && plane == intent.Ambient:
+		case len(spec.JWT) > 0 && !intent.RestrictsCallers(service) && plane == v1.Ambient:
 			out = append(out, "callers with sidecars or outside the mesh are refused, because only the waypoint checks tokens: move them to ambient mode")
-		case len(spec.JWT) > 0 && !intent.RestrictsCallers(service) && plane == intent.Mixed:
+		case len(spec.JWT) > 0 && !intent.RestrictsCallers(service) && plane == v1.Mixed:
 			out = append(out, "tokens are not validated for calls that reach an ambient pod without passing the waypoint: set authorization to clients, or finish the migration soon")
 		}
 		for other := range st.List(intent.KindService, group) {
@@ -160,7 +161,7 @@ func ownPolicyWarnings(st *state.State, unit *intent.Object) clusterWarner {
 	}
 	return func(cluster *intent.Object) (out []string) {
 		for _, path := range plan.ClusterUnits(st, cluster.Path) {
-			spec, isService := st.Get(path).Spec.(*intent.ServiceSpec)
+			spec, isService := st.Get(path).Spec.(*v1.ServiceSpec)
 			if !isService || r.Namespace != st.Namespace(path) && r.Namespace != plan.RootNamespace(cluster.ClusterSpec()) {
 				continue
 			}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -45,7 +46,7 @@ func clientIdentityWarnings(st *state.State, service *intent.Object) []plan.Prob
 func clientLabelWarnings(st *state.State, service *intent.Object) (out []plan.Problem) {
 	for rule := range st.RoutingRules(service.Path) {
 		var names []string
-		for _, match := range rule.RoutingRuleSpec().Match {
+		for _, match := range rule.RouteSpec().Match {
 			names = append(names, match.Clients...)
 		}
 		for _, name := range sorted.Unique(names) {
@@ -77,7 +78,7 @@ func sharedAccountWarnings(st *state.State, service *intent.Object) (out []plan.
 // plaintextClientWarnings warns of plaintext clients that an open service refuses.
 func plaintextClientWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	spec := service.ServiceSpec()
-	if spec.Authorization != intent.AuthorizeOpen || spec.TLSMode() != intent.TLSMutual || !st.HasPlaintextClient(service.Path) {
+	if spec.Authorization != v1.AuthorizeOpen || spec.TLSMode() != v1.TLSMutual || !st.HasPlaintextClient(service.Path) {
 		return nil
 	}
 	return []plan.Problem{plan.NewProblem(service.Path, "plaintext clients are refused, because a service with authorization: open has no policy that checks addresses: set authorization to clients")}

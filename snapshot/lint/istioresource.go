@@ -8,6 +8,7 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/check"
 	"github.com/meshwright/meshwright/snapshot/generate"
@@ -67,7 +68,7 @@ func serviceEntryOf(st *state.State, unit *intent.Object) (entry *networking.Ser
 // protocol other than HTTP.
 func sharedConnectionPort(a, b *networking.ServiceEntry) (number uint32, isShared bool) {
 	isHTTP := func(port *networking.ServicePort) bool {
-		return intent.Protocol(strings.ToUpper(port.Protocol)).IsHTTP()
+		return v1.Protocol(strings.ToUpper(port.Protocol)).IsHTTP()
 	}
 	for _, port := range a.GetPorts() {
 		for _, other := range b.GetPorts() {
@@ -92,7 +93,7 @@ func xdsWarnings(st *state.State, unit *intent.Object) clusterWarner {
 	}
 	return func(cluster *intent.Object) []string {
 		limitation := resource.XDSLimitation(r, plan.ReleaseOf(cluster))
-		if limitation == "" || cluster.ClusterSpec().Delivery == intent.DeliverBundle {
+		if limitation == "" || cluster.ClusterSpec().Delivery == v1.DeliverBundle {
 			return nil
 		}
 		return []string{limitation}

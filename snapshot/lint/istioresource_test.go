@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -72,7 +73,7 @@ func TestObjectsThatNeedAPIServer(t *testing.T) {
 	for name, test := range map[string]struct {
 		id       resource.TypeID
 		spec     string
-		metadata intent.KubernetesMetadata
+		metadata v1.KubernetesMetadata
 		want     string
 	}{
 		"HTTP to endpoints":     {id: resource.ServiceEntry, spec: entry("a.example", "HTTP", endpoints), want: unresolved},
@@ -84,23 +85,23 @@ func TestObjectsThatNeedAPIServer(t *testing.T) {
 		"TLS by DNS":            {id: resource.ServiceEntry, spec: entry("a.example", "TLS", byDNS)},
 		"a wildcard":            {id: resource.ServiceEntry, spec: entry("*.a.example", "HTTP", endpoints)},
 		"an address":            {id: resource.ServiceEntry, spec: entry("a.example", "HTTP", endpoints+`,"addresses":["192.0.2.2"]`)},
-		"allocation turned off": {id: resource.ServiceEntry, spec: entry("a.example", "HTTP", endpoints), metadata: intent.KubernetesMetadata{Labels: map[string]string{autoAssign: "false"}}},
+		"allocation turned off": {id: resource.ServiceEntry, spec: entry("a.example", "HTTP", endpoints), metadata: v1.KubernetesMetadata{Labels: map[string]string{autoAssign: "false"}}},
 		"a WasmPlugin":          {id: resource.WasmPlugin, spec: `{"url":"oci://a.example/plugin"}`, want: "on c0, istiod reads WasmPlugins only from the API server: write a TrafficExtension instead"},
 		"a WorkloadGroup":       {id: resource.WorkloadGroup, spec: `{"template":{}}`, want: "on c0, c2, workloads can register only with WorkloadGroups in the API server: manage the WorkloadGroup there"},
 		"a WorkloadEntry":       {id: resource.WorkloadEntry, spec: `{"address":"192.0.2.1"}`},
 		"health checks": {
-			id: resource.WorkloadEntry, spec: `{"address":"192.0.2.1"}`, metadata: intent.KubernetesMetadata{Annotations: map[string]string{"proxy.istio.io/health-checks-enabled": "true"}},
+			id: resource.WorkloadEntry, spec: `{"address":"192.0.2.1"}`, metadata: v1.KubernetesMetadata{Annotations: map[string]string{"proxy.istio.io/health-checks-enabled": "true"}},
 			want: "on c0, c2, istiod records a workload's health and connection only in the API server: manage the WorkloadEntry there",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m, bundled, old := fleettest.Clusters(t, 1), fleettest.ClusterSpec(1), fleettest.ClusterSpec(2)
-			bundled.Delivery, old.Istio = intent.DeliverBundle, &intent.IstioInstall{Version: "1.29.6"}
+			bundled.Delivery, old.Istio = v1.DeliverBundle, &v1.IstioInstall{Version: "1.29.6"}
 			m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(1), bundled), fleettest.PutOp(t, fleettest.ClusterPath(2), old))
 			m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
 			typ, raw, path := resource.Types[test.id], fleettest.IstioResourceSpec("r", 0, 1, 2), fleettest.IstioResourcePath(0, 0)
 			test.metadata.Name = "r"
-			raw.Resource = intent.KubernetesObject{APIVersion: typ.APIVersion(), Kind: typ.Kind, Metadata: test.metadata, Spec: json.RawMessage(test.spec)}
+			raw.Resource = v1.KubernetesObject{APIVersion: typ.APIVersion(), Kind: typ.Kind, Metadata: test.metadata, Spec: json.RawMessage(test.spec)}
 			m.MustApply(t, fleettest.PutOp(t, path, raw))
 
 			var got []string

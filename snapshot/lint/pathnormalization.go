@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -25,24 +26,24 @@ func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
 	}
 	var clusters []intent.Path
 	for _, c := range w.state.RecordsOf(w.state.ServerClusters(w.service)) {
-		if c.ClusterSpec().PathNormalization() != intent.DecodeAndMergeSlashes && plan.ServedPlane(w.state, w.service, c).HasZtunnel() {
+		if c.ClusterSpec().PathNormalization() != v1.DecodeAndMergeSlashes && plan.ServedPlane(w.state, w.service, c).HasZtunnel() {
 			clusters = append(clusters, c.Path)
 		}
 	}
 	if len(clusters) > 0 {
 		w.warn(ap.Path, "%s, because Istio does not decode slashes on %s: for ambient pods, set istio.pathNormalization to %s in the cluster record, and upgrade istiod with the cluster's new Helm values",
-			consequence, w.state.DescribeClusters(clusters), intent.DecodeAndMergeSlashes)
+			consequence, w.state.DescribeClusters(clusters), v1.DecodeAndMergeSlashes)
 	}
 }
 
 // describeBypass describes a call that uses an encoded slash to bypass an access point's path. It returns "" if
 // no such call exists.
-func describeBypass(action intent.Action, path string) string {
+func describeBypass(action v1.Action, path string) string {
 	prefix, _, hasWildcard := strings.Cut(strings.ReplaceAll(path, "{*", "*"), "*")
 	switch {
 	case strings.Trim(path, "/*") == "":
 		return ""
-	case action == intent.Deny:
+	case action == v1.Deny:
 		return "calls to /%2F" + strings.Trim(path, "/*") + " are not denied"
 	case hasWildcard && prefix != "":
 		return "calls such as " + prefix + "..%2Fadmin are allowed"

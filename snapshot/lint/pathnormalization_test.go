@@ -4,34 +4,34 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
 func TestEncodedPaths(t *testing.T) {
 	for _, c := range []struct {
-		plane         intent.DataPlane
+		plane         v1.DataPlane
 		normalization string
-		action        intent.Action
+		action        v1.Action
 		path, want    string
 	}{
-		{intent.Sidecar, "", intent.Deny, "/admin", ""},
-		{intent.Sidecar, "NONE", intent.Allow, "/items/*", ""},
-		{intent.Ambient, "", intent.Deny, "/admin", ""},
-		{intent.Ambient, "", intent.Allow, "/items/*", ""},
-		{intent.Ambient, "DECODE_AND_MERGE_SLASHES", intent.Deny, "/admin", ""},
-		{intent.Ambient, "DEFAULT", intent.Deny, "/admin", "calls to /%2Fadmin are not denied"},
-		{intent.Ambient, "MERGE_SLASHES", intent.Deny, "/items/private/*", "calls to /%2Fitems/private are not denied"},
-		{intent.Ambient, "MERGE_SLASHES", intent.Allow, "/items/*", "calls such as /items/..%2Fadmin are allowed"},
-		{intent.Ambient, "BASE", intent.Allow, "/items/{*}", "calls such as /items/..%2Fadmin are allowed"},
-		{intent.Ambient, "BASE", intent.Allow, "/items", ""},
-		{intent.Ambient, "BASE", intent.Deny, "/*", ""},
+		{v1.Sidecar, "", v1.Deny, "/admin", ""},
+		{v1.Sidecar, "NONE", v1.Allow, "/items/*", ""},
+		{v1.Ambient, "", v1.Deny, "/admin", ""},
+		{v1.Ambient, "", v1.Allow, "/items/*", ""},
+		{v1.Ambient, "DECODE_AND_MERGE_SLASHES", v1.Deny, "/admin", ""},
+		{v1.Ambient, "DEFAULT", v1.Deny, "/admin", "calls to /%2Fadmin are not denied"},
+		{v1.Ambient, "MERGE_SLASHES", v1.Deny, "/items/private/*", "calls to /%2Fitems/private are not denied"},
+		{v1.Ambient, "MERGE_SLASHES", v1.Allow, "/items/*", "calls such as /items/..%2Fadmin are allowed"},
+		{v1.Ambient, "BASE", v1.Allow, "/items/{*}", "calls such as /items/..%2Fadmin are allowed"},
+		{v1.Ambient, "BASE", v1.Allow, "/items", ""},
+		{v1.Ambient, "BASE", v1.Deny, "/*", ""},
 	} {
 		m, cluster := fleettest.Fleet(t, 2), fleettest.ClusterSpec(0)
-		cluster.DataPlane, cluster.Delivery = c.plane, intent.DeliverBundle
-		cluster.Istio = &intent.IstioInstall{PathNormalization: c.normalization}
+		cluster.DataPlane, cluster.Delivery = c.plane, v1.DeliverBundle
+		cluster.Istio = &v1.IstioInstall{PathNormalization: c.normalization}
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), cluster))
-		point := &intent.AccessPointSpec{Action: c.action, URL: []string{c.path}, Access: []string{"PUT"}}
+		point := &v1.AccessPointSpec{Action: c.action, URL: []string{c.path}, Access: []string{"PUT"}}
 		warnings, err := validateWrite(t, m, nil, fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c/access-points/paths", point))
 		if err != nil {
 			t.Fatal(err)

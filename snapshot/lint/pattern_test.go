@@ -5,12 +5,13 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
 func TestLongListWarnings(t *testing.T) {
 	m, path := fleettest.Shops(t, fleettest.Chain{Shops: 4 * (maxQuietList + 1), HasTrustDomains: true}), fleettest.ChainService("central-0")
-	service := func(scope intent.Scope, isExact bool) intent.Op {
+	service := func(scope v1.Scope, isExact bool) intent.Op {
 		spec := fleettest.ChainServiceSpec("central-0")
 		spec.Scope, spec.ExactPrincipals = scope, isExact
 		return fleettest.PutOp(t, path, spec)
@@ -21,8 +22,8 @@ func TestLongListWarnings(t *testing.T) {
 		op    intent.Op
 		want  string
 	}{
-		{"a pattern", service(intent.ScopeFleet, false), ""},
-		{"a quarter of the shops", service(intent.ScopeRegion, false), "a dedicated prefix"},
+		{"a pattern", service(v1.ScopeFleet, false), ""},
+		{"a quarter of the shops", service(v1.ScopeRegion, false), "a dedicated prefix"},
 		{"no service account", fleettest.PutOp(t, path+"/clients/local-0", noAccount), "set a serviceAccount"},
 		{"a list on purpose", service("", true), ""},
 	} {

@@ -2,6 +2,7 @@ package lint
 
 import (
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -19,7 +20,7 @@ func peerWarnings(st *state.State, service *intent.Object) []plan.Problem {
 		fix = "set peers: allow"
 	case st.ServerAccount(service).Name != "":
 		fix += ", or set peers: allow to admit every pod with this account"
-	case spec.Peers == intent.PeersAllow:
+	case spec.Peers == v1.PeersAllow:
 		obstacle += ", and peers: allow requires it"
 	}
 	return []plan.Problem{plan.NewProblem(service.Path, "the service's pods can't call each other, because %s. If they need to, %s. Otherwise set peers: deny", obstacle, fix)}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
@@ -37,12 +38,12 @@ func TestPeerWarningAppearsOnce(t *testing.T) {
 		return []intent.Op{fleettest.PutOp(t, path, spec), fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec())}
 	}
 
-	expectWarnings(t, m, service(intent.AuthorizeAudit, "", 80))
-	expectWarnings(t, m, service(intent.AuthorizeClients, "", 80), "the service's pods can't call each other, because other apps may also use the service account default. "+
+	expectWarnings(t, m, service(v1.AuthorizeAudit, "", 80))
+	expectWarnings(t, m, service(v1.AuthorizeClients, "", 80), "the service's pods can't call each other, because other apps may also use the service account default. "+
 		"If they need to, use a dedicated service account for the app, or set peers: allow to admit every pod with this account. Otherwise set peers: deny")
-	expectWarnings(t, m, service(intent.AuthorizeClients, "", 81))
-	expectWarnings(t, m, service(intent.AuthorizeClients, intent.PeersAllow, 81))
-	expectWarnings(t, m, service(intent.AuthorizeClients, intent.PeersDeny, 81))
+	expectWarnings(t, m, service(v1.AuthorizeClients, "", 81))
+	expectWarnings(t, m, service(v1.AuthorizeClients, v1.PeersAllow, 81))
+	expectWarnings(t, m, service(v1.AuthorizeClients, v1.PeersDeny, 81))
 }
 
 // TestHeadlessServiceForPeers checks the usual pair of Services that a Helm chart creates for a StatefulSet.

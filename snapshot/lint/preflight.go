@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -24,7 +25,7 @@ func preflightWarnings(st *state.State, service *intent.Object) []plan.Problem {
 
 func hasCORSRoute(st *state.State, service *intent.Object) bool {
 	for rule := range st.RulesOfService(service) {
-		if rule.RoutingRuleSpec().CORS != nil {
+		if rule.RouteSpec().CORS != nil {
 			return true
 		}
 	}
@@ -36,7 +37,7 @@ func allowsPreflights(st *state.State, service *intent.Object) bool {
 	for _, client := range st.ClientsWithCIDRs(service.Path) {
 		for o := range st.List(intent.KindAccessPoint, client.Path) {
 			ap := o.AccessPointSpec()
-			if ap.Action == intent.Allow && len(ap.Users) == 0 && slices.Contains(ap.Access, "OPTIONS") {
+			if ap.Action == v1.Allow && len(ap.Users) == 0 && slices.Contains(ap.Access, "OPTIONS") {
 				return true
 			}
 		}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -13,7 +13,7 @@ func TestProtocolChangeWarnings(t *testing.T) {
 	m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
 	m.MustApply(t, fleettest.ServiceOps(t, 0, 0)[:2]...) // without the access point
 	for _, step := range []struct {
-		protocol intent.Protocol
+		protocol v1.Protocol
 		want     []string
 	}{
 		{"TCP", []string{"service in0: port 8080 changes from HTTP to TCP: if that is not intended, set protocol: HTTP"}},

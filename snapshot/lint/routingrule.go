@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -17,7 +17,7 @@ func routeWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	rules := plan.RoutingRules(st, services)
 	// On non-HTTP ports, connections follow the first catch-all rule that has a split, so a rule without a
 	// split does not shadow it.
-	connections := slices.ContainsFunc(intent.MergeServiceSpecs(services).AllPorts(), func(p intent.ServicePort) bool { return !p.Protocol.IsHTTP() })
+	connections := slices.ContainsFunc(intent.MergeServiceSpecs(services).AllPorts(), func(p v1.ServicePort) bool { return !p.Protocol.IsHTTP() })
 	var out []plan.Problem
 	for i, r := range rules {
 		for _, before := range rules[:i] {
@@ -35,12 +35,12 @@ func routeWarnings(st *state.State, service *intent.Object) []plan.Problem {
 
 // coversRule reports whether wide is certain to match every call that narrow matches, that is, whether each
 // match block of narrow is within a match block of wide.
-func coversRule(wide, narrow *intent.RoutingRuleSpec) bool {
+func coversRule(wide, narrow *v1.RouteSpec) bool {
 	return allWithin(narrow.Match, wide.Match, matchWithin)
 }
 
 // matchWithin reports whether wide is certain to match every call that narrow matches.
-func matchWithin(narrow, wide routing.Match) bool {
+func matchWithin(narrow, wide v1.Match) bool {
 	if wide.Path != nil && (narrow.Path == nil || !coversString(*wide.Path, *narrow.Path)) {
 		return false
 	}
@@ -48,14 +48,14 @@ func matchWithin(narrow, wide routing.Match) bool {
 		allWithin(narrow.Methods, wide.Methods, equal) && allWithin(narrow.Clients, wide.Clients, equal)
 }
 
-func coversString(wide, narrow routing.StringMatch) bool {
+func coversString(wide, narrow v1.StringMatch) bool {
 	if wide.Prefix != "" && narrow.Regex == "" {
 		return strings.HasPrefix(narrow.Exact+narrow.Prefix, wide.Prefix) // one of them is ""
 	}
 	return wide == narrow
 }
 
-func coversStrings(wide, narrow map[string]routing.StringMatch) bool {
+func coversStrings(wide, narrow map[string]v1.StringMatch) bool {
 	for name, w := range wide {
 		if n, ok := narrow[name]; !ok || !coversString(w, n) {
 			return false
@@ -65,8 +65,8 @@ func coversStrings(wide, narrow map[string]routing.StringMatch) bool {
 }
 
 // lowerKeys returns a copy of headers with lowercase header names.
-func lowerKeys(headers map[string]routing.StringMatch) map[string]routing.StringMatch {
-	out := map[string]routing.StringMatch{}
+func lowerKeys(headers map[string]v1.StringMatch) map[string]v1.StringMatch {
+	out := map[string]v1.StringMatch{}
 	for name, value := range headers {
 		out[strings.ToLower(name)] = value
 	}

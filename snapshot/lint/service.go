@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -33,8 +34,8 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 		limits, limited := intent.RestrictsCallers(service), intent.RestrictsCallers(other)
 		shared := plan.CommonPorts(plan.TargetPorts(spec.AllPorts()), other)
 		if intent.IsSameService(service, other) {
-			if spec.TLSMode() == intent.TLSNone && !spec.ExternalSupport && theirs.TLSMode() == intent.TLSMutual && len(shared) > 0 {
-				out = append(out, plan.NewProblem(service.Path, "management.tlsType %s has no effect on ports %s: %s describes the same service and requires mutual TLS there", intent.TLSNone, strings.Join(shared, ", "), other.Path))
+			if spec.TLSMode() == v1.TLSNone && !spec.ExternalSupport && theirs.TLSMode() == v1.TLSMutual && len(shared) > 0 {
+				out = append(out, plan.NewProblem(service.Path, "management.tlsType %s has no effect on ports %s: %s describes the same service and requires mutual TLS there", v1.TLSNone, strings.Join(shared, ", "), other.Path))
 			}
 			continue
 		}

@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -21,7 +21,7 @@ func TestOverlappingSelectorWarnings(t *testing.T) {
 	}
 	a, b := fleettest.ServicePath(0, 0), fleettest.ServicePath(1, 1)
 	other := fleettest.ServiceSpec(1)
-	other.AppLabel, other.Authorization = fleettest.ServiceSpec(0).AppLabel, intent.AuthorizeOpen
+	other.AppLabel, other.Authorization = fleettest.ServiceSpec(0).AppLabel, v1.AuthorizeOpen
 	m.MustApply(t, fleettest.ServiceOps(t, 0, 0)...)
 	m.MustApply(t, fleettest.PutOp(t, b, other))
 	warnings := func(p intent.Path) []string {
@@ -41,7 +41,7 @@ func TestOverlappingSelectorWarnings(t *testing.T) {
 		wantA, wantB []string
 	}{
 		{func() {}, nil, limited},
-		{func() { other.Authorization = intent.AuthorizeClients }, both(b, a), both(a, b)},
+		{func() { other.Authorization = v1.AuthorizeClients }, both(b, a), both(a, b)},
 		{func() { other.TargetPort = 9090 }, nil, nil},
 	} {
 		step.change()
@@ -62,7 +62,7 @@ func TestSecondNameOfService(t *testing.T) {
 	equal := append(fleettest.ServiceOps(t, 0, 1), fleettest.PutOp(t, b, second))
 	m.MustApply(t, equal...)
 	audited, stranger := *second, fleettest.ClientSpec()
-	audited.Authorization, stranger.ServiceAccount = intent.AuthorizeAudit, "stranger"
+	audited.Authorization, stranger.ServiceAccount = v1.AuthorizeAudit, "stranger"
 	for name, tc := range map[string]struct {
 		change    intent.Op
 		hasWarned bool
@@ -70,7 +70,7 @@ func TestSecondNameOfService(t *testing.T) {
 		"equal clients":    {fleettest.PutOp(t, b, second), false},
 		"another client":   {fleettest.PutOp(t, b+"/clients/more", stranger), true},
 		"another identity": {fleettest.PutOp(t, b+"/clients/c", stranger), true},
-		"a deny rule":      {fleettest.PutOp(t, a+"/clients/c/access-points/no", &intent.AccessPointSpec{Action: intent.Deny, URL: []string{"/admin"}, Access: []string{"GET"}}), true},
+		"a deny rule":      {fleettest.PutOp(t, a+"/clients/c/access-points/no", &v1.AccessPointSpec{Action: v1.Deny, URL: []string{"/admin"}, Access: []string{"GET"}}), true},
 		"audit mode":       {fleettest.PutOp(t, b, &audited), true},
 	} {
 		st, _, err := rules.Apply(m.State(), rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: []intent.Op{tc.change}})
@@ -89,25 +89,25 @@ func TestSidecarlessWarnings(t *testing.T) {
 	in := fleettest.ServicePath(0, 0)
 	client := fleettest.ClientSpec()
 	client.CIDRs = []string{"10.0.0.0/8", "0.0.0.0/0", "::/0"}
-	everything := &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"*"}, Access: []string{"*"}, Ports: []int{8080}}
+	everything := &v1.AccessPointSpec{Action: v1.Allow, URL: []string{"*"}, Access: []string{"*"}, Ports: []int{8080}}
 	const onlyPorts = "methods, paths, users and when can't be enforced without a sidecar: only ports are checked"
 	for _, test := range []struct {
 		name string
-		set  func(*intent.ServiceSpec)
+		set  func(*v1.ServiceSpec)
 		want []plan.Problem
 	}{
-		{"with a proxy", func(*intent.ServiceSpec) {}, nil},
-		{"without a sidecar", func(s *intent.ServiceSpec) {
-			s.Management = &intent.Management{SidecarProxy: "no"}
-			s.TrafficPolicy, s.GlobalName = &routing.TrafficPolicy{}, "svc.example"
+		{"with a proxy", func(*v1.ServiceSpec) {}, nil},
+		{"without a sidecar", func(s *v1.ServiceSpec) {
+			s.Management = &v1.Management{SidecarProxy: "no"}
+			s.TrafficPolicy, s.GlobalName = &v1.TrafficPolicy{}, "svc.example"
 		}, []plan.Problem{
 			{Intent: in + "/clients/c", Message: "0.0.0.0/0 accepts every address, and without a sidecar nothing authenticates callers"},
 			{Intent: in + "/clients/c", Message: "::/0 accepts every address, and without a sidecar nothing authenticates callers"},
 			{Intent: in + "/clients/c/access-points/ap", Message: onlyPorts},
 		}},
-		{"without a mesh", func(s *intent.ServiceSpec) {
-			s.ServiceMesh, s.Management = "none", &intent.Management{SidecarProxy: "yes"}
-			s.TrafficPolicy, s.GlobalName = &routing.TrafficPolicy{}, "svc.example"
+		{"without a mesh", func(s *v1.ServiceSpec) {
+			s.ServiceMesh, s.Management = "none", &v1.Management{SidecarProxy: "yes"}
+			s.TrafficPolicy, s.GlobalName = &v1.TrafficPolicy{}, "svc.example"
 		}, []plan.Problem{
 			{Intent: in, Message: "trafficPolicy has no effect without the mesh's proxies"},
 			{Intent: in, Message: "globalName has no effect without a mesh: clients call the service as svc0.shop"},

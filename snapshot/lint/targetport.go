@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -29,7 +30,7 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 	}
 	for o := range st.List(intent.KindAccessPoint, service.Path) {
 		ap := o.AccessPointSpec()
-		if ap.Action == intent.Deny {
+		if ap.Action == v1.Deny {
 			if ports := plan.OverdeniedPorts(spec, ap); len(ports) > 0 {
 				out = append(out, plan.NewProblem(o.Path, "this deny rule also applies to ports %s, because the Kubernetes Service's target ports are unknown: specify targetPort for each port", strings.Join(ports, ", ")))
 			}
@@ -58,7 +59,7 @@ func admitsByPort(st *state.State, service *intent.Object) bool {
 		return true
 	}
 	for other := range st.ServicesWithSamePods(service) {
-		acceptsPlainText := spec.TLSMode() != intent.TLSMutual && other.ServiceSpec().TLSMode() == intent.TLSMutual
+		acceptsPlainText := spec.TLSMode() != v1.TLSMutual && other.ServiceSpec().TLSMode() == v1.TLSMutual
 		if runTogether(st, service, other) && (isRestricted || intent.RestrictsCallers(other) || acceptsPlainText) {
 			return true
 		}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -30,7 +31,7 @@ func sidecarCallerClusters(st *state.State, service *intent.Object) []intent.Pat
 		}
 	}
 	if st.ExternalHost(service) != "" {
-		add(st.ServerClusters(service), func(c *intent.Object) bool { return c.ClusterSpec().Gateway(intent.Ingress) != nil })
+		add(st.ServerClusters(service), func(c *intent.Object) bool { return c.ClusterSpec().Gateway(v1.Ingress) != nil })
 	}
 	return state.UniteClusters(lists...)
 }

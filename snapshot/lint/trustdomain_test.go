@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
 func TestReusedDomainWarnings(t *testing.T) {
 	m := fleettest.Shops(t, fleettest.Chain{Shops: 6, HasTrustDomains: true})
 	put := func(shop int, domain string) intent.Op {
-		return fleettest.PutOp(t, fleettest.ShopPath(shop), &intent.ClusterSpec{TrustDomain: domain})
+		return fleettest.PutOp(t, fleettest.ShopPath(shop), &v1.ClusterSpec{TrustDomain: domain})
 	}
 	for _, step := range []struct {
 		write string

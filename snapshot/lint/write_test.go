@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/admission"
@@ -36,7 +37,7 @@ func TestOlderReleaseWarnings(t *testing.T) {
 	raw.Resource.Kind, raw.Resource.Spec = "DestinationRule", json.RawMessage(`{"host":"a.example.com","trafficPolicy":{"loadBalancer":{"backendUtilization":{}}}}`)
 	m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), raw))
 	cluster := fleettest.ClusterSpec(0)
-	cluster.Istio = &intent.IstioInstall{Version: "1.30.4"}
+	cluster.Istio = &v1.IstioInstall{Version: "1.30.4"}
 	warnings, err := validateWrite(t, m, nil, fleettest.PutOp(t, fleettest.ClusterPath(0), cluster))
 	if err != nil {
 		t.Fatal(err)

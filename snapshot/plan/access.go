@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
@@ -11,7 +12,7 @@ import (
 // Access describes who may call a service's pods, according to one service intent.
 type Access struct {
 	Inbound  intent.Path
-	JWT      []intent.JWTRule // the issuers whose tokens are accepted
+	JWT      []v1.JWTRule // the issuers whose tokens are accepted
 	Policies []Policy
 }
 
@@ -20,7 +21,7 @@ type Access struct {
 type Policy struct {
 	Kind    PolicyKind
 	Owner   intent.Path // the intent that the policy belongs to
-	Action  intent.Action
+	Action  v1.Action
 	Rules   []AccessRule
 	Origins []intent.Path // other intents that contribute to the policy
 	Ztunnel ZtunnelMode
@@ -142,25 +143,25 @@ func (p *service) restrictsCallers() bool { return intent.RestrictsCallers(p.int
 // Each client has its own ALLOW policy, and a DENY policy if it has DENY access points. If no client may call,
 // an ALLOW policy without rules refuses every call. Without any ALLOW policy, Istio would allow all callers.
 func clientPolicies(p *service, out *report) (policies []Policy) {
-	if p.spec.TLSMode() == intent.TLSNone && len(p.clients) > 0 && p.Ambient.Plane.HasSidecars() {
+	if p.spec.TLSMode() == v1.TLSNone && len(p.clients) > 0 && p.Ambient.Plane.HasSidecars() {
 		out.problem(p.intent.Path, "calls from clients in the same cluster are refused: clients are identified by mutual TLS, which management.tlsType NONE disables")
 	}
 	hasAllow, hasPlaintextClient := false, p.state.HasPlaintextClient(p.intent.Path)
 	for _, c := range p.clients {
 		callers := clientCallers(p, &c, out)
-		add := func(action intent.Action, scopes []Scope, origins []AccessPoint) {
+		add := func(action v1.Action, scopes []Scope, origins []AccessPoint) {
 			scopes = restrictToOwnPorts(p, action, &c, scopes, out)
 			var rules []AccessRule
-			hasAddresses := callers.Addresses != nil && (action == intent.Deny || !p.isOutOfScope(&c))
+			hasAddresses := callers.Addresses != nil && (action == v1.Deny || !p.isOutOfScope(&c))
 			if len(scopes) > 0 && (len(callers.Identities) > 0 || hasAddresses) {
 				rules = []AccessRule{{callers, scopes}}
-				if action == intent.Allow && hasPlaintextClient {
+				if action == v1.Allow && hasPlaintextClient {
 					rules[0].Callers.Addresses = separatePlaintext(p, &c, callers.Addresses)
 				}
 			}
 			rules = append(rules, outsideRules(p, &c, action, scopes)...)
 			if len(rules) > 0 {
-				hasAllow = hasAllow || action == intent.Allow
+				hasAllow = hasAllow || action == v1.Allow
 				policies = append(policies, Policy{Kind: ClientPolicy, Owner: c.Path, Action: action, Rules: rules, Origins: accessPointPaths(origins)})
 			}
 		}
@@ -169,11 +170,11 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 		if p.state.RestrictsClient(p.state.Get(c.Path)) {
 			scopes, origins = mergedScopes(p.spec, allow, out), allow
 		}
-		add(intent.Allow, scopes, origins)
-		add(intent.Deny, mergedScopes(p.spec, deny, out), deny)
+		add(v1.Allow, scopes, origins)
+		add(v1.Deny, mergedScopes(p.spec, deny, out), deny)
 	}
 	if !hasAllow {
-		policies = append(policies, Policy{Kind: DefaultPolicy, Owner: p.intent.Path, Action: intent.Allow})
+		policies = append(policies, Policy{Kind: DefaultPolicy, Owner: p.intent.Path, Action: v1.Allow})
 	}
 	return append(policies, peerPolicies(p)...)
 }
@@ -191,7 +192,7 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 	case len(callers.Identities) > 0, p.isOutOfScope(c):
 	case p.callsOnlyThroughIngress(c):
 		if len(outsidePorts(p.state, p.intent)) == 0 {
-			out.problem(c.Path, "the client's app is not placed on any cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from the client's cidrs: set plaintext: true if the client has no sidecar, place app %s on a cluster, or have the client call through an ingress gateway (externalSupport)", intent.TLSMutual, c.Spec.App)
+			out.problem(c.Path, "the client's app is not placed on any cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from the client's cidrs: set plaintext: true if the client has no sidecar, place app %s on a cluster, or have the client call through an ingress gateway (externalSupport)", v1.TLSMutual, c.Spec.App)
 		}
 		return Callers{}
 	case p.state.IsOutsideClient(p.state.Get(c.Path)):
@@ -206,13 +207,13 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 }
 
 func clientAddresses(p *service, c *Client, out *report) *Addresses {
-	a := &Addresses{CIDRs: sorted.Unique(c.Spec.CIDRs), IsPlaintextOnly: c.Spec.Plaintext, ExceptNamespaces: GatewayNamespaces(p.clusterSpec.GatewaysOf(intent.Ingress))}
+	a := &Addresses{CIDRs: sorted.Unique(c.Spec.CIDRs), IsPlaintextOnly: c.Spec.Plaintext, ExceptNamespaces: GatewayNamespaces(p.clusterSpec.GatewaysOf(v1.Ingress))}
 	if !HasEastWestGateway(p.cluster) {
 		return a
 	}
 	services := p.servicesWithCommonPods()
 	if p.Ambient.IsServed() { // ztunnel drops a rule that has a condition on the server name
-		if p.Ambient.Plane == intent.Ambient || !p.hasRemoteClients && len(services) == 1 {
+		if p.Ambient.Plane == v1.Ambient || !p.hasRemoteClients && len(services) == 1 {
 			return a
 		}
 		out.problem(c.Path, "the service's ambient pods don't accept this client by its cidrs while sidecars in other clusters may also call the service: set dataPlane to ambient to enable the cidrs")
@@ -232,7 +233,7 @@ func separatePlaintext(p *service, c *Client, addresses *Addresses) *Addresses {
 		return nil
 	}
 	limited := *addresses
-	limited.IsMutualTLSOnly = !c.Spec.Plaintext && p.intent.ServiceSpec().TLSMode() == intent.TLSMutual
+	limited.IsMutualTLSOnly = !c.Spec.Plaintext && p.intent.ServiceSpec().TLSMode() == v1.TLSMutual
 	return &limited
 }
 
@@ -252,5 +253,5 @@ func openPolicies(p *service) []Policy {
 	if len(limited) == 0 || len(ports) == 0 {
 		return nil
 	}
-	return []Policy{{Kind: DefaultPolicy, Owner: p.intent.Path, Action: intent.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}, Origins: limited}}
+	return []Policy{{Kind: DefaultPolicy, Owner: p.intent.Path, Action: v1.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}, Origins: limited}}
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -20,7 +20,7 @@ const AmbientNeedsTargetPort = "calls go directly to the service's pods when it 
 // pods. See docs/tasks/ambient.md for diagrams, and package ambient for the Istio behavior that this design
 // follows from.
 type Ambient struct {
-	Plane    intent.DataPlane // see [ServedPlane]
+	Plane    v1.DataPlane // see [ServedPlane]
 	Waypoint Waypoint
 }
 
@@ -44,7 +44,7 @@ func UsesAmbient(st *state.State, unit, cluster *intent.Object) bool {
 		}
 	case *intent.IstioResourceSpec:
 		return IsForZtunnel(spec.Resource.Kind) && (isDefault || st.Get(unit.Path.Group()).GroupSpec().DataPlane.HasZtunnel())
-	case *intent.GeneratorResultSpec:
+	case *v1.GeneratorResultSpec:
 		return isDefault && slices.ContainsFunc(GeneratedObjects(unit), func(o RawObject) bool { return IsForZtunnel(o.Object.Kind) })
 	}
 	return false
@@ -72,9 +72,9 @@ func ValidateAmbient(st *state.State, unit, cluster *intent.Object) error {
 	switch {
 	case !ConfiguresZtunnel(st, unit, cluster):
 	case unit.Kind() == intent.KindGeneratorResult: // an external generator's objects must not block a write
-	case cluster.ClusterSpec().Delivery == intent.DeliverXDS:
+	case cluster.ClusterSpec().Delivery == v1.DeliverXDS:
 		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods with delivery xds, but istiod reads ztunnel's policies only from the API server: set the cluster's delivery to both or bundle", name)
-	case cluster.ClusterSpec().MeshCA == intent.CAFromHub:
+	case cluster.ClusterSpec().MeshCA == v1.CAFromHub:
 		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods, but %s", name, intent.ZtunnelRejectsHubCA)
 	case ReleaseOf(cluster) < FirstAmbientRelease:
 		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods, which require Istio 1.%d or later: upgrade Istio and update the cluster's istio.version", name, FirstAmbientRelease)
@@ -83,21 +83,21 @@ func ValidateAmbient(st *state.State, unit, cluster *intent.Object) error {
 }
 
 // ClientPlane returns the data plane of a client's app on a cluster.
-func ClientPlane(st *state.State, client, cluster *intent.Object) intent.DataPlane {
+func ClientPlane(st *state.State, client, cluster *intent.Object) v1.DataPlane {
 	return st.DataPlane(intent.ClientGroup(client), client.ClientSpec().App, cluster)
 }
 
 // ServedPlane returns the data plane that a service is configured for on one of its clusters. Pods with
 // sidecars count as mixed if ambient clients run on the same cluster, because those clients need a waypoint to
 // apply their routes.
-func ServedPlane(st *state.State, svc, cluster *intent.Object) intent.DataPlane {
+func ServedPlane(st *state.State, svc, cluster *intent.Object) v1.DataPlane {
 	spec := svc.ServiceSpec()
 	if !st.MayUseAmbient() || !spec.HasSidecar() {
-		return intent.Sidecar
+		return v1.Sidecar
 	}
 	plane := st.DataPlane(svc.Path.Group(), spec.App, cluster)
 	if !plane.HasZtunnel() && HasAmbientClient(st, svc, cluster) {
-		return intent.Mixed
+		return v1.Mixed
 	}
 	return plane
 }
@@ -155,7 +155,7 @@ func planAmbient(p *service, out *report) {
 
 // RemoteCallRejection returns why ambient mode prevents a client on a cluster from calling a service that
 // runs only on other clusters. It returns "" for all other calls.
-func RemoteCallRejection(st *state.State, svc, cluster *intent.Object, clientPlane intent.DataPlane) string {
+func RemoteCallRejection(st *state.State, svc, cluster *intent.Object, clientPlane v1.DataPlane) string {
 	spec, servers := svc.ServiceSpec(), st.Visibility(svc).ServersFor(cluster.Path)
 	_, isLocal := slices.BinarySearch(servers, cluster.Path)
 	if isLocal || len(servers) == 0 || !spec.HasSidecar() {
@@ -202,7 +202,7 @@ func ambientRejections(st *state.State, path intent.Path) map[intent.Path]string
 }
 
 // planeOf returns the data plane of a client on this cluster.
-func (p *service) planeOf(c *Client) intent.DataPlane {
+func (p *service) planeOf(c *Client) v1.DataPlane {
 	return ClientPlane(p.state, p.state.Get(c.Path), p.cluster)
 }
 
@@ -215,7 +215,7 @@ func checkAmbient(p *service, out *report) {
 	checkAmbientRules(p, out)
 	dropRewrites(p, out)
 	for i, r := range p.rules {
-		if r.Spec.MirrorTarget(r.Path) != "" {
+		if intent.MirrorTarget(r.Spec, r.Path) != "" {
 			out.problem(r.Path, "calls are not mirrored, because the mirrored calls would have the waypoint's identity and bypass the other service's policies: mirror to a version of this service instead")
 			spec := *r.Spec
 			spec.Mirror, p.rules[i].Spec = nil, &spec
@@ -230,10 +230,10 @@ func checkAmbient(p *service, out *report) {
 
 func checkAmbientRules(p *service, out *report) {
 	for _, r := range p.rules {
-		if slices.ContainsFunc(r.Spec.Match, func(m routing.Match) bool { return len(m.Clients) > 0 }) {
+		if slices.ContainsFunc(r.Spec.Match, func(m v1.Match) bool { return len(m.Clients) > 0 }) {
 			out.problem(r.Path, "match.clients does not match ambient clients, because a waypoint routes all clients' calls in the same way: match on a header instead")
 		}
-		if slices.ContainsFunc(r.Spec.Split, func(s routing.Split) bool { return s.Cluster != "" }) {
+		if slices.ContainsFunc(r.Spec.Split, func(s v1.Split) bool { return s.Cluster != "" }) {
 			out.problem(r.Path, "split can't select a cluster for ambient clients, because a waypoint routes only within its own cluster: keep the service and its clients on sidecars")
 		}
 	}
@@ -247,7 +247,7 @@ func checkAmbientAccessPoint(p *service, ap AccessPoint, out *report) {
 	}
 	ports := WorkloadPorts(p.spec, ap.Spec)
 	for _, port := range slices.Concat(ports.HTTP, ports.TCP) {
-		if p.Ambient.Waypoint.Name != "" && ap.Spec.Action == intent.Allow && !slices.Contains(p.Pods.Ports, port) {
+		if p.Ambient.Waypoint.Name != "" && ap.Spec.Action == v1.Allow && !slices.Contains(p.Pods.Ports, port) {
 			out.problem(ap.Path, "port %s can't be called, because the waypoint handles only the service's ports: add the port to the service", port)
 		}
 	}
@@ -257,10 +257,10 @@ func checkAmbientAccessPoint(p *service, ap AccessPoint, out *report) {
 // before the service's policies see the call, but a waypoint applies them afterward, so a rewrite could reach a
 // denied path.
 func dropRewrites(p *service, out *report) {
-	checksPaths := p.hasAccessPoint(func(ap *intent.AccessPointSpec) bool { _, paths := HTTPLimits(ap); return len(paths) > 0 })
+	checksPaths := p.hasAccessPoint(func(ap *v1.AccessPointSpec) bool { _, paths := HTTPLimits(ap); return len(paths) > 0 })
 	checksHeader := func(name string) bool {
-		return p.hasAccessPoint(func(ap *intent.AccessPointSpec) bool {
-			return slices.ContainsFunc(ap.When, func(c intent.Condition) bool { return strings.EqualFold(c.Key, "request.headers["+name+"]") })
+		return p.hasAccessPoint(func(ap *v1.AccessPointSpec) bool {
+			return slices.ContainsFunc(ap.When, func(c v1.Condition) bool { return strings.EqualFold(c.Key, "request.headers["+name+"]") })
 		})
 	}
 	for i, r := range p.rules {
@@ -274,7 +274,7 @@ func dropRewrites(p *service, out *report) {
 		}
 		if h := spec.Headers; h != nil && h.Request != nil &&
 			slices.ContainsFunc(slices.Concat(slices.Collect(maps.Keys(h.Request.Set)), slices.Collect(maps.Keys(h.Request.Add)), h.Request.Remove), checksHeader) {
-			spec.Headers = &routing.Headers{Response: h.Response}
+			spec.Headers = &v1.Headers{Response: h.Response}
 		}
 		if spec.Rewrite != r.Spec.Rewrite || spec.Headers != r.Spec.Headers {
 			out.problem(r.Path, "requests are not rewritten, because a waypoint checks the clients' rules before rewriting, so a rewritten request would bypass them: use a redirect, or keep the service and its clients on sidecars")

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
@@ -25,7 +26,7 @@ func auditPolicies(p *service, x *Ingress, out *report) []Policy {
 	}
 	policies := append(clientPolicies(p, out), ingressPolicies(p, x, out)...)
 	if ports := unauditedPorts(p); len(ports) > 0 {
-		policies = append(policies, Policy{Kind: OpenPortPolicy, Owner: p.intent.Path, Action: intent.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}})
+		policies = append(policies, Policy{Kind: OpenPortPolicy, Owner: p.intent.Path, Action: v1.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}})
 	}
 	for i := range policies {
 		policies[i].IsDryRun = true

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -35,12 +35,12 @@ func TestBuildMutualTLS(t *testing.T) {
 	service := fleettest.ServicePath(0, 0)
 	origins := []intent.Path{service}
 	for name, test := range map[string]struct {
-		edit func(*intent.ServiceSpec)
+		edit func(*v1.ServiceSpec)
 		want *plan.MutualTLS
 	}{
-		"default":      {func(*intent.ServiceSpec) {}, &plan.MutualTLS{IsRequired: true, Origins: origins}},
-		"an open port": {func(s *intent.ServiceSpec) { s.OpenPorts = []int{9090} }, &plan.MutualTLS{IsRequired: true, PlainPorts: []int{9090}, Origins: origins}},
-		"no sidecar":   {func(s *intent.ServiceSpec) { s.ServiceMesh = "none" }, nil},
+		"default":      {func(*v1.ServiceSpec) {}, &plan.MutualTLS{IsRequired: true, Origins: origins}},
+		"an open port": {func(s *v1.ServiceSpec) { s.OpenPorts = []int{9090} }, &plan.MutualTLS{IsRequired: true, PlainPorts: []int{9090}, Origins: origins}},
+		"no sidecar":   {func(s *v1.ServiceSpec) { s.ServiceMesh = "none" }, nil},
 	} {
 		store, spec := fleettest.Fleet(t, 2), fleettest.ServiceSpec(0)
 		test.edit(spec)
@@ -60,11 +60,11 @@ func TestIngressOfSharedService(t *testing.T) {
 		Host    string
 		Entries int
 	}
-	for protocol, want := range map[intent.Protocol]result{"TCP": {"svc0.shop.svc.cluster.local", 0}, "TLS": {"svc0.shop.ingress.meshwright", 1}} {
+	for protocol, want := range map[v1.Protocol]result{"TCP": {"svc0.shop.svc.cluster.local", 0}, "TLS": {"svc0.shop.ingress.meshwright", 1}} {
 		store := fleettest.NewMemoryStore()
 		for i := range 2 {
 			cluster := fleettest.ClusterSpec(i)
-			cluster.Gateways = append(cluster.Gateways, intent.Gateway{Name: "ingressgateway", Role: intent.Ingress})
+			cluster.Gateways = append(cluster.Gateways, v1.Gateway{Name: "ingressgateway", Role: v1.Ingress})
 			store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), cluster))
 		}
 		group := fleettest.GroupSpec("shop", 0, 1)
@@ -72,8 +72,8 @@ func TestIngressOfSharedService(t *testing.T) {
 		store.MustApply(t, fleettest.GroupOps(t, 0, group)...)
 
 		exposed, other := fleettest.ServiceSpec(0), fleettest.ServiceSpec(0)
-		exposed.TargetPort, exposed.ExternalSupport, exposed.ExternalName, exposed.Scope = 8080, true, "shop.example.com", intent.ScopeFleet
-		exposed.Protocol, exposed.Management = "TLS", &intent.Management{TLSType: intent.TLSSimple}
+		exposed.TargetPort, exposed.ExternalSupport, exposed.ExternalName, exposed.Scope = 8080, true, "shop.example.com", v1.ScopeFleet
+		exposed.Protocol, exposed.Management = "TLS", &v1.Management{TLSType: v1.TLSSimple}
 		other.Port, other.TargetPort, other.Protocol, other.Management = 9090, 9090, protocol, exposed.Management
 		_, st, _ := store.MustChange(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0), exposed), fleettest.PutOp(t, fleettest.ServicePath(0, 1), other))
 
@@ -91,7 +91,7 @@ func TestMirrorToLeftOutService(t *testing.T) {
 	store, group := fleettest.Fleet(t, 3), fleettest.GroupSpec("shop", 2, 2)
 	for i := range group.Placements {
 		group.Placements[i].Clusters = nil
-		group.Placements[i].Selector = &intent.Selector{MatchLabels: map[string]string{"index": "2"}}
+		group.Placements[i].Selector = &v1.Selector{MatchLabels: map[string]string{"index": "2"}}
 	}
 	service, target, spec := fleettest.ServicePath(1, 1), fleettest.ServicePath(1, 2), fleettest.ServiceSpec(2)
 	spec.ServiceName, spec.GlobalName = "svc0", "copy.example.com"
@@ -99,7 +99,7 @@ func TestMirrorToLeftOutService(t *testing.T) {
 	store.MustApply(t, fleettest.GroupOps(t, 1, group)...)
 	store.MustApply(t, fleettest.ServiceOps(t, 1, 1)...)
 	store.MustApply(t, fleettest.PutOp(t, target, spec), fleettest.PutOp(t, target+"/clients/c", fleettest.ClientSpec()),
-		fleettest.PutOp(t, rule, &intent.RoutingRuleSpec{Mirror: &routing.Mirror{Inbound: target.Name()}}))
+		fleettest.PutOp(t, rule, &v1.RouteSpec{Mirror: &v1.Mirror{Inbound: target.Name()}}))
 	_, st, _ := store.MustChange(t, fleettest.PutOp(t, fleettest.ClusterPath(0), fleettest.ClusterSpec(0), "index", "2"))
 
 	for cluster, want := range map[int][]string{

@@ -7,17 +7,17 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // CallerRoutes describes how calls from one cluster to a service are routed. It interprets the plan's route
 // tables in the same way that a proxy interprets the objects rendered from them.
 type CallerRoutes struct {
-	Service  *intent.ServiceSpec // the merged spec of all intents for the service
-	Host     string              // the host name that clients call
-	OwnHost  string              // the service's Kubernetes name, which undeclared callers in the service's clusters use
-	Problems []string            // problems that prevent calls from reaching all or part of the service
+	Service  *v1.ServiceSpec // the merged spec of all intents for the service
+	Host     string          // the host name that clients call
+	OwnHost  string          // the service's Kubernetes name, which undeclared callers in the service's clusters use
+	Problems []string        // problems that prevent calls from reaching all or part of the service
 
 	problems []Problem
 	plan     *service
@@ -29,15 +29,15 @@ type Caller struct {
 	Client    intent.Path       // "" if it is not declared as a client
 	Namespace string            // "" means any namespace without declared clients
 	Labels    map[string]string // the workload's labels, as far as they are known
-	Plane     intent.DataPlane  // for a workload that is not a declared client; "" means sidecars
+	Plane     v1.DataPlane      // for a workload that is not a declared client; "" means sidecars
 }
 
 // A CallRoute describes the destinations of the calls that match this route and no earlier route.
 type CallRoute struct {
-	Rule       intent.Path             // the routing rule that applies, or "" if there is none
-	Spec       *intent.RoutingRuleSpec // the actions that proxies apply to requests; nil for non-HTTP connections
-	Match      []RouteMatch            // a call must match one of these; if empty, every call matches
-	IsRedirect bool                    // the caller receives a redirect instead of a response from the service
+	Rule       intent.Path   // the routing rule that applies, or "" if there is none
+	Spec       *v1.RouteSpec // the actions that proxies apply to requests; nil for non-HTTP connections
+	Match      []RouteMatch  // a call must match one of these; if empty, every call matches
+	IsRedirect bool          // the caller receives a redirect instead of a response from the service
 	Shares     []CallShare
 }
 
@@ -50,19 +50,19 @@ type CallShare struct {
 	// Clusters lists tiers of clusters in failover order. Proxies use a tier only when all instances in the
 	// earlier tiers fail.
 	Clusters [][]intent.Path
-	TLSMode  string // the connection's TLS mode, as in [intent.Management]
+	TLSMode  string // the connection's TLS mode, as in [v1.Management]
 }
 
 // An IngressPort is an ingress gateway port on which callers outside the mesh reach a service.
 type IngressPort struct {
 	Host    string
 	Port    int
-	Gateway *intent.Gateway
-	Service intent.ServicePort // the service port that calls are forwarded to
-	TLSMode string             // the TLS mode of the caller's connection to the gateway
+	Gateway *v1.Gateway
+	Service v1.ServicePort // the service port that calls are forwarded to
+	TLSMode string         // the TLS mode of the caller's connection to the gateway
 
-	Conditions []intent.Condition // conditions that calls must meet to pass the gateway
-	IsRefused  bool               // the gateway refuses all calls
+	Conditions []v1.Condition // conditions that calls must meet to pass the gateway
+	IsRefused  bool           // the gateway refuses all calls
 }
 
 // RoutesFrom describes how calls from cluster to the service svc are routed.
@@ -98,7 +98,7 @@ func (r *CallerRoutes) ProblemsOf(about intent.Path, canRead func(intent.Path) b
 
 // OfCaller returns the routes for caller's calls to port under the name r.Host. The result is empty if the
 // caller can't reach the service from this cluster.
-func (r *CallerRoutes) OfCaller(caller Caller, port intent.ServicePort) []CallRoute {
+func (r *CallerRoutes) OfCaller(caller Caller, port v1.ServicePort) []CallRoute {
 	p, c := r.plan, r.plan.client(caller.Client)
 	if c != nil {
 		caller.Plane = p.planeOf(c)
@@ -123,7 +123,7 @@ func (r *CallerRoutes) OfCaller(caller Caller, port intent.ServicePort) []CallRo
 
 // OfKubernetesName is like [CallerRoutes.OfCaller], for calls to r.OwnHost. On a cluster that doesn't run the
 // service, that name is an alias for the global name, unless [CallerRoutes.HasNameConflict].
-func (r *CallerRoutes) OfKubernetesName(caller Caller, port intent.ServicePort) []CallRoute {
+func (r *CallerRoutes) OfKubernetesName(caller Caller, port v1.ServicePort) []CallRoute {
 	p := r.plan
 	if !p.IsLocal || !p.IsInMesh || p.Ambient.IsServed() {
 		return r.OfCaller(caller, port)
@@ -140,7 +140,7 @@ func (r *CallerRoutes) HasNameConflict() bool { return r.plan.NameConflict != ""
 
 // ServerNames returns the server names to which a routing rule applies, if caller connects to port under the
 // name r.OwnHost. The result is empty unless a rule routes TLS connections on that port.
-func (r *CallerRoutes) ServerNames(caller Caller, port intent.ServicePort) []string {
+func (r *CallerRoutes) ServerNames(caller Caller, port v1.ServicePort) []string {
 	table := r.plan.Routes
 	if e := r.plan.entryOf(caller); e != nil && !r.plan.IsLocal {
 		table = e.Routes
@@ -181,16 +181,16 @@ func (r *CallerRoutes) NamedServers(caller Caller) (pattern string, servers []in
 func (r *CallerRoutes) HasServiceInAggregate() bool { return r.plan.HasServiceInAggregate() }
 
 // ambientRoutes returns the routes of a caller on a cluster where the service is in ambient mode.
-func (r *CallerRoutes) ambientRoutes(caller Caller, isAmbient bool, port intent.ServicePort) []CallRoute {
+func (r *CallerRoutes) ambientRoutes(caller Caller, isAmbient bool, port v1.ServicePort) []CallRoute {
 	p := r.plan
 	if isAmbient {
 		caller = Caller{} // A waypoint routes all clients' calls in the same way, so the caller's identity is irrelevant.
 	}
 	routes := r.waypointRoutes(caller, port)
-	if isAmbient || p.Ambient.Plane == intent.Ambient {
+	if isAmbient || p.Ambient.Plane == v1.Ambient {
 		for _, route := range routes {
 			for i := range route.Shares {
-				route.Shares[i].TLSMode = intent.TLSMutual // ztunnel and waypoints use HBONE, which is always mutual TLS.
+				route.Shares[i].TLSMode = v1.TLSMutual // ztunnel and waypoints use HBONE, which is always mutual TLS.
 			}
 		}
 	}
@@ -198,7 +198,7 @@ func (r *CallerRoutes) ambientRoutes(caller Caller, isAmbient bool, port intent.
 }
 
 // waypointRoutes returns the routes on a cluster where the service is in ambient mode.
-func (r *CallerRoutes) waypointRoutes(caller Caller, port intent.ServicePort) []CallRoute {
+func (r *CallerRoutes) waypointRoutes(caller Caller, port v1.ServicePort) []CallRoute {
 	if r.waypoint == nil {
 		r.waypoint = newService(r.plan.state, r.plan.intents[0], r.plan.cluster, nil)
 		planService(r.waypoint, nil)
@@ -220,7 +220,7 @@ func (r *CallerRoutes) GatewayPorts() map[intent.Path]int {
 
 // OfOthers returns the routes for calls to r.OwnHost from a namespace without declared clients. namespace may
 // be empty. These calls reach only the instances on the caller's own cluster.
-func (r *CallerRoutes) OfOthers(namespace string, port intent.ServicePort) []CallRoute {
+func (r *CallerRoutes) OfOthers(namespace string, port v1.ServicePort) []CallRoute {
 	switch p := r.plan; {
 	case !p.IsLocal:
 		return nil
@@ -232,7 +232,7 @@ func (r *CallerRoutes) OfOthers(namespace string, port intent.ServicePort) []Cal
 }
 
 // OfIngress returns the routes of calls that arrive at the cluster's ingress gateways.
-func (r *CallerRoutes) OfIngress(port intent.ServicePort) []CallRoute {
+func (r *CallerRoutes) OfIngress(port v1.ServicePort) []CallRoute {
 	p := r.plan
 	if ingressUsesWaypoint(p) {
 		return r.waypointRoutes(Caller{}, port)
@@ -262,12 +262,12 @@ func (r *CallerRoutes) Ingresses() []IngressPort {
 	var out []IngressPort
 	for _, g := range x.Gateways {
 		for _, e := range x.Listeners {
-			in := IngressPort{Host: x.Host, Port: e.GatewayPorts(g)[0], Gateway: g, Service: e.Port, TLSMode: intent.TLSNone}
+			in := IngressPort{Host: x.Host, Port: e.GatewayPorts(g)[0], Gateway: g, Service: e.Port, TLSMode: v1.TLSNone}
 			switch {
 			case x.IsMutual && e.IsTerminated():
-				in.TLSMode = intent.TLSMutual
-			case e.IngressPort == intent.IngressHTTPS:
-				in.TLSMode = intent.TLSSimple
+				in.TLSMode = v1.TLSMutual
+			case e.IngressPort == v1.IngressHTTPS:
+				in.TLSMode = v1.TLSSimple
 			}
 			in.Conditions, in.IsRefused = gatewayConditions(r.plan.ofIntent(), &e)
 			out = append(out, in)
@@ -278,10 +278,10 @@ func (r *CallerRoutes) Ingresses() []IngressPort {
 
 // NetworkPorts returns the ports that the client at path may call if the service has no sidecar, in which case
 // only the NetworkPolicy restricts callers. path is "" for apps that are not declared clients.
-func (r *CallerRoutes) NetworkPorts(path intent.Path) []intent.ServicePort {
+func (r *CallerRoutes) NetworkPorts(path intent.Path) []v1.ServicePort {
 	p, c := r.plan, r.plan.client(path)
 	switch {
-	case !hasNetworkPolicy(p.intent), c == nil && p.spec.Authorization == intent.AuthorizeOpen:
+	case !hasNetworkPolicy(p.intent), c == nil && p.spec.Authorization == v1.AuthorizeOpen:
 		return p.Ports
 	case c == nil || !p.IsLocal && len(c.Spec.CIDRs) == 0: // calls from other clusters can be identified only by address
 		return nil
@@ -291,8 +291,8 @@ func (r *CallerRoutes) NetworkPorts(path intent.Path) []intent.ServicePort {
 		return nil
 	}
 	own := p.state.Get(path.Service()).ServiceSpec().AllPorts() // p merges the ports of all intents for the service, but a client may call only the ports of its own intent.
-	return slices.DeleteFunc(slices.Clone(n.allowed), func(port intent.ServicePort) bool {
-		isOwn := slices.ContainsFunc(own, func(o intent.ServicePort) bool { return o.PodPort() == port.PodPort() })
+	return slices.DeleteFunc(slices.Clone(n.allowed), func(port v1.ServicePort) bool {
+		isOwn := slices.ContainsFunc(own, func(o v1.ServicePort) bool { return o.PodPort() == port.PodPort() })
 		return !isOwn || slices.Contains(n.denied, port)
 	})
 }
@@ -318,7 +318,7 @@ func (r *CallerRoutes) NetworkClientsSelecting(caller Caller) (clients []intent.
 
 // readRoutes returns the routes in t, which may be nil, that apply to caller's calls to port. Calls that match
 // no route go to host, whose endpoints are servers.
-func readRoutes(p *service, t *RouteTable, caller Caller, host string, servers []Endpoint, port intent.ServicePort) (out []CallRoute) {
+func readRoutes(p *service, t *RouteTable, caller Caller, host string, servers []Endpoint, port v1.ServicePort) (out []CallRoute) {
 	if len(servers) == 0 {
 		return nil
 	}
@@ -364,7 +364,7 @@ func (r *HTTPRoute) matchesOf(caller Caller, port int) (match []RouteMatch, canM
 		}
 		switch {
 		case isOther:
-		case m.Path == routing.StringMatch{} && len(m.Headers)+len(m.QueryParams)+len(m.Methods)+len(m.SourceLabels) == 0:
+		case m.Path == v1.StringMatch{} && len(m.Headers)+len(m.QueryParams)+len(m.Methods)+len(m.SourceLabels) == 0:
 			return nil, true
 		default:
 			match = append(match, m)
@@ -375,8 +375,8 @@ func (r *HTTPRoute) matchesOf(caller Caller, port int) (match []RouteMatch, canM
 
 // ConnectionSplit returns the traffic split that routing rules apply to the service's non-HTTP ports, or nil if
 // there is none.
-func ConnectionSplit(st *state.State, svc *intent.Object) []routing.Split {
-	if !slices.ContainsFunc(svc.ServiceSpec().AllPorts(), func(port intent.ServicePort) bool { return !port.Protocol.IsHTTP() }) {
+func ConnectionSplit(st *state.State, svc *intent.Object) []v1.Split {
+	if !slices.ContainsFunc(svc.ServiceSpec().AllPorts(), func(port v1.ServicePort) bool { return !port.Protocol.IsHTTP() }) {
 		return nil
 	}
 	return connectionRule(RoutingRules(st, st.IntentsOfService(svc))).Spec.Split
@@ -395,7 +395,7 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 		return []CallShare{share}
 	}
 	if p.IsInMesh && hasRemoteEndpoint(servers) {
-		share.TLSMode = intent.TLSMutual
+		share.TLSMode = v1.TLSMutual
 	}
 	isWeighted := len(servers) > 1 && p.Locality.Mode == "weighted"
 	switch {
@@ -462,7 +462,7 @@ func failoverOrder(p *service, servers []Endpoint) [][]intent.Path {
 
 // localityPriority returns the priority that Istio gives an endpoint's locality for a caller. Priority 0 is
 // used first.
-func localityPriority(caller, endpoint string, failover []routing.Failover) int {
+func localityPriority(caller, endpoint string, failover []v1.Failover) int {
 	from, to := strings.Split(caller, "/"), strings.Split(endpoint, "/")
 	part := func(of []string, i int) string {
 		if i < len(of) {
@@ -474,7 +474,7 @@ func localityPriority(caller, endpoint string, failover []routing.Failover) int 
 		if part(from, i) == part(to, i) {
 			continue
 		}
-		setting := slices.IndexFunc(failover, func(f routing.Failover) bool { return f.From == from[0] })
+		setting := slices.IndexFunc(failover, func(f v1.Failover) bool { return f.From == from[0] })
 		if i == 0 && setting >= 0 && failover[setting].To != to[0] {
 			priority++
 		}

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -103,11 +104,11 @@ func ClassesOf(st *state.State, unit *intent.Object, parts Parts) ClassFunc {
 		if !spec.Clusters.IsSingle() && len(st.Conflicts(unit)) == 0 {
 			return func(cluster *intent.Object) ClusterClass { return newClassKey(make(classKey, 0, 128), cluster).class() }
 		}
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		return externalServiceClasses(st, unit)
 	case *intent.GroupSpec:
 		return groupClasses(st, unit)
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		return serviceIntentClasses(st, unit, parts)
 	}
 	return OwnClass
@@ -223,7 +224,7 @@ func externalServiceClasses(st *state.State, external *intent.Object) ClassFunc 
 // A relatedService is a service that a service intent's objects depend on.
 type relatedService struct {
 	servers   []intent.Path
-	scope     intent.Scope
+	scope     v1.Scope
 	isUnique  bool // each cluster that runs the service needs its own class
 	isExposed bool
 }
@@ -248,12 +249,12 @@ func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) Clas
 	hasAmbientApp := false
 	addApp := func(group intent.Path, app string) {
 		placements.add(st.ClustersOfApp(group, app))
-		hasAmbientApp = hasAmbientApp || st.DataPlane(group, app, &intent.Object{Spec: &intent.ClusterSpec{}}).HasZtunnel()
+		hasAmbientApp = hasAmbientApp || st.DataPlane(group, app, &intent.Object{Spec: &v1.ClusterSpec{}}).HasZtunnel()
 	}
 	for _, in := range related {
 		spec := in.ServiceSpec()
 		s := relatedService{servers: st.ServerClusters(in), scope: st.Visibility(in).Scope(), isExposed: spec.ExternalSupport}
-		hasPeers := s.scope != intent.ScopeDefault && s.scope != intent.ScopeCluster
+		hasPeers := s.scope != v1.ScopeDefault && s.scope != v1.ScopeCluster
 		listsPeers := parts.Has(RoutingPart) || s.isExposed // policies list the ingress gateways of the service's other clusters
 		s.isUnique = !isComplete || hasPeers && listsPeers
 		addApp(in.Path.Group(), spec.App)
@@ -294,7 +295,7 @@ func serviceClasses(services []relatedService, placements placementList, hasAmbi
 		t := newClassKey(make(classKey, 0, 256), cluster).addPlacements(placements, cluster)
 		serves, namesTrustDomain := false, hasAmbientApp || spec.DataPlane.HasZtunnel()
 		for _, s := range services {
-			value, hasValue := s.scope.ValueOf(cluster)
+			value, hasValue := intent.ScopeValue(s.scope, cluster)
 			t = t.addText(value).addBool(hasValue)
 			if _, runsHere := slices.BinarySearch(s.servers, cluster.Path); runsHere {
 				if s.isUnique || s.isExposed && spec.DNS != nil {
@@ -343,7 +344,7 @@ func relatedServices(st *state.State, svc *intent.Object, relations ...relation)
 func calledWith(st *state.State, svc *intent.Object, add func(*intent.Object) bool) {
 	st.ServicesWithSameName(svc)(add)
 	for rule := range st.RoutingRules(svc.Path) {
-		if target := rule.RoutingRuleSpec().MirrorTarget(rule.Path); target != "" {
+		if target := intent.MirrorTarget(rule.RouteSpec(), rule.Path); target != "" {
 			add(st.Get(target))
 		}
 	}
@@ -382,13 +383,13 @@ type classKey []byte
 // because policies for sidecars can refer to their own trust domain without naming it.
 func newClassKey(t classKey, cluster *intent.Object) classKey {
 	spec, families := cluster.ClusterSpec(), clusterIPFamilies(cluster)
-	var istio intent.IstioInstall
+	var istio v1.IstioInstall
 	if spec.Istio != nil {
 		istio = *spec.Istio
 	}
 	return t.addText(istio.Version).addText(istio.Revision).addText(istio.RootNamespace).addText(istio.PathNormalization).
 		addText(spec.ClusterDomain).addText(string(spec.DataPlane)).addText(string(spec.Delivery)).
-		addBool(spec.TrustDomain == intent.IstioTrustDomain).addBool(spec.Planned).addBool(spec.MeshCA == intent.CAFromHub).
+		addBool(spec.TrustDomain == intent.IstioTrustDomain).addBool(spec.Planned).addBool(spec.MeshCA == v1.CAFromHub).
 		addBool(families.V4).addBool(families.V6).addBool(families.IsStated)
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -23,7 +24,7 @@ type Client struct {
 // AccessPoint is one of a client's access points.
 type AccessPoint struct {
 	Path intent.Path
-	Spec *intent.AccessPointSpec
+	Spec *v1.AccessPointSpec
 }
 
 // NewClient returns the Client for the intent o, including its access points.
@@ -51,7 +52,7 @@ func (p *service) client(path intent.Path) *Client {
 // SplitByAction returns the client's ALLOW and DENY access points.
 func (c *Client) SplitByAction() (allow, deny []AccessPoint) {
 	for _, ap := range c.AccessPoints {
-		if ap.Spec.Action == intent.Deny {
+		if ap.Spec.Action == v1.Deny {
 			deny = append(deny, ap)
 		} else {
 			allow = append(allow, ap)

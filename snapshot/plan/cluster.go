@@ -4,11 +4,12 @@ import (
 	"math"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Cluster is the cluster that a plan is for.
 type Cluster struct {
-	*intent.ClusterSpec
+	*v1.ClusterSpec
 	Record *intent.Object
 }
 
@@ -23,7 +24,7 @@ func (c *Cluster) ServiceDomain(namespace string) string {
 
 // ReleaseOf returns the minor Istio release (the x in 1.x) that a cluster runs. If the cluster record specifies
 // no release, the newest is assumed, so that users may write any field. To decide which fields to generate, use
-// [intent.IstioInstall.Supports] instead.
+// [v1.IstioInstall.Supports] instead.
 func ReleaseOf(cluster *intent.Object) int {
 	if minor, isStated := cluster.ClusterSpec().Istio.MinorRelease(); isStated {
 		return minor
@@ -32,7 +33,7 @@ func ReleaseOf(cluster *intent.Object) int {
 }
 
 // RootNamespace returns the root namespace of Istio on a cluster.
-func RootNamespace(record *intent.ClusterSpec) string {
+func RootNamespace(record *v1.ClusterSpec) string {
 	if record.Istio != nil && record.Istio.RootNamespace != "" {
 		return record.Istio.RootNamespace
 	}
@@ -40,7 +41,7 @@ func RootNamespace(record *intent.ClusterSpec) string {
 }
 
 // localityName returns a cluster's locality in Istio's format, region/zone.
-func localityName(record *intent.ClusterSpec) string {
+func localityName(record *v1.ClusterSpec) string {
 	switch {
 	case record.Region == "":
 		return ""
@@ -52,14 +53,14 @@ func localityName(record *intent.ClusterSpec) string {
 
 // HasEastWestGateway reports whether a cluster has an east-west gateway.
 func HasEastWestGateway(cluster *intent.Object) bool {
-	return cluster.ClusterSpec().Gateway(intent.EastWest) != nil
+	return cluster.ClusterSpec().Gateway(v1.EastWest) != nil
 }
 
 // DefaultTLSPort is the port on which east-west gateways listen by default.
 const DefaultTLSPort = 15443
 
 // TLSPort returns the port on which an east-west gateway accepts calls.
-func TLSPort(g *intent.Gateway) int {
+func TLSPort(g *v1.Gateway) int {
 	if g.Ports == nil || g.Ports.TLS == 0 {
 		return DefaultTLSPort
 	}

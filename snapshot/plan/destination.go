@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
@@ -74,7 +74,7 @@ func destinations(p *service, caller callerLocation, r RoutingRule, out *report)
 //
 // An [Aggregate] has no weights, so spreading calls over this cluster and others requires two destinations: one
 // that prefers the local pods and one that prefers the gateways.
-func reachableDestinations(p *service, caller callerLocation, version *routing.Version, cluster string) []Destination {
+func reachableDestinations(p *service, caller callerLocation, version *v1.Version, cluster string) []Destination {
 	var local, remote int
 	for _, s := range p.Endpoints {
 		switch {
@@ -135,7 +135,7 @@ func apportion(total int, shares []int) []int {
 
 // mirrorDestination returns the destination for mirrored calls. It is either the nearest instances of a
 // version, or another service that has the callers as declared clients.
-func mirrorDestination(p *service, caller callerLocation, r RoutingRule, port intent.ServicePort, out *report) *Destination {
+func mirrorDestination(p *service, caller callerLocation, r RoutingRule, port v1.ServicePort, out *report) *Destination {
 	m := r.Spec.Mirror
 	if m.Version != nil {
 		if to := reachableDestinations(p, caller, m.Version, ""); len(to) > 0 {
@@ -144,7 +144,7 @@ func mirrorDestination(p *service, caller callerLocation, r RoutingRule, port in
 		out.problem(r.Path, "mirror: calls are not mirrored, because no instance of the version is reachable from this cluster")
 		return nil
 	}
-	other := p.state.Get(r.Spec.MirrorTarget(r.Path))
+	other := p.state.Get(intent.MirrorTarget(r.Spec, r.Path))
 	if other == nil {
 		return nil // validation rejects such a rule
 	}
@@ -173,7 +173,7 @@ func mirrorDestination(p *service, caller callerLocation, r RoutingRule, port in
 // hostOfService returns the host name and ports that caller uses to reach the service other. The name is "" if
 // the caller can't reach the service, for example because it is not a declared client. Calls from outside the
 // mesh use the service's Kubernetes name if it runs on this cluster.
-func hostOfService(p *service, other *intent.Object, caller callerLocation) (string, []intent.ServicePort) {
+func hostOfService(p *service, other *intent.Object, caller callerLocation) (string, []v1.ServicePort) {
 	target := newService(p.state, other, p.cluster, nil)
 	if caller.isOutsideMesh && target.IsLocal {
 		return target.KubernetesHost, target.Ports

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
@@ -122,6 +123,6 @@ func sharesZone(p *service) bool {
 	return slices.ContainsFunc(clusters, func(path intent.Path) bool {
 		other := p.state.Get(path).ClusterSpec()
 		isOtherInZone := path != p.cluster.Path && other.DNS != nil && *other.DNS == *p.clusterSpec.DNS
-		return isOtherInZone && len(other.GatewaysOf(intent.Ingress)) > 0
+		return isOtherInZone && len(other.GatewaysOf(v1.Ingress)) > 0
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -100,7 +101,7 @@ func drainingRouteOn(st *state.State, svc, cluster *intent.Object) *intent.Objec
 // clusters, and that callers on the cluster itself can reach the app in its new location.
 func canRetainServer(st *state.State, pods intent.AppPods, cluster *intent.Object) bool {
 	record, services := cluster.ClusterSpec(), st.ServicesOfPods(pods)
-	gateway := record.Gateway(intent.EastWest)
+	gateway := record.Gateway(v1.EastWest)
 	if gateway == nil || pods.Namespace == RootNamespace(record) {
 		return false
 	}

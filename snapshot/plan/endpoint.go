@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // An Endpoint is a possible destination for calls to a service: either the service's pods on this cluster, or
@@ -19,8 +20,8 @@ type Endpoint struct {
 
 	Pods *Pods // nil for a remote endpoint
 
-	Gateway *intent.Gateway // nil for the local endpoint
-	Port    int             // the east-west gateway's port
+	Gateway *v1.Gateway // nil for the local endpoint
+	Port    int         // the east-west gateway's port
 	Network string
 }
 
@@ -94,7 +95,7 @@ func (p *service) localEndpoint() Endpoint {
 // remoteEndpoint returns the endpoint for another cluster, which is reached through its east-west gateway. It
 // returns false if the gateway has no usable address.
 func remoteEndpoint(p *service, cluster *intent.Object, out *report) (Endpoint, bool) {
-	g := remoteGateway(p, cluster, intent.EastWest, out)
+	g := remoteGateway(p, cluster, v1.EastWest, out)
 	if g == nil {
 		return Endpoint{}, false
 	}
@@ -109,7 +110,7 @@ func remoteEndpoint(p *service, cluster *intent.Object, out *report) (Endpoint, 
 }
 
 // remoteGateway returns the cluster's first gateway with role r that has addresses, or nil.
-func remoteGateway(p *service, cluster *intent.Object, r intent.GatewayRole, out *report) *intent.Gateway {
+func remoteGateway(p *service, cluster *intent.Object, r v1.GatewayRole, out *report) *v1.Gateway {
 	for _, g := range cluster.ClusterSpec().GatewaysOf(r) {
 		if len(g.Addresses) > 0 {
 			return g
@@ -120,7 +121,7 @@ func remoteGateway(p *service, cluster *intent.Object, r intent.GatewayRole, out
 }
 
 // roleNouns names the gateway roles in messages.
-var roleNouns = map[intent.GatewayRole]string{intent.EastWest: "east-west", intent.Ingress: "ingress", intent.Egress: "egress"}
+var roleNouns = map[v1.GatewayRole]string{v1.EastWest: "east-west", v1.Ingress: "ingress", v1.Egress: "egress"}
 
 // applyWeights sets each endpoint's weight from the intent, and drops endpoints that have no weight.
 func applyWeights(p *service, servers []Endpoint, weights map[string]int, out *report) []Endpoint {
@@ -155,7 +156,7 @@ func findIngressGateways(p *service, out *report) {
 	}
 	for _, server := range activeServers(p, out) {
 		path := server.Path
-		g := remoteGateway(p, server, intent.Ingress, out)
+		g := remoteGateway(p, server, v1.Ingress, out)
 		if g == nil {
 			continue
 		}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
@@ -30,8 +30,8 @@ type Entry struct {
 	Endpoints    []Endpoint
 	Clients      []intent.Path // the clients that need the entry
 
-	TLSMode       string // as in [intent.Management]
-	LoadBalancing *routing.LoadBalancing
+	TLSMode       string // as in [v1.Management]
+	LoadBalancing *v1.LoadBalancing
 	Keepalive     *Keepalive // may be nil
 	Subsets       []Subset
 	Aggregates    []Aggregate
@@ -92,7 +92,7 @@ func planGatewayEntries(p *service) (out []Entry) {
 			continue
 		}
 		e := newEntry(p, p.EastWestGateway.Namespace, []Endpoint{p.localEndpoint()})
-		e.Host, e.IsForGateway, e.TLSMode, e.Subsets = host, true, intent.TLSMutual, gatewaySubsets(p)
+		e.Host, e.IsForGateway, e.TLSMode, e.Subsets = host, true, v1.TLSMutual, gatewaySubsets(p)
 		if selectsVersions(p) {
 			e.SelectsPods, e.Namespace = true, p.Namespace
 		}
@@ -142,7 +142,7 @@ func findIngressEntries(p *service) []Entry {
 		return nil
 	}
 	var out []Entry
-	for _, namespace := range GatewayNamespaces(p.clusterSpec.GatewaysOf(intent.Ingress)) {
+	for _, namespace := range GatewayNamespaces(p.clusterSpec.GatewaysOf(v1.Ingress)) {
 		e := newEntry(p, namespace, p.Endpoints)
 		e.Host, e.IsForIngress = p.ingressHost(), true
 		out = append(out, e)
@@ -171,7 +171,7 @@ func (p *service) hasSpanningIngress() bool {
 	}
 	hasPeers := len(p.servers) > 1
 	if p.isFormer {
-		hasPeers = len(p.servers) > 0 && p.visibility.Scope() != intent.ScopeDefault
+		hasPeers = len(p.servers) > 0 && p.visibility.Scope() != v1.ScopeDefault
 	}
 	if !hasPeers || !p.spec.HasSidecar() || p.needsSimpleTLS() {
 		return false
@@ -184,12 +184,12 @@ func (p *service) hasSpanningIngress() bool {
 	return !slices.ContainsFunc(p.servers, func(path intent.Path) bool {
 		cluster := p.state.Get(path)
 		spec := cluster.ClusterSpec()
-		return spec.Gateway(intent.Ingress) == nil || p.Namespace == RootNamespace(spec) || ServedPlane(p.state, p.intent, cluster).HasZtunnel()
+		return spec.Gateway(v1.Ingress) == nil || p.Namespace == RootNamespace(spec) || ServedPlane(p.state, p.intent, cluster).HasZtunnel()
 	})
 }
 
 // needsSimpleTLS reports whether proxies originate TLS that the app terminates.
-func (p *service) needsSimpleTLS() bool { return p.TLSMode == intent.TLSSimple && !p.HasOnlyTLSPorts() }
+func (p *service) needsSimpleTLS() bool { return p.TLSMode == v1.TLSSimple && !p.HasOnlyTLSPorts() }
 
 // planEntry adds the traffic policy, subsets and routes to e. Calls between clusters always use mutual TLS,
 // because east-west gateways accept nothing else.
@@ -199,7 +199,7 @@ func planEntry(p *service, e *Entry, out *report) {
 		if p.needsSimpleTLS() {
 			out.problem(p.intent.Path, "management.tlsType SIMPLE applies only inside a cluster: calls between clusters use mutual TLS")
 		}
-		e.TLSMode = intent.TLSMutual
+		e.TLSMode = v1.TLSMutual
 	}
 	e.LoadBalancing, e.Keepalive = entryLoadBalancing(p, e, out), newKeepalive(p.statedKeepalive, e.Endpoints)
 	planSubsets(p, e)
@@ -208,7 +208,7 @@ func planEntry(p *service, e *Entry, out *report) {
 	}
 }
 
-func entryLoadBalancing(p *service, e *Entry, out *report) *routing.LoadBalancing {
+func entryLoadBalancing(p *service, e *Entry, out *report) *v1.LoadBalancing {
 	switch lb := p.LoadBalancing; {
 	case lb == nil:
 	case lb.Type == "PASSTHROUGH":

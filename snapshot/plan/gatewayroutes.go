@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -41,7 +42,7 @@ func GatewayRoutes(st *state.State, svc, cluster *intent.Object) (routes []strin
 
 // GatewayRoutesNeeded returns the elements of [GatewayRoutes] that the cluster server must provide for a share
 // of the calls to port, and the gateway that those calls go to.
-func (r *CallerRoutes) GatewayRoutesNeeded(server intent.Path, share *CallShare, port int) (routes []string, gateway *intent.Gateway) {
+func (r *CallerRoutes) GatewayRoutesNeeded(server intent.Path, share *CallShare, port int) (routes []string, gateway *v1.Gateway) {
 	i := slices.IndexFunc(r.plan.Endpoints, func(e Endpoint) bool { return e.Cluster == server })
 	if i < 0 {
 		return nil, nil

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -14,14 +15,14 @@ import (
 type Ingress struct {
 	Source           // Others lists later intents for the same service that also request some of the listeners
 	Host      string // the host name that clients call
-	Gateways  []*intent.Gateway
+	Gateways  []*v1.Gateway
 	Listeners []Listener
 
 	VirtualHost *VirtualHost // for the HTTP listener, or nil
 
-	Certificates *intent.Certificates // certificates to deliver as a Secret, or nil
-	Credential   string               // the name of the Secret with the gateways' certificate, or ""
-	IsMutual     bool                 // clients must also present a certificate
+	Certificates *v1.Certificates // certificates to deliver as a Secret, or nil
+	Credential   string           // the name of the Secret with the gateways' certificate, or ""
+	IsMutual     bool             // clients must also present a certificate
 
 	ServiceName, Namespace, KubernetesHost string // these identify the service
 	RoutingRules                           []intent.Path
@@ -42,7 +43,7 @@ type Ingress struct {
 // A Listener is an exposed port, with its routes to the service on the same cluster. The routes use the
 // service's Kubernetes name. All routing rules apply, except those that are limited to declared clients.
 type Listener struct {
-	intent.Exposure
+	v1.Exposure
 	HTTP         []HTTPRoute   // for an HTTP port
 	Destinations []Destination // for a non-HTTP port
 
@@ -92,11 +93,11 @@ func planIngressRoutes(p *service, out *report) *Ingress {
 		}
 	}
 	group := p.state.Get(p.intent.Path.Group()).GroupSpec()
-	isPrefixEnforced := p.spec.PathPrefix() == "" || p.canFilterPaths() || p.clusterSpec.PathNormalization() == intent.DecodeAndMergeSlashes
+	isPrefixEnforced := p.spec.PathPrefix() == "" || p.canFilterPaths() || p.clusterSpec.PathNormalization() == v1.DecodeAndMergeSlashes
 	hasSeveralHosts := x.VirtualHost != nil && x.VirtualHost.Server.HasSeveralHosts
 	hasClosedListener := slices.ContainsFunc(x.Listeners, func(l Listener) bool { return l.IsClosed })
 	isExpressible := !x.IsMutual && !hasSeveralHosts && !hasClosedListener
-	isUsable := group.GatewayAPI && p.clusterSpec.Delivery != intent.DeliverXDS
+	isUsable := group.GatewayAPI && p.clusterSpec.Delivery != v1.DeliverXDS
 	x.AllowsGatewayAPI = isUsable && isPrefixEnforced && isExpressible
 	return x
 }
@@ -108,7 +109,7 @@ func newIngress(p *service, out *report) *Ingress {
 	if host == "" || !p.IsLocal || p.isLeftOut(state.ExposurePart) {
 		return nil
 	}
-	x := &Ingress{Source: sourceOf(p.intent), Host: host, Gateways: p.clusterSpec.GatewaysOf(intent.Ingress)}
+	x := &Ingress{Source: sourceOf(p.intent), Host: host, Gateways: p.clusterSpec.GatewaysOf(v1.Ingress)}
 	if len(x.Gateways) == 0 {
 		out.problem(p.intent.Path, "this cluster has no ingress gateway, so clients outside the mesh can't reach the service here: add an ingress gateway to the cluster record")
 		return nil
@@ -139,12 +140,12 @@ func newIngress(p *service, out *report) *Ingress {
 // leaveToOthers removes the exposures that an earlier intent for the same service also has, so that each
 // exposure is generated only once. It adds to x.Others the later intents that share any of the remaining
 // exposures.
-func leaveToOthers(p *service, x *Ingress, exposures []intent.Exposure) []intent.Exposure {
+func leaveToOthers(p *service, x *Ingress, exposures []v1.Exposure) []v1.Exposure {
 	for _, other := range p.state.IntentsOfService(p.intent) {
 		if p.state.IsLeftOut(other, state.ExposurePart, p.cluster.Path) {
 			continue
 		}
-		isTheirs := func(e intent.Exposure) bool { return p.state.HasSameExposure(p.intent, other, &e) }
+		isTheirs := func(e v1.Exposure) bool { return p.state.HasSameExposure(p.intent, other, &e) }
 		if other.Path < p.intent.Path {
 			exposures = slices.DeleteFunc(exposures, isTheirs)
 		} else if other.Path > p.intent.Path && slices.ContainsFunc(exposures, isTheirs) {
@@ -155,12 +156,12 @@ func leaveToOthers(p *service, x *Ingress, exposures []intent.Exposure) []intent
 }
 
 // chooseCertificates selects the gateways' certificate, and returns the exposures that can be served with it.
-func chooseCertificates(p *service, x *Ingress, exposures []intent.Exposure, out *report) []intent.Exposure {
+func chooseCertificates(p *service, x *Ingress, exposures []v1.Exposure, out *report) []v1.Exposure {
 	certs := p.spec.Certificates()
 	if certs == nil {
 		return exposures
 	}
-	var ended, others []intent.Exposure
+	var ended, others []v1.Exposure
 	for _, e := range exposures {
 		if e.IsTerminated() {
 			ended = append(ended, e)
@@ -182,7 +183,7 @@ func chooseCertificates(p *service, x *Ingress, exposures []intent.Exposure, out
 }
 
 // GatewayNamespaces returns the gateways' namespaces, sorted and without duplicates.
-func GatewayNamespaces(gateways []*intent.Gateway) []string {
+func GatewayNamespaces(gateways []*v1.Gateway) []string {
 	var out []string
 	for _, g := range gateways {
 		out = append(out, g.Namespace)

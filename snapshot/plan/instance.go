@@ -3,6 +3,7 @@ package plan
 import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
@@ -42,7 +43,7 @@ func planInstances(p *service, out *report) (instances []Instance) {
 			e.Host, e.Instance, e.Clients = host, endpoint.Cluster, c.Clients
 			e.TLSMode = p.TLSMode
 			if e.CrossesClusters() {
-				e.TLSMode = intent.TLSMutual
+				e.TLSMode = v1.TLSMutual
 			}
 			e.LoadBalancing, e.Keepalive = entryLoadBalancing(p, &e, nil), newKeepalive(p.statedKeepalive, e.Endpoints)
 			if endpoint.IsLocal() && !p.usesCalledAddress() {

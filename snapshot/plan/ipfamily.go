@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
@@ -20,13 +21,13 @@ func clusterIPFamilies(cluster *intent.Object) IPFamilies {
 	spec := cluster.ClusterSpec()
 	if len(spec.IPFamilies) > 0 {
 		return IPFamilies{
-			V4: slices.Contains(spec.IPFamilies, intent.IPv4), V6: slices.Contains(spec.IPFamilies, intent.IPv6), IsStated: true,
+			V4: slices.Contains(spec.IPFamilies, v1.IPv4), V6: slices.Contains(spec.IPFamilies, v1.IPv6), IsStated: true,
 		}
 	}
 	return gatewayIPFamilies(spec.Gateways)
 }
 
-func gatewayIPFamilies(gateways []intent.Gateway) IPFamilies {
+func gatewayIPFamilies(gateways []v1.Gateway) IPFamilies {
 	var f IPFamilies
 	for _, g := range gateways {
 		for _, a := range g.Addresses {
@@ -59,7 +60,7 @@ func (f IPFamilies) canDial(addr netip.Addr) bool {
 // not by default. Calls to an IPv6 address would then bypass the proxy and fail. The global name therefore has
 // both addresses only if the cluster record specifies both families. If both are merely inferred from the
 // gateways' addresses, it has only the IPv4 address.
-func virtualAddresses(vip intent.VIP, f IPFamilies) []string {
+func virtualAddresses(vip v1.VIP, f IPFamilies) []string {
 	var out []string
 	v6 := f.V6 && (f.IsStated || !f.V4)
 	if vip.V4.IsValid() && (f.V4 || !v6) {
@@ -76,7 +77,7 @@ func virtualAddresses(vip intent.VIP, f IPFamilies) []string {
 // this cluster's families, the result is empty if the cluster record specifies the families. If they were only
 // inferred, all addresses are returned, because pods may support families that the gateways' addresses don't
 // reveal.
-func dialableAddresses(p *service, path intent.Path, g *intent.Gateway, out *report) []string {
+func dialableAddresses(p *service, path intent.Path, g *v1.Gateway, out *report) []string {
 	addresses := sorted.Unique(g.Addresses)
 	var kept []string
 	for _, a := range addresses {

@@ -4,15 +4,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // planJWT returns the service's JWT rules, with each jwksUri replaced by the stored keys. istiod caches fetched
 // keys only in memory, so if it restarted while the issuer was unreachable, every token would be refused. A
 // rule keeps its jwksUri until the store has keys for it.
-func planJWT(p *service, out *report) []intent.JWTRule {
+func planJWT(p *service, out *report) []v1.JWTRule {
 	if p.isLeftOut(state.JWTPart) {
 		return nil
 	}
@@ -36,10 +36,10 @@ func planJWT(p *service, out *report) []intent.JWTRule {
 // verify tokens with another service's keys, which this service does not trust.
 func dropTokenAccess(policies []Policy) {
 	needsToken := func(s Scope) bool {
-		return len(s.Users) > 0 || slices.ContainsFunc(s.Conditions, func(c intent.Condition) bool { return strings.HasPrefix(c.Key, "request.auth.") })
+		return len(s.Users) > 0 || slices.ContainsFunc(s.Conditions, func(c v1.Condition) bool { return strings.HasPrefix(c.Key, "request.auth.") })
 	}
 	for i, policy := range policies {
-		if policy.Action != intent.Allow {
+		if policy.Action != v1.Allow {
 			continue
 		}
 		policies[i].Rules = nil

@@ -6,6 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -15,13 +16,13 @@ func TestStoredKeys(t *testing.T) {
 		uri, keys = "https://login.example/keys", `{"keys":[{"kty":"OKP"}]}`
 		failed    = `the keys of issuer "login" can't be fetched from its jwksUri: it is away. `
 	)
-	byURI, inline := intent.JWTRule{Issuer: "login", JWKSURI: uri}, intent.JWTRule{Issuer: "login", JWKS: keys}
+	byURI, inline := v1.JWTRule{Issuer: "login", JWKSURI: uri}, v1.JWTRule{Issuer: "login", JWKS: keys}
 	m, spec, svc := fleettest.Fleet(t, 2), fleettest.ServiceSpec(0), fleettest.ServicePath(0, 0)
-	spec.JWT = []intent.JWTRule{byURI}
+	spec.JWT = []v1.JWTRule{byURI}
 	m.MustApply(t, fleettest.PutOp(t, svc, spec))
 	for _, c := range []struct {
 		stored  intent.KeySetSpec
-		rule    intent.JWTRule
+		rule    v1.JWTRule
 		problem string
 	}{
 		{intent.KeySetSpec{URI: uri, JWKS: keys}, inline, ""},
@@ -34,7 +35,7 @@ func TestStoredKeys(t *testing.T) {
 		for _, p := range unit.Problems {
 			problem += p.Message
 		}
-		if diff := cmp.Diff([]any{[]intent.JWTRule{c.rule}, c.problem}, []any{unit.Inbound.Access.JWT, problem}); diff != "" {
+		if diff := cmp.Diff([]any{[]v1.JWTRule{c.rule}, c.problem}, []any{unit.Inbound.Access.JWT, problem}); diff != "" {
 			t.Errorf("with %+v, the rules and problems differ (-want +got):\n%s", c.stored, diff)
 		}
 	}

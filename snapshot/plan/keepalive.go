@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // A Keepalive configures how proxies probe a silent connection.
@@ -22,7 +22,7 @@ func (k *Keepalive) Timeout() time.Duration { return k.Time + time.Duration(k.Pr
 
 // newKeepalive returns the keepalive settings for connections to endpoints, or nil for no keepalive.
 // Connections within the cluster use keepalive only if the intent specifies it.
-func newKeepalive(stated *routing.TCPKeepalive, endpoints []Endpoint) *Keepalive {
+func newKeepalive(stated *v1.TCPKeepalive, endpoints []Endpoint) *Keepalive {
 	if stated == nil && !hasRemoteEndpoint(endpoints) {
 		return nil
 	}

@@ -3,7 +3,7 @@ package plan
 import (
 	"slices"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -79,7 +79,7 @@ func canLeaveKubernetesHost(p *service, out *report) bool {
 	case p.hasOwnVirtualService():
 		stay("calls", "an IstioResource routes them")
 	default:
-		if connectionRule(p.rules) == defaultRule && slices.ContainsFunc(p.Ports, func(port intent.ServicePort) bool { return port.Protocol.IsTLS() }) {
+		if connectionRule(p.rules) == defaultRule && slices.ContainsFunc(p.Ports, func(port v1.ServicePort) bool { return port.Protocol.IsTLS() }) {
 			stay("TLS connections", "a route would refuse unknown server names")
 		}
 		return true

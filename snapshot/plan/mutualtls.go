@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -40,7 +41,7 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 			continue
 		}
 		m.Origins = append(m.Origins, o.Path)
-		isMutual := spec.TLSMode() == intent.TLSMutual && !spec.IsAudited()
+		isMutual := spec.TLSMode() == v1.TLSMutual && !spec.IsAudited()
 		m.IsRequired = m.IsRequired || isMutual
 		if ports := TargetPorts(spec.AllPorts()); isMutual && !AdmitsPlaintextClient(p.state, o) {
 			closed = append(closed, ports...)
@@ -51,7 +52,7 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 	if !m.IsRequired {
 		return m
 	}
-	wantsPlaintext := p.TLSMode != intent.TLSMutual || AdmitsPlaintextClient(p.state, p.intent)
+	wantsPlaintext := p.TLSMode != v1.TLSMutual || AdmitsPlaintextClient(p.state, p.intent)
 	for _, port := range append(open, allOpenPorts(p)...) {
 		if !slices.Contains(closed, port) {
 			number, _ := strconv.Atoi(port) // formatted by TargetPorts
@@ -72,7 +73,7 @@ func AdmitsPlaintextClient(st *state.State, svc *intent.Object) bool {
 // checkSimpleTLS reports the calls that the pods' sidecars refuse because they use TLS other than Istio's
 // mutual TLS.
 func checkSimpleTLS(p *service, out *report) {
-	if p.TLSMode != intent.TLSSimple || !p.Ambient.Plane.HasSidecars() {
+	if p.TLSMode != v1.TLSSimple || !p.Ambient.Plane.HasSidecars() {
 		return
 	}
 	if p.spec.IsHTTP() {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
@@ -19,7 +20,7 @@ type NetworkPolicy struct {
 // A NetworkRule allows Peers to connect to the target ports of Ports.
 type NetworkRule struct {
 	Peers []Peer
-	Ports []intent.ServicePort // if empty, all ports
+	Ports []v1.ServicePort // if empty, all ports
 }
 
 // A Peer is either a CIDR or the pods that match Labels in Namespace. The zero Peer matches every pod in the
@@ -58,14 +59,14 @@ func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 		origins = append(origins, c.Path)
 		origins = append(origins, accessPointPaths(c.AccessPoints)...)
 	}
-	if p.spec.Authorization == intent.AuthorizeOpen {
+	if p.spec.Authorization == v1.AuthorizeOpen {
 		callers = append([]networkClient{{peers: []Peer{{}}, allowed: p.Ports}}, callers...)
 	}
 	limited := slices.DeleteFunc(slices.Clone(callers), func(c networkClient) bool { return len(c.denied) == 0 })
 	for _, c := range callers {
 		rules = append(rules, networkRules(c, limited)...)
 	}
-	if g := p.clusterSpec.Gateway(intent.Ingress); g != nil && p.spec.ExternalSupport {
+	if g := p.clusterSpec.Gateway(v1.Ingress); g != nil && p.spec.ExternalSupport {
 		// Clients outside the mesh call through the ingress gateway, which authenticates them.
 		from := []Peer{{Namespace: g.Namespace, Labels: g.Selector}}
 		rules = append(rules, NetworkRule{Peers: from, Ports: policyPorts(p.Ports, nil)})
@@ -80,9 +81,9 @@ func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 
 // unprotectedPorts returns the services that select the same pods but have no NetworkPolicy, and the subset of
 // their ports that no NetworkPolicy protects.
-func unprotectedPorts(p *service) (others []intent.Path, ports []intent.ServicePort) {
+func unprotectedPorts(p *service) (others []intent.Path, ports []v1.ServicePort) {
 	guarded := slices.Clone(p.Ports)
-	var theirs []intent.ServicePort
+	var theirs []v1.ServicePort
 	for _, other := range p.overlapping {
 		if hasNetworkPolicy(other) {
 			guarded = append(guarded, other.ServiceSpec().AllPorts()...)
@@ -108,8 +109,8 @@ func hasNetworkPolicy(svc *intent.Object) bool {
 // networkClient is a client as a NetworkPolicy describes it.
 type networkClient struct {
 	peers   []Peer
-	allowed []intent.ServicePort
-	denied  []intent.ServicePort
+	allowed []v1.ServicePort
+	denied  []v1.ServicePort
 
 	// unlabeledIn lists the namespaces in which the client's pod labels are unknown. No pod in these namespaces
 	// is allowed as the client, and the client's denied ports apply to every pod in them.
@@ -120,7 +121,7 @@ func newNetworkClient(p *service, c *Client, out *report) networkClient {
 	allow, deny := c.SplitByAction()
 	n := networkClient{allowed: p.Ports}
 	switch {
-	case p.spec.Authorization == intent.AuthorizeOpen:
+	case p.spec.Authorization == v1.AuthorizeOpen:
 		deny = nil // access points have no effect, as with a sidecar
 	case p.restrictsCallers() && p.state.RestrictsClient(p.state.Get(c.Path)):
 		n.allowed = nil
@@ -128,14 +129,14 @@ func newNetworkClient(p *service, c *Client, out *report) networkClient {
 			n.allowed = append(n.allowed, allowedPorts(p, ap, out)...)
 		}
 	}
-	if p.spec.Authorization != intent.AuthorizeOpen && p.isOutOfScope(c) {
+	if p.spec.Authorization != v1.AuthorizeOpen && p.isOutOfScope(c) {
 		n.allowed = nil
 	}
 	for _, ap := range deny {
 		n.denied = append(n.denied, deniedPorts(p, ap, out)...)
 	}
 	switch {
-	case !c.runsHere || p.spec.Authorization == intent.AuthorizeOpen:
+	case !c.runsHere || p.spec.Authorization == v1.AuthorizeOpen:
 	case c.PodLabels == "":
 		n.unlabeledIn = c.Namespaces
 		out.problem(c.Path, "the NetworkPolicy does not allow the client's pods, because their labels are unknown: set apps.%s.labels in the client's group", c.Spec.App)
@@ -157,7 +158,7 @@ func newNetworkClient(p *service, c *Client, out *report) networkClient {
 // allowedPorts returns the ports that an ALLOW access point opens. Methods, paths and tokens can't be checked
 // without a proxy. An access point with methods or paths therefore opens only the ports that it lists
 // explicitly, and an access point with users or conditions opens no ports.
-func allowedPorts(p *service, ap AccessPoint, out *report) []intent.ServicePort {
+func allowedPorts(p *service, ap AccessPoint, out *report) []v1.ServicePort {
 	ports := namedPorts(p, ap, out)
 	methods, paths := HTTPLimits(ap.Spec)
 	switch {
@@ -178,7 +179,7 @@ func allowedPorts(p *service, ap AccessPoint, out *report) []intent.ServicePort 
 
 // deniedPorts returns the ports that a DENY access point closes. The ports are closed for every call, even if
 // the access point is limited to certain methods, paths or users.
-func deniedPorts(p *service, ap AccessPoint, out *report) []intent.ServicePort {
+func deniedPorts(p *service, ap AccessPoint, out *report) []v1.ServicePort {
 	ports := namedPorts(p, ap, out)
 	if len(ap.Spec.Ports) == 0 {
 		ports = p.Ports
@@ -192,8 +193,8 @@ func deniedPorts(p *service, ap AccessPoint, out *report) []intent.ServicePort {
 
 // namedPorts returns the service ports that an access point lists, by either their service port or pod port
 // number.
-func namedPorts(p *service, ap AccessPoint, out *report) []intent.ServicePort {
-	var ports []intent.ServicePort
+func namedPorts(p *service, ap AccessPoint, out *report) []v1.ServicePort {
+	var ports []v1.ServicePort
 	for _, number := range ap.Spec.Ports {
 		before := len(ports)
 		for _, port := range p.Ports {
@@ -214,7 +215,7 @@ func namedPorts(p *service, ap AccessPoint, out *report) []intent.ServicePort {
 func networkRules(caller networkClient, limited []networkClient) []NetworkRule {
 	var rules []NetworkRule
 	for _, peer := range caller.peers {
-		var denied []intent.ServicePort
+		var denied []v1.ServicePort
 		for _, other := range limited {
 			if slices.Contains(other.unlabeledIn, peer.Namespace) || slices.ContainsFunc(other.peers, func(o Peer) bool { return peersOverlap(peer, o) }) {
 				denied = append(denied, other.denied...)
@@ -244,14 +245,14 @@ func peersOverlap(a, b Peer) bool {
 }
 
 // policyPorts returns the service ports that are allowed and not denied, with one entry per pod port.
-func policyPorts(allowed, denied []intent.ServicePort) []intent.ServicePort {
-	key := func(p intent.ServicePort) string { return fmt.Sprintf("%s %05d", TransportProtocol(p), p.PodPort()) }
+func policyPorts(allowed, denied []v1.ServicePort) []v1.ServicePort {
+	key := func(p v1.ServicePort) string { return fmt.Sprintf("%s %05d", TransportProtocol(p), p.PodPort()) }
 	closed := map[string]bool{}
 	for _, port := range denied {
 		closed[key(port)] = true
 	}
-	open := slices.SortedFunc(slices.Values(allowed), func(a, b intent.ServicePort) int { return strings.Compare(key(a), key(b)) })
-	var out []intent.ServicePort
+	open := slices.SortedFunc(slices.Values(allowed), func(a, b v1.ServicePort) int { return strings.Compare(key(a), key(b)) })
+	var out []v1.ServicePort
 	for _, port := range open {
 		if !closed[key(port)] {
 			closed[key(port)] = true

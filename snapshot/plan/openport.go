@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
@@ -44,16 +45,16 @@ func openPortPolicies(p *service, ports []string) []Policy {
 	if len(ports) == 0 || !canHavePolicies || !hasRestrictedPods(p) {
 		return nil
 	}
-	return []Policy{{Kind: OpenPortPolicy, Owner: p.intent.Path, Action: intent.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}}}
+	return []Policy{{Kind: OpenPortPolicy, Owner: p.intent.Path, Action: v1.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}}}
 }
 
 // openPortRules returns the rules that let every pod in the cluster connect to the open ports of pods without a
 // sidecar.
 func openPortRules(p *service) []NetworkRule {
-	var ports []intent.ServicePort
+	var ports []v1.ServicePort
 	for _, port := range allOpenPorts(p) {
 		number, _ := strconv.Atoi(port) // formatted by openPorts
-		ports = append(ports, intent.ServicePort{Port: number, Protocol: "TCP"})
+		ports = append(ports, v1.ServicePort{Port: number, Protocol: "TCP"})
 	}
 	if len(ports) == 0 {
 		return nil

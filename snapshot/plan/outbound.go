@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
@@ -23,8 +24,8 @@ type ExternalService struct {
 	Outbounds []Outbound
 	Own       *Outbound // the element of Outbounds for the unit being planned
 
-	Gateway        *intent.Gateway // the egress gateway through which all calls leave, or nil
-	GatewayCallers []Identity      // the identities whose calls the gateway forwards with Own's settings
+	Gateway        *v1.Gateway // the egress gateway through which all calls leave, or nil
+	GatewayCallers []Identity  // the identities whose calls the gateway forwards with Own's settings
 
 	HasOnlyAmbientApps  bool // none of the apps in Outbounds has sidecars
 	hasAmbientRejection bool // see [ExternalCallRejection]
@@ -33,7 +34,7 @@ type ExternalService struct {
 // An Outbound is one app's use of one port of an external service.
 type Outbound struct {
 	Source
-	Spec *intent.ExternalServiceSpec
+	Spec *v1.ExternalServiceSpec
 
 	account string // the app's service account, or "" if it is unknown
 }
@@ -184,7 +185,7 @@ func ExternalCallRejection(st *state.State, unit, cluster *intent.Object) string
 
 // EgressGateway returns the egress gateway through which calls to an external service leave cluster, or nil if
 // they leave directly. canLeave is false if a required gateway is missing, in which case the calls fail.
-func EgressGateway(unit, cluster *intent.Object) (gateway *intent.Gateway, canLeave bool) {
+func EgressGateway(unit, cluster *intent.Object) (gateway *v1.Gateway, canLeave bool) {
 	if !unit.ExternalServiceSpec().EgressGateway {
 		return nil, true
 	}
@@ -193,8 +194,8 @@ func EgressGateway(unit, cluster *intent.Object) (gateway *intent.Gateway, canLe
 }
 
 // findEgressGateway returns the cluster's egress gateway, or reports why there is none.
-func findEgressGateway(o, cluster *intent.Object, out *report) *intent.Gateway {
-	g := cluster.ClusterSpec().Gateway(intent.Egress)
+func findEgressGateway(o, cluster *intent.Object, out *report) *v1.Gateway {
+	g := cluster.ClusterSpec().Gateway(v1.Egress)
 	switch {
 	case g == nil:
 		out.problem(o.Path, "calls can't leave this cluster, because it has no egress gateway: add an egress gateway to the cluster record")

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
@@ -49,7 +50,7 @@ func outsidePorts(st *state.State, svc *intent.Object) (ports []outsidePort) {
 	return ports
 }
 
-func podPort(e *intent.Exposure) string { return strconv.Itoa(e.Port.PodPort()) }
+func podPort(e *v1.Exposure) string { return strconv.Itoa(e.Port.PodPort()) }
 
 func hasPort(ports []outsidePort, number string) bool {
 	return slices.ContainsFunc(ports, func(port outsidePort) bool { return port.number == number })
@@ -57,7 +58,7 @@ func hasPort(ports []outsidePort, number string) bool {
 
 // limitingServices returns the subset of services that expose the same pod port as e, and accept outside
 // callers only from their clients' CIDRs.
-func limitingServices(st *state.State, services []*intent.Object, e *intent.Exposure) (out []*intent.Object) {
+func limitingServices(st *state.State, services []*intent.Object, e *v1.Exposure) (out []*intent.Object) {
 	for _, in := range services {
 		if st.RestrictsAddresses(in) && hasPort(outsidePorts(st, in), podPort(e)) {
 			out = append(out, in)
@@ -78,9 +79,9 @@ func checksRemoteIP(st *state.State, svc *intent.Object) bool {
 func guardListener(p *service, x *Ingress, l *Listener, out *report) bool {
 	if l.Port.Protocol.IsHTTP() {
 		isLimited := p.spec.NeedsOutsideToken() || len(limitingServices(p.state, p.podServices(), &l.Exposure)) > 0
-		l.IsClosed = isLimited && (p.spec.TLSMode() != intent.TLSMutual || p.inRootNamespace())
+		l.IsClosed = isLimited && (p.spec.TLSMode() != v1.TLSMutual || p.inRootNamespace())
 		if l.IsClosed {
-			out.problem(p.intent.Path, "all requests from outside the mesh are refused: to check cidrs and tokens, the pods must have a sidecar, use management.tlsType %s, and run outside Istio's root namespace", intent.TLSMutual)
+			out.problem(p.intent.Path, "all requests from outside the mesh are refused: to check cidrs and tokens, the pods must have a sidecar, use management.tlsType %s, and run outside Istio's root namespace", v1.TLSMutual)
 		}
 		return true
 	}
@@ -92,7 +93,7 @@ func guardListener(p *service, x *Ingress, l *Listener, out *report) bool {
 		return !p.spec.NeedsOutsideToken()
 	}
 	for _, g := range x.Gateways {
-		if l.IngressPort == intent.IngressServicePort && g.TargetPort(l.Port.Port) == 0 {
+		if l.IngressPort == v1.IngressServicePort && g.TargetPort(l.Port.Port) == 0 {
 			out.problem(p.intent.Path, "port %d is not exposed, because checking cidrs requires the port's targetPort in the Service of gateway %s: add the port to the gateway's tcpPorts in the cluster record", l.Port.Port, g.Name)
 			return false
 		}
@@ -145,20 +146,20 @@ func (s Scope) operationsAt(port string) []Operation {
 // limited to scopes. It returns nil if no such request is possible. A client without ALLOW access points must
 // present a token if the service accepts tokens. For any other client, the access points determine which
 // requests need a token.
-func outsideRules(p *service, c *Client, action intent.Action, scopes []Scope) []AccessRule {
+func outsideRules(p *service, c *Client, action v1.Action, scopes []Scope) []AccessRule {
 	if len(c.Spec.CIDRs) == 0 || c.Spec.Plaintext {
 		return nil
 	}
 	ports := slices.DeleteFunc(outsidePorts(p.state, p.intent), func(port outsidePort) bool { return !port.isHTTP })
 	var kept []Scope
 	for _, s := range scopes {
-		s.Conditions = append([]intent.Condition{{Key: remoteIPKey, Values: sorted.Unique(c.Spec.CIDRs)}}, s.Conditions...)
+		s.Conditions = append([]v1.Condition{{Key: remoteIPKey, Values: sorted.Unique(c.Spec.CIDRs)}}, s.Conditions...)
 		for _, port := range ports {
 			matching := s.operationsAt(port.number)
 			if len(matching) == 0 {
 				continue
 			}
-			if action == intent.Deny {
+			if action == v1.Deny {
 				kept = append(kept, s) // a DENY scope is not limited to the gateway's port
 				break
 			}
@@ -193,13 +194,13 @@ func atGatewayPort(p *service, port string, all []Operation) (out []Operation) {
 
 // IsOutsideRule reports whether r checks the address of the gateway's caller, which ztunnel can't see.
 func IsOutsideRule(r AccessRule) bool {
-	return slices.ContainsFunc(r.Scopes[0].Conditions, func(c intent.Condition) bool { return c.Key == remoteIPKey })
+	return slices.ContainsFunc(r.Scopes[0].Conditions, func(c v1.Condition) bool { return c.Key == remoteIPKey })
 }
 
 // ingressCallers returns a Callers value that matches the ingress gateways. The gateways are identified by
 // namespace, because a cluster record does not include their service accounts.
 func ingressCallers(p *service) Callers {
-	return Callers{Identities: addRemoteIngresses(p, identities([]string{p.ownTrustDomain()}, GatewayNamespaces(p.clusterSpec.GatewaysOf(intent.Ingress)), AnyAccount))}
+	return Callers{Identities: addRemoteIngresses(p, identities([]string{p.ownTrustDomain()}, GatewayNamespaces(p.clusterSpec.GatewaysOf(v1.Ingress)), AnyAccount))}
 }
 
 // ingressPolicies returns the policy that lets the ingress gateways call the exposed ports of a service that
@@ -209,7 +210,7 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 	if x == nil {
 		return nil
 	}
-	if p.spec.TLSMode() != intent.TLSMutual {
+	if p.spec.TLSMode() != v1.TLSMutual {
 		out.problem(p.intent.Path, "calls from outside the mesh are refused: ingress gateways are identified by mutual TLS, which management.tlsType %s does not use. Use MUTUAL, or set authorization to open", p.spec.TLSMode())
 	}
 	var scopes []Scope
@@ -240,13 +241,13 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 	if len(scopes) == 0 {
 		return nil
 	}
-	return []Policy{{Kind: IngressPolicy, Owner: p.intent.Path, Action: intent.Allow, Rules: []AccessRule{{ingressCallers(p), scopes}}}}
+	return []Policy{{Kind: IngressPolicy, Owner: p.intent.Path, Action: v1.Allow, Rules: []AccessRule{{ingressCallers(p), scopes}}}}
 }
 
 // ingressUsers returns the request principals that may call from outside the mesh:
 // every user of the issuers that the service accepts. It is empty when the service
 // does not accept tokens.
-func ingressUsers(spec *intent.ServiceSpec) []string {
+func ingressUsers(spec *v1.ServiceSpec) []string {
 	var out []string
 	for _, rule := range spec.JWT {
 		out = append(out, rule.Issuer+"/*")
@@ -258,19 +259,19 @@ func ingressUsers(spec *intent.ServiceSpec) []string {
 // mesh and the pods require mutual TLS. Workloads in the mesh never match such a client, even if their address
 // is in its CIDRs.
 func (p *service) callsOnlyThroughIngress(c *Client) bool {
-	return p.spec.TLSMode() == intent.TLSMutual && !c.Spec.Plaintext && p.state.IsOutsideClient(p.state.Get(c.Path))
+	return p.spec.TLSMode() == v1.TLSMutual && !c.Spec.Plaintext && p.state.IsOutsideClient(p.state.Get(c.Path))
 }
 
 // gatewayConditions returns the conditions that calls to listener l must meet for gateways to forward them to
 // the service. isRefused is true if gateways forward no calls.
-func gatewayConditions(p *service, l *Listener) (conditions []intent.Condition, isRefused bool) {
+func gatewayConditions(p *service, l *Listener) (conditions []v1.Condition, isRefused bool) {
 	if f := l.Addresses; f != nil {
-		return []intent.Condition{{Key: remoteIPKey, Values: f.Allowed, NotValues: f.Denied}}, len(f.Allowed) == 0
+		return []v1.Condition{{Key: remoteIPKey, Values: f.Allowed, NotValues: f.Denied}}, len(f.Allowed) == 0
 	}
 	if !l.Port.Protocol.IsHTTP() {
 		return nil, false
 	}
-	paths := intent.Condition{Key: "request.path"}
+	paths := v1.Condition{Key: "request.path"}
 	if prefix := p.spec.PathPrefix(); prefix != "" {
 		paths.Values = []string{prefix, prefix + "/*"}
 	}
@@ -290,5 +291,5 @@ func IsIngressClient(st *state.State, client *intent.Object) bool {
 		return false
 	}
 	svc := st.Get(client.Path.Service())
-	return st.IsOutsideClient(client) && len(outsidePorts(st, svc)) > 0 && intent.MergeServiceSpecs(st.IntentsOfService(svc)).TLSMode() == intent.TLSMutual
+	return st.IsOutsideClient(client) && len(outsidePorts(st, svc)) > 0 && intent.MergeServiceSpecs(st.IntentsOfService(svc)).TLSMode() == v1.TLSMutual
 }

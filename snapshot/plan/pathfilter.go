@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
@@ -57,7 +57,7 @@ func (p *service) canFilterPaths() bool {
 
 // pathOperations returns the scope's operations that depend on the request path.
 func (s Scope) pathOperations() []Operation {
-	isOnPath := func(c intent.Condition) bool { return strings.EqualFold(c.Key, "request.headers[:path]") }
+	isOnPath := func(c v1.Condition) bool { return strings.EqualFold(c.Key, "request.headers[:path]") }
 	switch {
 	case !slices.ContainsFunc(s.Conditions, isOnPath):
 		return slices.DeleteFunc(slices.Clone(s.Operations), func(op Operation) bool { return len(op.Paths) == 0 || slices.Contains(op.Paths, "/*") })

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -20,9 +21,9 @@ func PeerAccessOf(st *state.State, svc *intent.Object) PeerAccess {
 	spec, account := svc.ServiceSpec(), st.ServerAccount(svc)
 	isRecognizable := account.Name != "" || !spec.HasSidecar() // a NetworkPolicy selects pods by label
 	switch {
-	case spec.Peers == intent.PeersAllow && isRecognizable:
+	case spec.Peers == v1.PeersAllow && isRecognizable:
 		return PeerAccess{IsAllowed: true}
-	case spec.Peers != intent.PeersAllow && limitsPeers(st, svc):
+	case spec.Peers != v1.PeersAllow && limitsPeers(st, svc):
 		return PeerAccess{}
 	case account.Name == "":
 		return PeerAccess{Obstacle: "the service account of app " + spec.App + " is unknown"}
@@ -39,7 +40,7 @@ func limitsPeers(st *state.State, svc *intent.Object) bool {
 		if other.Path.Group() != svc.Path.Group() {
 			continue
 		}
-		if other.ServiceSpec().Peers == intent.PeersDeny {
+		if other.ServiceSpec().Peers == v1.PeersDeny {
 			return true
 		}
 		for client := range st.List(intent.KindClient, other.Path) {
@@ -76,7 +77,7 @@ func peerPolicies(p *service) []Policy {
 	}
 	peers := Callers{Identities: []Identity{{p.ownTrustDomain(), p.Namespace, p.state.ServerAccount(p.intent).Name}}}
 	scopes := []Scope{{Operations: operations(nil, nil, nil, p.Pods.ForeignPorts)}}
-	return []Policy{{Kind: PeerPolicy, Owner: p.intent.Path, Action: intent.Allow, Rules: []AccessRule{{peers, scopes}}}}
+	return []Policy{{Kind: PeerPolicy, Owner: p.intent.Path, Action: v1.Allow, Rules: []AccessRule{{peers, scopes}}}}
 }
 
 // peerRules returns the rule that lets pods without a sidecar connect to each other on all ports.

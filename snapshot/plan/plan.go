@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
@@ -57,7 +58,7 @@ func BuildParts(st *state.State, unit, cluster *intent.Object, parts Parts) *Uni
 	switch unit.Spec.(type) {
 	case *intent.GroupSpec:
 		u.Group = planGroup(st, unit, cluster, out)
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		u.External = planExternalService(st, unit, cluster, out)
 	case *intent.IstioResourceSpec:
 		raw := IstioResource(st, unit)
@@ -65,7 +66,7 @@ func BuildParts(st *state.State, unit, cluster *intent.Object, parts Parts) *Uni
 			raw.GeneratedName = naming.Object(unit.Path, naming.Main)
 		}
 		u.RawObjects = []RawObject{raw}
-	case *intent.GeneratorResultSpec:
+	case *v1.GeneratorResultSpec:
 		u.RawObjects = GeneratedObjects(unit)
 		for i := range u.RawObjects {
 			u.RawObjects[i].Owner = st.OwnerOf(unit, u.RawObjects[i].Object)

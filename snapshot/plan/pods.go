@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
@@ -82,7 +83,7 @@ func (p *service) inRootNamespace() bool { return p.Namespace == RootNamespace(p
 
 // hasAccessPoint reports whether any service that selects the pods has an access point that satisfies the
 // predicate.
-func (p *service) hasAccessPoint(is func(*intent.AccessPointSpec) bool) bool {
+func (p *service) hasAccessPoint(is func(*v1.AccessPointSpec) bool) bool {
 	for _, in := range p.podServices() {
 		for o := range p.state.List(intent.KindAccessPoint, in.Path) {
 			if is(o.AccessPointSpec()) {
@@ -99,8 +100,8 @@ func (p *service) hasAccessPoint(is func(*intent.AccessPointSpec) bool) bool {
 //
 // If no other service selects the same pods, ALLOW scopes cover all ports in two cases: the service's pod ports
 // are unknown, or the client is the service's own app, whose pods often replicate over unlisted ports.
-func restrictToOwnPorts(p *service, action intent.Action, c *Client, scopes []Scope, out *report) []Scope {
-	if action == intent.Deny && len(p.Pods.ForeignPorts) == 0 {
+func restrictToOwnPorts(p *service, action v1.Action, c *Client, scopes []Scope, out *report) []Scope {
+	if action == v1.Deny && len(p.Pods.ForeignPorts) == 0 {
 		return scopes
 	}
 	needsAllPorts := !HasKnownPodPorts(p.spec) || isOwnApp(p.intent, p.state.Get(c.Path))
@@ -134,12 +135,12 @@ func restrictToOwnPorts(p *service, action intent.Action, c *Client, scopes []Sc
 
 // restrict returns op without the ports that belong to other services. It returns false if op lists only such
 // ports.
-func (pods *Pods) restrict(action intent.Action, op Operation) (Operation, bool) {
+func (pods *Pods) restrict(action v1.Action, op Operation) (Operation, bool) {
 	switch {
 	case len(op.Ports) > 0:
 		op.Ports = without(op.Ports, pods.ForeignPorts)
 		return op, len(op.Ports) > 0
-	case action == intent.Allow:
+	case action == v1.Allow:
 		op.Ports = pods.Ports
 	default:
 		op.NotPorts = sorted.Unique(slices.Concat(op.NotPorts, pods.ForeignPorts))

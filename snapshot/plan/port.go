@@ -7,11 +7,12 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
 // TargetPorts returns the target ports of ports, sorted and without duplicates.
-func TargetPorts(ports []intent.ServicePort) []string {
+func TargetPorts(ports []v1.ServicePort) []string {
 	var out []string
 	for _, port := range ports {
 		out = append(out, strconv.Itoa(port.PodPort()))
@@ -26,7 +27,7 @@ func CommonPorts(ports []string, other *intent.Object) []string {
 }
 
 // TransportProtocol returns TCP or UDP.
-func TransportProtocol(p intent.ServicePort) string {
+func TransportProtocol(p v1.ServicePort) string {
 	if p.Protocol == "UDP" {
 		return "UDP"
 	}
@@ -34,7 +35,7 @@ func TransportProtocol(p intent.ServicePort) string {
 }
 
 // describePorts formats ports for use in a message.
-func describePorts(ports []intent.ServicePort) string {
+func describePorts(ports []v1.ServicePort) string {
 	words := make([]string, len(ports))
 	for i, port := range ports {
 		words[i] = fmt.Sprintf("%d/%s", port.Port, TransportProtocol(port))

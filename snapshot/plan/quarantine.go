@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
@@ -42,7 +43,7 @@ func quarantinePolicies(p *service) []Policy {
 	hosts := sorted.Unique(append([]string{p.GatewayHost}, retainedHosts(p.state, p.intent)...))
 
 	// The first rule denies all callers. Each rule exempts the narrower patterns, which have their own rules.
-	policy := Policy{Kind: QuarantinePolicy, Owner: p.intent.Path, Action: intent.Deny}
+	policy := Policy{Kind: QuarantinePolicy, Owner: p.intent.Path, Action: v1.Deny}
 	for _, pattern := range append([]intent.DomainPattern{{}}, domains.Patterns...) {
 		if pattern.Prefix != "" && len(pattern.Excluded) == 0 {
 			continue

@@ -4,13 +4,14 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
 // A RawObject is an object that a user or an external generator wrote. It is not decoded.
 type RawObject struct {
-	Object    *intent.KubernetesObject
+	Object    *v1.KubernetesObject
 	Namespace string
 	CreatedAt time.Time
 	Author    intent.Path // the IstioResource or generator that supplied the object
@@ -34,8 +35,17 @@ func GeneratedObjects(result *intent.Object) (out []RawObject) {
 	for _, o := range result.GeneratorResultSpec().Objects {
 		out = append(out, RawObject{
 			Object: &o.Resource, Namespace: o.Resource.Metadata.Namespace,
-			CreatedAt: result.Metadata.CreatedAt, Author: generator, Origins: sorted.Unique(append([]intent.Path{generator}, o.Intents...)),
+			CreatedAt: result.Metadata.CreatedAt, Author: generator, Origins: originsOf(generator, o.Intents),
 		})
 	}
 	return out
+}
+
+// originsOf returns the origins of an object that generator has derived from intents, in path order.
+func originsOf(generator intent.Path, intents []string) []intent.Path {
+	origins := []intent.Path{generator}
+	for _, p := range intents {
+		origins = append(origins, intent.Path(p))
+	}
+	return sorted.Unique(origins)
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
@@ -31,9 +31,9 @@ type HTTPRoute struct {
 
 // A RouteMatch holds the conditions that a call must satisfy. An empty field matches all calls.
 type RouteMatch struct {
-	Path                 routing.StringMatch
+	Path                 v1.StringMatch
 	Methods              []string
-	Headers, QueryParams map[string]routing.StringMatch
+	Headers, QueryParams map[string]v1.StringMatch
 	Port                 int
 	SourceNamespace      string
 	SourceLabels         map[string]string
@@ -79,7 +79,7 @@ func kubernetesHostRoutes(p *service, out *report) *RouteTable {
 		return nil
 	}
 	hosts := []string{p.KubernetesHost}
-	if len(p.rules) > 0 && !p.IsHTTP && slices.ContainsFunc(p.Ports, func(port intent.ServicePort) bool { return port.Protocol.IsTLS() }) {
+	if len(p.rules) > 0 && !p.IsHTTP && slices.ContainsFunc(p.Ports, func(port v1.ServicePort) bool { return port.Protocol.IsTLS() }) {
 		// TLS is routed only by server name, and callers may use a shorter form of the name.
 		hosts = append(hosts, p.Name+"."+p.Namespace+".svc", p.Name+"."+p.Namespace)
 	}
@@ -148,7 +148,7 @@ func tlsHosts(p *service, hosts []string, route *ConnectionRoute) []string {
 }
 
 // connectionRoutes returns the routes for a non-HTTP port.
-func connectionRoutes(p *service, from []callerLocation, port intent.ServicePort, out *report) []ConnectionRoute {
+func connectionRoutes(p *service, from []callerLocation, port v1.ServicePort, out *report) []ConnectionRoute {
 	var routes []ConnectionRoute
 	for _, caller := range from {
 		to := destinations(p, caller, connectionRule(p.rules), caller.report(out))
@@ -162,7 +162,7 @@ func connectionRoutes(p *service, from []callerLocation, port intent.ServicePort
 
 // httpRoutes returns the routes for an HTTP port. Each rule produces routes for the locations from which it can
 // match. The rules are in the same order for every caller.
-func httpRoutes(p *service, from []callerLocation, port intent.ServicePort, out *report) []HTTPRoute {
+func httpRoutes(p *service, from []callerLocation, port v1.ServicePort, out *report) []HTTPRoute {
 	var routes []HTTPRoute
 	all := from[len(from)-1]
 	for _, r := range httpRules(p.rules) {
@@ -194,7 +194,7 @@ func equalExceptNamespace(own, general *HTTPRoute, namespace string) bool {
 
 // httpRoute returns the route for a routing rule, or nil when the rule can't match
 // a call from the location.
-func httpRoute(p *service, caller callerLocation, r RoutingRule, port intent.ServicePort, out *report) *HTTPRoute {
+func httpRoute(p *service, caller callerLocation, r RoutingRule, port v1.ServicePort, out *report) *HTTPRoute {
 	route := &HTTPRoute{RoutingRule: r, Matches: httpMatches(p, caller, r, port)}
 	if len(r.Spec.Match) > 0 && len(route.Matches) == 0 {
 		return nil
@@ -211,13 +211,13 @@ func httpRoute(p *service, caller callerLocation, r RoutingRule, port intent.Ser
 // httpMatches returns a route's match blocks, of which a call must satisfy one. Each block specifies the port,
 // because the Kubernetes Service may have ports that no intent declares. Calls from outside the mesh are an
 // exception: they arrive on the gateway's own port, and never come from a declared client.
-func httpMatches(p *service, caller callerLocation, r RoutingRule, port intent.ServicePort) []RouteMatch {
+func httpMatches(p *service, caller callerLocation, r RoutingRule, port v1.ServicePort) []RouteMatch {
 	blocks := r.Spec.Match
 	if len(blocks) == 0 {
 		if caller.isOutsideMesh {
 			return nil
 		}
-		blocks = []routing.Match{{}}
+		blocks = []v1.Match{{}}
 	}
 	var out []RouteMatch
 	for _, m := range blocks {
@@ -237,7 +237,7 @@ func httpMatches(p *service, caller callerLocation, r RoutingRule, port intent.S
 
 // sourceMatches returns a match for each client that block lists and that calls from the given location. If
 // block lists no clients, it returns a single match for all callers.
-func sourceMatches(p *service, caller callerLocation, r RoutingRule, block routing.Match) []RouteMatch {
+func sourceMatches(p *service, caller callerLocation, r RoutingRule, block v1.Match) []RouteMatch {
 	if len(block.Clients) == 0 {
 		return []RouteMatch{{SourceNamespace: caller.sourceNamespace()}}
 	}

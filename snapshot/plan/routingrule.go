@@ -6,24 +6,24 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // RoutingRule is one of a service's routing rules.
 type RoutingRule struct {
 	Path intent.Path // "" for the default rule
-	Spec *intent.RoutingRuleSpec
+	Spec *v1.RouteSpec
 }
 
 // namesClient reports whether the match block m lists client c. Client names are resolved within the rule's own
 // service intent, because another intent for the same service may have a client with the same name.
-func (r RoutingRule) namesClient(m routing.Match, c *Client) bool {
+func (r RoutingRule) namesClient(m v1.Match, c *Client) bool {
 	return c.Path.Service() == r.Path.Service() && slices.Contains(m.Clients, c.Path.Name())
 }
 
 // defaultRule sends every call to the whole service.
-var defaultRule = RoutingRule{Spec: &intent.RoutingRuleSpec{}}
+var defaultRule = RoutingRule{Spec: &v1.RouteSpec{}}
 
 // RoutingRules returns the routing rules of all the given service intents, in the order in which proxies try
 // them: by priority (highest first), then by specificity (most specific first), then by name.
@@ -31,7 +31,7 @@ func RoutingRules(st *state.State, services []*intent.Object) []RoutingRule {
 	var out []RoutingRule
 	for _, in := range services {
 		for o := range st.RoutingRules(in.Path) {
-			out = append(out, RoutingRule{o.Path, o.RoutingRuleSpec()})
+			out = append(out, RoutingRule{o.Path, o.RouteSpec()})
 		}
 	}
 	slices.SortStableFunc(out, func(a, b RoutingRule) int {
@@ -44,7 +44,7 @@ func RoutingRules(st *state.State, services []*intent.Object) []RoutingRule {
 // prefix, a short prefix, a regular expression, any path. Ties are broken in favor of the rule with more
 // conditions. If a rule has several match blocks, the broadest one counts. A rule without a match is the least
 // specific.
-func specificity(r *intent.RoutingRuleSpec) []int {
+func specificity(r *v1.RouteSpec) []int {
 	broadest := []int{math.MaxInt}
 	for _, m := range r.Match {
 		var path []int

@@ -6,16 +6,16 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
 // A Scope describes the calls that an access rule applies to, independently of the caller. A call must match
 // every field. The zero Scope matches every call.
 type Scope struct {
-	Users      []string           // one of these request principals; if empty, no token is needed
-	Conditions []intent.Condition // all of these
-	Operations []Operation        // one of these; if empty, any
+	Users      []string       // one of these request principals; if empty, no token is needed
+	Conditions []v1.Condition // all of these
+	Operations []Operation    // one of these; if empty, any
 
 	isHTTP bool // the scope has conditions on HTTP requests
 }
@@ -45,17 +45,17 @@ func portScopes(ports []string) []Scope {
 
 // AccessPointProblems returns a problem for each part of an access point that can't be enforced on the
 // service's ports.
-func AccessPointProblems(service *intent.ServiceSpec, ap AccessPoint) []Problem {
+func AccessPointProblems(service *v1.ServiceSpec, ap AccessPoint) []Problem {
 	var out report
 	mergedScopes(service, []AccessPoint{ap}, &out)
 	return out.problems
 }
 
 // mergedScopes returns the merged scopes of points, which must all have the same action.
-func mergedScopes(service *intent.ServiceSpec, points []AccessPoint, out *report) []Scope {
+func mergedScopes(service *v1.ServiceSpec, points []AccessPoint, out *report) []Scope {
 	var scopes []Scope
 	for _, ap := range points {
-		if ap.Spec.Action == intent.Deny {
+		if ap.Spec.Action == v1.Deny {
 			scopes = append(scopes, denyScopes(service, &ap, out)...)
 		} else {
 			scopes = append(scopes, allowScopes(service, &ap, out)...)
@@ -90,7 +90,7 @@ func mergeScopes(scopes []Scope) []Scope {
 // allowScopes returns the scopes for an ALLOW access point. A rule for a TCP port can't have conditions on HTTP
 // requests, so if the access point lists a TCP port, methods and paths are ignored on that port. End users and
 // request conditions are never ignored, so an access point that has them allows nothing on TCP ports.
-func allowScopes(service *intent.ServiceSpec, ap *AccessPoint, out *report) []Scope {
+func allowScopes(service *v1.ServiceSpec, ap *AccessPoint, out *report) []Scope {
 	ports := WorkloadPorts(service, ap.Spec)
 	methods, paths := HTTPLimits(ap.Spec)
 	limited, needsHTTP := len(methods)+len(paths) > 0, ap.Spec.NeedsHTTP()
@@ -123,7 +123,7 @@ func allowScopes(service *intent.ServiceSpec, ap *AccessPoint, out *report) []Sc
 // denyScopes returns the scopes for a DENY access point. On a TCP port, Istio ignores a DENY rule's HTTP
 // conditions and therefore denies every call. The scopes behave that way on TCP ports that the access point
 // lists, and for a service that has only TCP ports. They have no effect on other TCP ports.
-func denyScopes(service *intent.ServiceSpec, ap *AccessPoint, out *report) []Scope {
+func denyScopes(service *v1.ServiceSpec, ap *AccessPoint, out *report) []Scope {
 	ports := WorkloadPorts(service, ap.Spec)
 	methods, paths := HTTPLimits(ap.Spec)
 	limited, needsHTTP := len(methods)+len(paths) > 0, ap.Spec.NeedsHTTP()
@@ -156,7 +156,7 @@ func denyScopes(service *intent.ServiceSpec, ap *AccessPoint, out *report) []Sco
 
 // requestScopes returns an access point's scopes for HTTP ports: one shared scope for all users that a request
 // principal alone identifies, and a separate scope for each user that needs additional conditions.
-func requestScopes(ap *intent.AccessPointSpec, to []Operation) []Scope {
+func requestScopes(ap *v1.AccessPointSpec, to []Operation) []Scope {
 	base := Scope{Conditions: conditions(ap, true), Operations: to, isHTTP: true}
 	if len(ap.Users) == 0 {
 		return []Scope{base}
@@ -184,9 +184,9 @@ func requestScopes(ap *intent.AccessPointSpec, to []Operation) []Scope {
 // token. Principals alone are insufficient in two cases. First, Istio splits a principal at its last slash, so
 // a subject that contains a slash needs a condition. Second, issuer/* does not match a token without a subject,
 // which is correct for ALLOW but would let such a token bypass a DENY.
-func userIdentity(u *intent.User, action intent.Action) (principals []string, when []intent.Condition) {
+func userIdentity(u *v1.User, action v1.Action) (principals []string, when []v1.Condition) {
 	demand := func(claim string, values []string) {
-		when = append(when, intent.Condition{Key: intent.ClaimKey(claim), Values: sorted.Unique(values)})
+		when = append(when, v1.Condition{Key: v1.ClaimKey(claim), Values: sorted.Unique(values)})
 	}
 	slash := slices.ContainsFunc(u.Subjects, func(s string) bool { return strings.Contains(s, "/") })
 	switch {
@@ -194,7 +194,7 @@ func userIdentity(u *intent.User, action intent.Action) (principals []string, wh
 		for _, s := range sorted.Unique(u.Subjects) {
 			principals = append(principals, u.Issuer+"/"+s)
 		}
-	case action == intent.Deny:
+	case action == v1.Deny:
 		demand("iss", []string{u.Issuer})
 	default:
 		principals = []string{u.Issuer + "/*"}
@@ -209,8 +209,8 @@ func userIdentity(u *intent.User, action intent.Action) (principals []string, wh
 }
 
 // conditions returns the access point's conditions. If http is false, it omits those that require HTTP.
-func conditions(ap *intent.AccessPointSpec, http bool) []intent.Condition {
-	var out []intent.Condition
+func conditions(ap *v1.AccessPointSpec, http bool) []v1.Condition {
+	var out []v1.Condition
 	for _, c := range ap.When {
 		if http || !c.NeedsHTTP() {
 			out = append(out, c)
@@ -223,16 +223,16 @@ func conditions(ap *intent.AccessPointSpec, http bool) []intent.Condition {
 // is empty if there is no limit. ALLOW applies to them exactly as they are written. DENY
 // also applies to requests that servers usually treat as the same: HEAD with GET, and the other
 // spellings of a path (see [deniedPatterns]).
-func HTTPLimits(ap *intent.AccessPointSpec) (methods, paths []string) {
+func HTTPLimits(ap *v1.AccessPointSpec) (methods, paths []string) {
 	if !slices.Contains(ap.Access, "*") {
 		methods = ap.Access
-		if ap.Action == intent.Deny && slices.Contains(methods, "GET") {
+		if ap.Action == v1.Deny && slices.Contains(methods, "GET") {
 			methods = append(slices.Clone(methods), "HEAD")
 		}
 	}
 	if !slices.Contains(ap.URL, "*") {
 		for _, path := range ap.URL {
-			if ap.Action == intent.Deny {
+			if ap.Action == v1.Deny {
 				paths = append(paths, deniedPatterns(path)...)
 			} else {
 				paths = append(paths, path)
@@ -275,7 +275,7 @@ type AccessPointPorts struct{ HTTP, TCP []string }
 // WorkloadPorts maps an access point's ports to workload ports. A service port maps to its target port, and any
 // other port maps to itself. A port that the service does not declare counts as HTTP if the service has any
 // HTTP port.
-func WorkloadPorts(service *intent.ServiceSpec, ap *intent.AccessPointSpec) AccessPointPorts {
+func WorkloadPorts(service *v1.ServiceSpec, ap *v1.AccessPointSpec) AccessPointPorts {
 	var out AccessPointPorts
 	if len(ap.Ports) == 0 {
 		return out
@@ -303,7 +303,7 @@ func WorkloadPorts(service *intent.ServiceSpec, ap *intent.AccessPointSpec) Acce
 }
 
 // tcpPorts returns the workload's ports on which the proxy does not parse HTTP.
-func tcpPorts(service *intent.ServiceSpec) []string {
+func tcpPorts(service *v1.ServiceSpec) []string {
 	var out []string
 	for _, port := range service.AllPorts() {
 		if !port.Protocol.IsHTTP() {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -18,7 +18,7 @@ type Service struct {
 	KubernetesHost  string   // its Kubernetes name on this cluster
 	GatewayHost     string   // see [state.State.GatewayHost]
 	Addresses       []string // the virtual addresses of the global name
-	Ports           []intent.ServicePort
+	Ports           []v1.ServicePort
 	Pods            Pods
 	Identities      []Identity  // the identities of its pods on the clusters in scope, if known
 	IPFamilies      IPFamilies  // this cluster's IP families
@@ -32,13 +32,13 @@ type Service struct {
 
 	AdmitsAddresses bool // a service that shares its pods on this cluster has a client with cidrs
 
-	TLSMode           string // for calls within a cluster, as in [intent.Management]
-	LoadBalancing     *routing.LoadBalancing
-	CircuitBreaking   *routing.CircuitBreaking
-	Keepalive         *Keepalive       // for connections to the Kubernetes name; may be nil
-	IdleTimeout       string           // a duration, or ""
-	HasHTTP2Keepalive bool             // this cluster's Istio release supports HTTP/2 keepalive
-	Locality          routing.Locality // how callers choose between clusters; its mode is always set
+	TLSMode           string // for calls within a cluster, as in [v1.Management]
+	LoadBalancing     *v1.LoadBalancing
+	CircuitBreaking   *v1.CircuitBreaking
+	Keepalive         *Keepalive  // for connections to the Kubernetes name; may be nil
+	IdleTimeout       string      // a duration, or ""
+	HasHTTP2Keepalive bool        // this cluster's Istio release supports HTTP/2 keepalive
+	Locality          v1.Locality // how callers choose between clusters; its mode is always set
 
 	Callers         []CallerNamespace // on this cluster, in namespace order
 	Endpoints       []Endpoint        // the callers' possible destinations: this cluster first, then in path order
@@ -47,7 +47,7 @@ type Service struct {
 	MemberEntries   []Entry           // for aggregates that can't contain the Kubernetes name
 	GatewayEntries  []Entry           // for east-west gateway hosts that match no Kubernetes Service
 	Instances       []Instance        // the instances that callers reach by per-cluster names
-	EastWestGateway *intent.Gateway   // the gateway through which sidecars on other clusters call the service here, or nil
+	EastWestGateway *v1.Gateway       // the gateway through which sidecars on other clusters call the service here, or nil
 
 	RoutingRules []intent.Path
 	Subsets      []Subset    // for the Kubernetes name
@@ -88,7 +88,7 @@ func (s *Service) Alias() string {
 
 // HasOnlyTLSPorts reports whether the apps themselves use TLS on every port.
 func (s *Service) HasOnlyTLSPorts() bool {
-	return !slices.ContainsFunc(s.Ports, func(port intent.ServicePort) bool { return !port.Protocol.IsTLS() })
+	return !slices.ContainsFunc(s.Ports, func(port v1.ServicePort) bool { return !port.Protocol.IsTLS() })
 }
 
 // service is a Service that is being planned, together with its source intents.
@@ -97,11 +97,11 @@ type service struct {
 
 	state       *state.State
 	intent      *intent.Object
-	intents     []*intent.Object    // all intents that describe the service, in path order
-	overlapping []*intent.Object    // other services on this cluster that select the same pods, in path order
-	spec        *intent.ServiceSpec // the merged spec of the intents
+	intents     []*intent.Object // all intents that describe the service, in path order
+	overlapping []*intent.Object // other services on this cluster that select the same pods, in path order
+	spec        *v1.ServiceSpec  // the merged spec of the intents
 	cluster     *intent.Object
-	clusterSpec *intent.ClusterSpec
+	clusterSpec *v1.ClusterSpec
 	merged      *service // set by ofIntent: the service with all its intents
 
 	visibility state.Visibility
@@ -110,7 +110,7 @@ type service struct {
 
 	clients          []Client      // ordered by service intent, then by path
 	rules            []RoutingRule // in the order in which proxies try them
-	statedKeepalive  *routing.TCPKeepalive
+	statedKeepalive  *v1.TCPKeepalive
 	hasRemoteClients bool // sidecars on other clusters reach the service on this one
 
 	retained retainedNames
@@ -280,7 +280,7 @@ func findEastWestGateway(p *service, out *report) {
 		out.problem(p.intent.Path, "clients on other clusters can't reach the service: they use mutual TLS, but management.sidecarProxy is no, so there is no sidecar to terminate it")
 		return
 	}
-	p.EastWestGateway = p.clusterSpec.Gateway(intent.EastWest)
+	p.EastWestGateway = p.clusterSpec.Gateway(v1.EastWest)
 	if p.EastWestGateway == nil {
 		out.problem(p.intent.Path, "this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add an east-west gateway to the cluster record")
 		return
@@ -316,7 +316,7 @@ func addRemoteIngresses(p *service, known []Identity) []Identity {
 		if domain == p.clusterSpec.TrustDomain {
 			domain = p.ownTrustDomain()
 		}
-		for _, id := range identities([]string{domain}, GatewayNamespaces(spec.GatewaysOf(intent.Ingress)), AnyAccount) {
+		for _, id := range identities([]string{domain}, GatewayNamespaces(spec.GatewaysOf(v1.Ingress)), AnyAccount) {
 			if !slices.Contains(known, id) {
 				known = append(known, id)
 			}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -103,7 +104,7 @@ func (s *sidecarHosts) addService(svc *intent.Object) {
 	}
 	if isLocal {
 		s.add(namespace, kubernetesHost)
-		if ServedPlane(s.state, svc, s.cluster) == intent.Ambient {
+		if ServedPlane(s.state, svc, s.cluster) == v1.Ambient {
 			s.add(namespace, "*") // for its per-version Services
 		}
 		if len(servers) > 1 {

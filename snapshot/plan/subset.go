@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
@@ -22,7 +22,7 @@ type Subset struct {
 
 // A subsetSelector selects the instances for one share of a routing rule, by version, by cluster, or by both.
 type subsetSelector struct {
-	version *routing.Version
+	version *v1.Version
 	cluster string // provider/cluster
 }
 
@@ -37,7 +37,7 @@ func (s subsetSelector) on(cluster string) subsetSelector { return subsetSelecto
 func subsetSelectors(p *service) []subsetSelector {
 	out := []subsetSelector{{}}
 	for _, r := range p.rules {
-		for _, subset := range r.Spec.Subsets() {
+		for _, subset := range intent.SubsetsOf(r.Spec) {
 			out = append(out, subsetSelector{subset.Version, subset.Cluster})
 		}
 	}
@@ -97,7 +97,7 @@ func localMember(p *service, selector subsetSelector) Destination {
 // memberSubset returns the subset of the Kubernetes name that an [Aggregate] uses for a selector's version. Calls that
 // can fail over always use mutual TLS, so that they have the same identity on every cluster.
 func memberSubset(p *service, selector subsetSelector) Subset {
-	if p.TLSMode == intent.TLSMutual {
+	if p.TLSMode == v1.TLSMutual {
 		return podSubset(selector.on(""))
 	}
 	s := podSubset(selector.on(p.cluster.Path.ClusterName()))

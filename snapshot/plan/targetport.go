@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
@@ -14,16 +15,16 @@ import (
 // be meant.
 
 // hasNoTargetPort reports whether the pod port that port maps to is unknown.
-func hasNoTargetPort(port intent.ServicePort) bool { return port.TargetPort == 0 }
+func hasNoTargetPort(port v1.ServicePort) bool { return port.TargetPort == 0 }
 
 // HasKnownPodPorts reports whether all of a service's pod ports are known. This is always true for a headless
 // service, whose callers connect to the pods directly.
-func HasKnownPodPorts(spec *intent.ServiceSpec) bool {
+func HasKnownPodPorts(spec *v1.ServiceSpec) bool {
 	return spec.Headless || !slices.ContainsFunc(spec.AllPorts(), hasNoTargetPort)
 }
 
 // splitPorts separates the service ports that map to one of podPorts from the others.
-func splitPorts(ports []intent.ServicePort, podPorts []string) (matching, others []intent.ServicePort) {
+func splitPorts(ports []v1.ServicePort, podPorts []string) (matching, others []v1.ServicePort) {
 	for _, port := range ports {
 		if slices.Contains(podPorts, strconv.Itoa(port.PodPort())) {
 			matching = append(matching, port)
@@ -36,7 +37,7 @@ func splitPorts(ports []intent.ServicePort, podPorts []string) (matching, others
 
 // denyOperations returns the operations for a DENY rule on podPorts. If any of those ports is unknown, the rule
 // applies to all ports except those known to be different.
-func denyOperations(service *intent.ServiceSpec, methods, paths, podPorts []string) []Operation {
+func denyOperations(service *v1.ServiceSpec, methods, paths, podPorts []string) []Operation {
 	denied, others := splitPorts(service.AllPorts(), podPorts)
 	if !slices.ContainsFunc(denied, hasNoTargetPort) {
 		return operations(methods, paths, podPorts, nil)
@@ -47,7 +48,7 @@ func denyOperations(service *intent.ServiceSpec, methods, paths, podPorts []stri
 // sparedTCPPorts returns the TCP ports to exclude from a DENY rule for all HTTP ports. A TCP port without a
 // targetPort is not excluded if an HTTP port is also unknown, because its number could be that HTTP port's pod
 // port.
-func sparedTCPPorts(service *intent.ServiceSpec) []string {
+func sparedTCPPorts(service *v1.ServiceSpec) []string {
 	tcp, http := splitPorts(service.AllPorts(), tcpPorts(service))
 	if slices.ContainsFunc(http, hasNoTargetPort) {
 		tcp = slices.DeleteFunc(tcp, hasNoTargetPort)
@@ -85,7 +86,7 @@ func nonWaypointOperations(p *service) []Operation {
 
 // OverdeniedPorts returns the service ports on which a DENY access point refuses calls only because a
 // targetPort is missing.
-func OverdeniedPorts(service *intent.ServiceSpec, ap *intent.AccessPointSpec) []string {
+func OverdeniedPorts(service *v1.ServiceSpec, ap *v1.AccessPointSpec) []string {
 	named := WorkloadPorts(service, ap)
 	meant := append(named.HTTP, named.TCP...)
 	if len(meant) == 0 {
@@ -102,7 +103,7 @@ func OverdeniedPorts(service *intent.ServiceSpec, ap *intent.AccessPointSpec) []
 }
 
 // PortsWithoutTarget returns the sorted numbers of the ports that have no targetPort.
-func PortsWithoutTarget(ports []intent.ServicePort) []string {
+func PortsWithoutTarget(ports []v1.ServicePort) []string {
 	var out []string
 	for _, port := range ports {
 		if hasNoTargetPort(port) {

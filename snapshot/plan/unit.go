@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
@@ -20,11 +21,11 @@ func UnitClusters(st *state.State, unit *intent.Object) []intent.Path {
 	switch spec := unit.Spec.(type) {
 	case *intent.GroupSpec:
 		return GroupClusters(st, unit)
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		return st.ExternalServiceClusters(unit)
 	case *intent.IstioResourceSpec:
 		return st.SelectClusters(spec.Clusters)
-	case *intent.GeneratorResultSpec:
+	case *v1.GeneratorResultSpec:
 		return []intent.Path{unit.Path.ResultCluster()}
 	case *intent.DrainingRouteSpec:
 		return st.FormerServers(spec)
@@ -53,9 +54,9 @@ func Concerns(st *state.State, unit, cluster *intent.Object) bool {
 		return spec.Clusters.Includes(cluster)
 	case *intent.DrainingRouteSpec:
 		return slices.Contains(st.FormerServers(spec), cluster.Path)
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		return st.IsAppOnCluster(unit.Path.Group(), spec.App, cluster)
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		for _, in := range st.IntentsOfService(unit) {
 			for c := range st.List(intent.KindClient, in.Path) {
 				if st.IsAppOnCluster(intent.ClientGroup(c), c.ClientSpec().App, cluster) {
@@ -209,9 +210,9 @@ func UnitsAt(st *state.State, p intent.Path) []*intent.Object {
 // generates those objects. Any other unit is its own owner.
 func OwnerOf(st *state.State, unit, cluster *intent.Object) intent.Path {
 	switch unit.Spec.(type) {
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		return newExternalService(st, unit, cluster).Outbounds[0].Path
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		return st.IntentsOfService(unit)[0].Path
 	}
 	return unit.Path

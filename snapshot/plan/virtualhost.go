@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -36,7 +37,7 @@ type Server struct {
 }
 
 // planVirtualHost sets x.VirtualHost for the HTTP exposure e.
-func planVirtualHost(p *service, x *Ingress, e *intent.Exposure, out *report) {
+func planVirtualHost(p *service, x *Ingress, e *v1.Exposure, out *report) {
 	all := p.state.ServicesOfHost(p.intent)
 	local := p.exposedServices(all)
 	h := &VirtualHost{PathPrefix: p.spec.PathPrefix(), RedirectsToHTTPS: p.spec.RedirectsToHTTPS() && local[0].Path == p.intent.Path}
@@ -94,7 +95,7 @@ func longerPrefixes(p *service) (prefixes []string) {
 func withoutCoveredHosts(hosts []string) []string {
 	for _, wildcard := range slices.Clone(hosts) {
 		if strings.HasPrefix(wildcard, "*") {
-			hosts = slices.DeleteFunc(hosts, func(host string) bool { return intent.IsWithinWildcard(host, wildcard) })
+			hosts = slices.DeleteFunc(hosts, func(host string) bool { return v1.IsWithinWildcard(host, wildcard) })
 		}
 	}
 	return hosts

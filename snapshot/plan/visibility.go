@@ -35,7 +35,7 @@ func (p *service) runsOn(cluster intent.Path) bool {
 func reportEmptyScope(p *service, out *report) {
 	scope := p.visibility.Scope()
 	reason, remedy := "the service does not run on this cluster", fmt.Sprintf("place app %s on this cluster", p.spec.App)
-	if _, ok := scope.ValueOf(p.cluster); ok {
+	if _, ok := intent.ScopeValue(scope, p.cluster); ok {
 		reason = "no cluster that runs the service has the same value for that scope as this cluster"
 		remedy = fmt.Sprintf("place app %s on a cluster with the same value", p.spec.App)
 	} else if scope.IsShared() {

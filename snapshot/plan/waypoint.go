@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
@@ -64,7 +65,7 @@ func UsedWaypoint(st *state.State, unit, cluster *intent.Object) string {
 
 // WaypointOf returns the name of the waypoint that a service needs on a cluster, or "".
 func WaypointOf(st *state.State, unit, cluster *intent.Object) string {
-	spec, isService := unit.Spec.(*intent.ServiceSpec)
+	spec, isService := unit.Spec.(*v1.ServiceSpec)
 	if !isService {
 		return ""
 	}
@@ -82,7 +83,7 @@ func NeedsL7(st *state.State, svc *intent.Object) bool {
 	spec := svc.ServiceSpec()
 	t := spec.TrafficPolicy
 	hasL7TrafficPolicy := t != nil && (t.LoadBalancing != nil || t.CircuitBreaking != nil)
-	if len(spec.JWT) > 0 || spec.TLSMode() == intent.TLSSimple || hasL7TrafficPolicy {
+	if len(spec.JWT) > 0 || spec.TLSMode() == v1.TLSSimple || hasL7TrafficPolicy {
 		return true
 	}
 	if checksRemoteIP(st, svc) {
@@ -100,10 +101,10 @@ func NeedsL7(st *state.State, svc *intent.Object) bool {
 }
 
 // isL7 reports whether enforcing ap requires more than ztunnel can do.
-func isL7(ap *intent.AccessPointSpec, service *intent.ServiceSpec) bool {
+func isL7(ap *v1.AccessPointSpec, service *v1.ServiceSpec) bool {
 	methods, paths := HTTPLimits(ap)
 	return service.IsHTTP() && len(methods)+len(paths)+len(ap.Users) > 0 ||
-		slices.ContainsFunc(ap.When, func(c intent.Condition) bool { return !IsL4Condition(c.Key) })
+		slices.ContainsFunc(ap.When, func(c v1.Condition) bool { return !IsL4Condition(c.Key) })
 }
 
 // checksTokens reports whether the tokens in calls to the pods must be validated.
@@ -135,8 +136,8 @@ func planWaypoint(p *service) {
 		from = append(from, callerLocation{host: p.KubernetesHost, namespace: c.Namespace, isShared: true})
 	}
 	w.Routes = routeTable(p, slices.Compact([]string{p.KubernetesHost, p.Host}), from, nil)
-	hasConnections := slices.ContainsFunc(p.Ports, func(port intent.ServicePort) bool { return !port.Protocol.IsHTTP() })
-	w.HasPortRoutes = p.Ambient.Plane == intent.Ambient && (!hasConnections || connectionRule(p.rules) == defaultRule)
+	hasConnections := slices.ContainsFunc(p.Ports, func(port v1.ServicePort) bool { return !port.Protocol.IsHTTP() })
+	w.HasPortRoutes = p.Ambient.Plane == v1.Ambient && (!hasConnections || connectionRule(p.rules) == defaultRule)
 	for _, port := range p.Ports {
 		if w.HasPortRoutes && port.Protocol.IsHTTP() { // like an ingress gateway, a waypoint does not route by client
 			w.PortRoutes = append(w.PortRoutes, PortRoutes{port.Port, httpRoutes(p, []callerLocation{ingressLocation(p)}, port, nil)})
@@ -158,7 +159,7 @@ func waypointAccess(p *service) (all []Access) {
 		access := Access{Inbound: in.Path, JWT: atPods.JWT}
 		for _, policy := range atPods.Policies {
 			policy.Rules = ports.translateRules(policy.Rules)
-			if len(policy.Rules) > 0 || policy.Action == intent.Allow {
+			if len(policy.Rules) > 0 || policy.Action == v1.Allow {
 				access.Policies = append(access.Policies, policy)
 			}
 		}
@@ -231,7 +232,7 @@ func accessBehindWaypoint(p *service, access Access, out *report) Access {
 	}
 	slices.SortFunc(waypoints, func(a, b Identity) int { return cmp.Compare(a.ServiceAccount, b.ServiceAccount) })
 	waypoints = slices.Compact(waypoints)
-	isAmbient, checksTokens := p.Ambient.Plane == intent.Ambient, p.checksTokens()
+	isAmbient, checksTokens := p.Ambient.Plane == v1.Ambient, p.checksTokens()
 	if isAmbient {
 		access.JWT, access.Policies = nil, directPolicies(p, access.Policies, out)
 	}
@@ -239,7 +240,7 @@ func accessBehindWaypoint(p *service, access Access, out *report) Access {
 		policy := &access.Policies[i]
 		isForClients := policy.Kind == ClientPolicy || policy.Kind == PeerPolicy
 		switch {
-		case policy.Action == intent.Deny: // kept, because the ALLOW policy that it restricts may be deleted later
+		case policy.Action == v1.Deny: // kept, because the ALLOW policy that it restricts may be deleted later
 			policy.Ztunnel = ZtunnelDeniesConnections
 			if isAmbient {
 				policy.Ztunnel = ZtunnelOnly
@@ -251,12 +252,12 @@ func accessBehindWaypoint(p *service, access Access, out *report) Access {
 			policy.Ztunnel = ZtunnelAllowsNobody
 		}
 	}
-	action, rule := intent.Allow, AccessRule{Callers{Identities: []Identity{waypointIdentity(p, p.intent)}}, portScopes(p.Pods.Ports)}
+	action, rule := v1.Allow, AccessRule{Callers{Identities: []Identity{waypointIdentity(p, p.intent)}}, portScopes(p.Pods.Ports)}
 	if !hasRestrictedPods(p) {
 		if !checksTokens || !isAmbient {
 			return access // the waypoint only routes
 		}
-		action, rule = intent.Deny, AccessRule{Callers{IsEverybody: true, Except: waypoints}, []Scope{{Operations: nonWaypointOperations(p)}}}
+		action, rule = v1.Deny, AccessRule{Callers{IsEverybody: true, Except: waypoints}, []Scope{{Operations: nonWaypointOperations(p)}}}
 	}
 	access.Policies = append(access.Policies, Policy{Kind: WaypointPolicy, Owner: p.intent.Path, Action: action, Rules: []AccessRule{rule}})
 	return access
@@ -265,12 +266,12 @@ func accessBehindWaypoint(p *service, access Access, out *report) Access {
 // closeToZtunnel protects pods that should have sidecars but are ambient by mistake. ztunnel would ignore rules
 // that deny requests or check tokens, so if there are such rules, it must allow no callers.
 func closeToZtunnel(access Access) {
-	deniesRequests := func(p Policy) bool { return p.Kind == ClientPolicy && p.Action == intent.Deny }
+	deniesRequests := func(p Policy) bool { return p.Kind == ClientPolicy && p.Action == v1.Deny }
 	if len(access.JWT) == 0 && !slices.ContainsFunc(access.Policies, deniesRequests) {
 		return
 	}
 	for i, policy := range access.Policies {
-		if policy.Action == intent.Allow && !policy.IsDryRun {
+		if policy.Action == v1.Allow && !policy.IsDryRun {
 			access.Policies[i].Ztunnel = ZtunnelAllowsNobody
 		}
 	}
@@ -289,12 +290,12 @@ func directPolicies(p *service, policies []Policy, out *report) []Policy {
 		usesWaypoint[c.Path] = needsWaypointFor(p, &c)
 	}
 	for i, policy := range policies {
-		if policy.Action == intent.Allow {
+		if policy.Action == v1.Allow {
 			policies[i].Rules = slices.DeleteFunc(policy.Rules, IsOutsideRule)
 		}
 	}
 	return slices.DeleteFunc(policies, func(policy Policy) bool {
-		return policy.Action == intent.Allow && (usesWaypoint[policy.Owner] || p.checksTokens())
+		return policy.Action == v1.Allow && (usesWaypoint[policy.Owner] || p.checksTokens())
 	})
 }
 
@@ -306,8 +307,8 @@ func needsWaypointFor(p *service, c *Client) bool {
 // deniesByL7Condition reports whether the pods have a DENY rule with a condition that ztunnel can't evaluate,
 // and therefore never matches.
 func deniesByL7Condition(p *service) bool {
-	return p.hasAccessPoint(func(ap *intent.AccessPointSpec) bool {
-		return ap.Action != intent.Allow && slices.ContainsFunc(ap.When, func(c intent.Condition) bool { return !IsL4Condition(c.Key) })
+	return p.hasAccessPoint(func(ap *v1.AccessPointSpec) bool {
+		return ap.Action != v1.Allow && slices.ContainsFunc(ap.When, func(c v1.Condition) bool { return !IsL4Condition(c.Key) })
 	})
 }
 

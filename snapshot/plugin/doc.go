@@ -1,6 +1,6 @@
 // Package plugin calls external generators to obtain additional objects for clusters.
 //
-// An external generator is a gRPC server that an administrator has registered; see [intent.GeneratorSpec].
+// An external generator is a gRPC server that an administrator has registered; see [v1.GeneratorSpec].
 // Package generatorpb defines the protocol, and docs/integrations/generators.md is the guide for generator
 // authors.
 //

@@ -23,6 +23,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/generatorpb"
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/admission"
@@ -39,7 +40,7 @@ const maxReconnectAfter = 5 * time.Second
 
 // connect returns a connection to a generator. The connection is established on first use, and reestablished if
 // it breaks.
-func (u *Updater) connect(spec *intent.GeneratorSpec) *grpc.ClientConn {
+func (u *Updater) connect(spec *v1.GeneratorSpec) *grpc.ClientConn {
 	retry := backoff.DefaultConfig
 	retry.BaseDelay, retry.MaxDelay = u.config.RetryAfter, maxReconnectAfter
 	connection, err := grpc.NewClient("dns:///"+net.JoinHostPort(spec.Host, strconv.Itoa(spec.Port)),
@@ -53,7 +54,7 @@ func (u *Updater) connect(spec *intent.GeneratorSpec) *grpc.ClientConn {
 }
 
 // credentials returns the transport credentials for the connection to a generator.
-func (u *Updater) credentials(spec *intent.GeneratorSpec) credentials.TransportCredentials {
+func (u *Updater) credentials(spec *v1.GeneratorSpec) credentials.TransportCredentials {
 	address, err := netip.ParseAddr(spec.Host)
 	isLocal := spec.Host == "localhost" || err == nil && address.IsLoopback()
 	if spec.TLS == nil && (isLocal || u.config.AllowPlaintext) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/generatorpb"
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/manifest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -23,9 +24,9 @@ func readResponse(path intent.Path, question *generatorpb.GenerateRequest, respo
 	for _, o := range question.Intents {
 		asked[o.Path] = true
 	}
-	spec := &intent.GeneratorResultSpec{Objects: []intent.GeneratedObject{}}
+	spec := &v1.GeneratorResultSpec{Objects: []v1.GeneratedObject{}}
 	for i, o := range response.Objects {
-		object := intent.GeneratedObject{}
+		object := v1.GeneratedObject{}
 		if err := readManifest(o.GetManifest(), &object.Resource); err != nil {
 			return nil, fmt.Errorf("the manifest of object %d %w", i, err)
 		}
@@ -33,11 +34,11 @@ func readResponse(path intent.Path, question *generatorpb.GenerateRequest, respo
 			if !asked[p] {
 				return nil, fmt.Errorf("object %d refers to intent %q, which was not in the request", i, p)
 			}
-			object.Intents = append(object.Intents, intent.Path(p))
+			object.Intents = append(object.Intents, p)
 		}
 		spec.Objects = append(spec.Objects, object)
 	}
-	slices.SortStableFunc(spec.Objects, func(a, b intent.GeneratedObject) int { // so that reordering does not count as a change
+	slices.SortStableFunc(spec.Objects, func(a, b v1.GeneratedObject) int { // so that reordering does not count as a change
 		return cmp.Or(cmp.Compare(a.Resource.Kind, b.Resource.Kind), cmp.Compare(a.Resource.Metadata.Namespace, b.Resource.Metadata.Namespace),
 			cmp.Compare(a.Resource.Metadata.Name, b.Resource.Metadata.Name))
 	})
@@ -48,7 +49,7 @@ func readResponse(path intent.Path, question *generatorpb.GenerateRequest, respo
 
 // readManifest reads the manifest of a Kubernetes object. Like the REST API, it ignores
 // the fields that an API server adds to an object.
-func readManifest(text string, into *intent.KubernetesObject) error {
+func readManifest(text string, into *v1.KubernetesObject) error {
 	object, err := manifest.DecodeJSON([]byte(text))
 	if err != nil {
 		return err

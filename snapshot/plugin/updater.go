@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -117,7 +118,7 @@ func (u *Updater) follow(ctx context.Context, old, st *state.State) {
 
 // sameConnection reports whether two versions of a registration are equal apart from their priority, which
 // matters only when objects are delivered.
-func sameConnection(a, b *intent.GeneratorSpec) bool {
+func sameConnection(a, b *v1.GeneratorSpec) bool {
 	first, second := *a, *b
 	first.Priority, second.Priority = 0, 0
 	return reflect.DeepEqual(first, second)

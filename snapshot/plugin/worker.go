@@ -15,13 +15,14 @@ import (
 
 	"github.com/meshwright/meshwright/api/generatorpb"
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // worker sends requests to one generator, one request per cluster, with several in flight at a time.
 type worker struct {
 	*Updater
 	path            intent.Path // the path of the generator's registration
-	spec            *intent.GeneratorSpec
+	spec            *v1.GeneratorSpec
 	timeout         time.Duration
 	refreshInterval time.Duration
 	connection      *grpc.ClientConn

@@ -7,7 +7,7 @@ import (
 
 	networking "istio.io/api/networking/v1alpha3"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // firstWithoutWasmPlugins is the first minor version of Istio 1.x in which istiod converts WasmPlugins to
@@ -52,7 +52,7 @@ func effectOfMissingAddress(entry *networking.ServiceEntry, labels map[string]st
 		return ""
 	}
 	for _, port := range entry.Ports {
-		if p := intent.Protocol(strings.ToUpper(port.Protocol)); !p.IsHTTP() && !p.IsTLS() && p != "UDP" {
+		if p := v1.Protocol(strings.ToUpper(port.Protocol)); !p.IsHTTP() && !p.IsTLS() && p != "UDP" {
 			return fmt.Sprintf("this ServiceEntry captures the calls to port %d of every host", port.Number)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // DryRunAnnotation makes proxies record an AuthorizationPolicy's result without enforcing it.
@@ -27,7 +28,7 @@ const DryRunAnnotation = "istio.io/dry-run"
 const PolicyFilterLabel = "meshwright.io/policy-filter"
 
 // FailedCallFilterName is the name of the EnvoyFilter that makes proxies report failed calls to the agent.
-const FailedCallFilterName = intent.GeneratedPrefix + "failed-calls"
+const FailedCallFilterName = v1.GeneratedPrefix + "failed-calls"
 
 // The label that marks objects managed by Meshwright, and its value.
 const (

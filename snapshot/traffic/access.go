@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -38,7 +39,7 @@ func (id identity) String() string {
 // over returns the identity that a service sees on a connection with tlsMode. Only mutual TLS carries an
 // identity.
 func (id identity) over(tlsMode string) identity {
-	if tlsMode != intent.TLSMutual {
+	if tlsMode != v1.TLSMutual {
 		return identity{}
 	}
 	return id
@@ -60,13 +61,13 @@ type verdictKey struct {
 }
 
 // verdictAt returns the permissions of a caller at a port of the service on a cluster.
-func (c *serviceCalls) verdictAt(r *plan.CallerRoutes, cluster intent.Path, port intent.ServicePort, id identity, from plan.Caller) verdict {
+func (c *serviceCalls) verdictAt(r *plan.CallerRoutes, cluster intent.Path, port v1.ServicePort, id identity, from plan.Caller) verdict {
 	if !r.Service.HasSidecar() {
 		if r.IsNetworkPeer(from) {
 			return verdict{Access: response.Access{Allow: []response.Permission{{}}}}
 		}
 		for _, client := range append(r.NetworkClientsSelecting(from), from.Client) {
-			if slices.ContainsFunc(r.NetworkPorts(client), func(p intent.ServicePort) bool { return p.Port == port.Port }) {
+			if slices.ContainsFunc(r.NetworkPorts(client), func(p v1.ServicePort) bool { return p.Port == port.Port }) {
 				return verdict{Access: response.Access{Allow: []response.Permission{{}}}}
 			}
 		}
@@ -99,7 +100,7 @@ func (s *graphBuilder) podsOf(service *intent.Object, cluster intent.Path) pods 
 // podsCalledBy is like podsOf for one caller. Only ztunnel sends calls through a waypoint.
 func (s *graphBuilder) podsCalledBy(usesZtunnel bool, service *intent.Object, cluster intent.Path) pods {
 	p := s.podsOf(service, cluster)
-	p.bypassesWaypoint = p.isTarget && !usesZtunnel && plan.ServedPlane(s.state, service, s.state.Get(cluster)) == intent.Ambient
+	p.bypassesWaypoint = p.isTarget && !usesZtunnel && plan.ServedPlane(s.state, service, s.state.Get(cluster)) == v1.Ambient
 	return p
 }
 
@@ -140,7 +141,7 @@ func (s *graphBuilder) policiesOf(p pods) []object {
 		case o.doubt != "":
 		case isAmbient && isAuthorization && (p.isTarget || !ambient.IsL4(policy)):
 			o.doubt = "behaves differently on ambient pods than on sidecars"
-		case o.Type.ID == resource.PeerAuthentication && len(selectorOf(o)) > 0 && clusterSpec(s.state, p.cluster).Delivery == intent.DeliverBundle:
+		case o.Type.ID == resource.PeerAuthentication && len(selectorOf(o)) > 0 && clusterSpec(s.state, p.cluster).Delivery == v1.DeliverBundle:
 			o.doubt = "applies only if it was installed before the generated PeerAuthentication"
 			older := *o.Config
 			older.CreatedAt, o.Config = time.Time{}, &older
@@ -262,7 +263,7 @@ func includes(p *response.Permission, other *response.Permission) bool {
 		return len(wide) == 0 || len(narrow) > 0 && !slices.ContainsFunc(narrow, func(s string) bool { return !slices.Contains(wide, s) })
 	}
 	for _, c := range p.When {
-		if !slices.ContainsFunc(other.When, func(o intent.Condition) bool { return reflect.DeepEqual(c, o) }) {
+		if !slices.ContainsFunc(other.When, func(o v1.Condition) bool { return reflect.DeepEqual(c, o) }) {
 			return false
 		}
 	}

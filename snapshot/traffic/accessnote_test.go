@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -24,7 +25,7 @@ func accountsOp(t *testing.T, group intent.Path, namespace string, accounts map[
 }
 
 // serviceOp returns the operation that stores the first group's first service, modified by edit.
-func serviceOp(t *testing.T, edit func(*intent.ServiceSpec)) intent.Op {
+func serviceOp(t *testing.T, edit func(*v1.ServiceSpec)) intent.Op {
 	spec := fleettest.ServiceSpec(0)
 	spec.TargetPort = spec.Port
 	edit(spec)
@@ -36,7 +37,7 @@ func serviceOp(t *testing.T, edit func(*intent.ServiceSpec)) intent.Op {
 func storeWithAccounts(t *testing.T) *fleettest.MemoryStore {
 	m := fleettest.Clusters(t, 2)
 	m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
-	m.MustApply(t, accountsOp(t, fleettest.GroupPath(0), "shop", map[string]string{"server": "db", "client": "client"}), serviceOp(t, func(*intent.ServiceSpec) {}))
+	m.MustApply(t, accountsOp(t, fleettest.GroupPath(0), "shop", map[string]string{"server": "db", "client": "client"}), serviceOp(t, func(*v1.ServiceSpec) {}))
 	return m
 }
 
@@ -67,11 +68,11 @@ func TestPeers(t *testing.T) {
 	const foreign = "/v2/projects/q/composite-apps/ca/v1/deployment-intent-groups/g"
 	job := map[string]string{"job": "db"}
 	asDefault := accountsOp(t, own, "shop", map[string]string{"server": "default"})
-	allow := serviceOp(t, func(s *intent.ServiceSpec) { s.Peers = intent.PeersAllow })
+	allow := serviceOp(t, func(s *v1.ServiceSpec) { s.Peers = v1.PeersAllow })
 	samePods := fleettest.ServiceSpec(0)
-	samePods.ServiceName, samePods.Port, samePods.Peers = "admin", 9090, intent.PeersDeny
+	samePods.ServiceName, samePods.Port, samePods.Peers = "admin", 9090, v1.PeersDeny
 	open := fleettest.ServiceSpec(1)
-	open.Authorization = intent.AuthorizeOpen
+	open.Authorization = v1.AuthorizeOpen
 
 	for name, test := range map[string]struct {
 		ops   []intent.Op
@@ -81,9 +82,9 @@ func TestPeers(t *testing.T) {
 		"same account in another namespace": {[]intent.Op{accountsOp(t, other, "bank", job)}, response.CausePeer, nil},
 		"same account in another project":   {[]intent.Op{accountsOp(t, foreign, "shop", job)}, response.CausePeer, nil},
 		"another version of the app":        {[]intent.Op{accountsOp(t, other, "shop", map[string]string{"server": "db"})}, response.CausePeer, nil},
-		"no sidecar":                        {[]intent.Op{serviceOp(t, func(s *intent.ServiceSpec) { s.ServiceMesh = "none" })}, response.CausePeer, nil},
+		"no sidecar":                        {[]intent.Op{serviceOp(t, func(s *v1.ServiceSpec) { s.ServiceMesh = "none" })}, response.CausePeer, nil},
 		"allowed with the default account":  {[]intent.Op{asDefault, allow}, response.CausePeer, nil},
-		"denied":                            {[]intent.Op{serviceOp(t, func(s *intent.ServiceSpec) { s.Peers = intent.PeersDeny })}, response.CauseNotAClient, []string{denied}},
+		"denied":                            {[]intent.Op{serviceOp(t, func(s *v1.ServiceSpec) { s.Peers = v1.PeersDeny })}, response.CauseNotAClient, []string{denied}},
 		"denied by another service":         {[]intent.Op{fleettest.PutOp(t, second, samePods)}, response.CauseNotAClient, []string{denied}},
 		"shared with another group":         {[]intent.Op{accountsOp(t, other, "shop", job)}, response.CauseNotAClient, shared},
 		"shared with a client of another service": {
@@ -101,7 +102,7 @@ func TestPeers(t *testing.T) {
 			[]string{denied + ", because the service account of app server is unknown"},
 		},
 		"its own client": {
-			[]intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/server", &intent.ClientSpec{App: "server", AppLabel: "app=server0", Access: intent.AccessListed})},
+			[]intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/server", &intent.ClientSpec{App: "server", AppLabel: "app=server0", Access: v1.AccessListed})},
 			response.CauseNoMatchingRule,
 			[]string{denied},
 		},
@@ -121,7 +122,7 @@ func TestPeers(t *testing.T) {
 
 func TestAuditAllowsPeers(t *testing.T) {
 	m := storeWithAccounts(t)
-	m.MustApply(t, serviceOp(t, func(s *intent.ServiceSpec) { s.Authorization = intent.AuthorizeAudit }))
+	m.MustApply(t, serviceOp(t, func(s *v1.ServiceSpec) { s.Authorization = v1.AuthorizeAudit }))
 	for app, want := range map[string]string{"server": "would allow GET /", "client": "would refuse GET /"} {
 		if got := explainGet(t, m.State(), app, "/").Message; !strings.HasSuffix(got, want) {
 			t.Errorf("%s gets %q, want %q", app, got, want)
@@ -154,11 +155,11 @@ func TestClientsGetListedPorts(t *testing.T) {
 	expectPorts("db", 8080, 9090)
 
 	expectAccessNotes(t, m, []string{"the clients of svc0.shop.mesh.internal can call all ports of its pods: to restrict the clients to the listed ports, specify targetPort for each port"},
-		serviceOp(t, func(s *intent.ServiceSpec) { s.TargetPort = 0 }))
+		serviceOp(t, func(s *v1.ServiceSpec) { s.TargetPort = 0 }))
 	expectPorts("client", 8080, 9090)
 
 	expectAccessNotes(t, m, []string{"the clients of svc0.shop.mesh.internal can no longer call the unlisted ports of its pods"},
-		serviceOp(t, func(s *intent.ServiceSpec) { s.TargetPort, s.Headless = 0, true }))
+		serviceOp(t, func(s *v1.ServiceSpec) { s.TargetPort, s.Headless = 0, true }))
 	expectPorts("client", 8080)
 
 	unlisted := fleettest.AccessPointSpec("GET")
@@ -176,7 +177,7 @@ func TestSharedAccountNotes(t *testing.T) {
 	}
 	expectAccessNotes(t, m, nil, accountsOp(t, fleettest.GroupPath(0), "shop", map[string]string{"server": "db", "client": "client", "carts": "client"}))
 	expectAccessNotes(t, m, note("g0/carts"), fleettest.PutOp(t, client, fleettest.ClientSpec()))
-	expectAccessNotes(t, m, nil, serviceOp(t, func(s *intent.ServiceSpec) { s.Port = 80 }))
+	expectAccessNotes(t, m, nil, serviceOp(t, func(s *v1.ServiceSpec) { s.Port = 80 }))
 
 	// An app gains access only when it is placed in the client's trust domain.
 	accounts, apart := map[string]string{"job": "client"}, fleettest.ClusterSpec(1)
@@ -224,7 +225,7 @@ func TestPlaintextClient(t *testing.T) {
 		t.Error("the client limits the callers at ingress gateways")
 	}
 
-	m.MustApply(t, serviceOp(t, func(s *intent.ServiceSpec) { s.Authorization = intent.AuthorizeOpen }))
+	m.MustApply(t, serviceOp(t, func(s *v1.ServiceSpec) { s.Authorization = v1.AuthorizeOpen }))
 	expect(identity{}, 8080, strict)
 }
 
@@ -239,7 +240,7 @@ func narrowerServiceOps(t *testing.T, st *state.State, peers string) []intent.Op
 }
 
 func TestNarrowerServiceDeniesPeers(t *testing.T) {
-	for peers, want := range map[string]response.Cause{"": response.CausePeer, intent.PeersDeny: response.CauseNotAClient} {
+	for peers, want := range map[string]response.Cause{"": response.CausePeer, v1.PeersDeny: response.CauseNotAClient} {
 		m := storeWithAccounts(t)
 		m.MustApply(t, narrowerServiceOps(t, m.State(), peers)...)
 		if got := explainGet(t, m.State(), "server", "/"); got.Cause != want {

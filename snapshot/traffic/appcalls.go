@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
@@ -69,7 +70,7 @@ func (in *callQuery) addDeclaredCalls(out *response.AppCalls, q Question) {
 	if err != nil {
 		return
 	}
-	ports := []intent.ServicePort{service.port}
+	ports := []v1.ServicePort{service.port}
 	if !service.isExternal() {
 		ports = service.service.ServiceSpec().AllPorts()
 	}

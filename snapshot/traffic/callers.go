@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
@@ -93,7 +94,7 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 	}
 	namespaces := []string{s.known.Namespace(s.service.Path)}
 	for _, st := range states {
-		if spec, isExternal := s.service.Spec.(*intent.ExternalServiceSpec); isExternal {
+		if spec, isExternal := s.service.Spec.(*v1.ExternalServiceSpec); isExternal {
 			add(st, workload{group: s.service.Path.Group(), name: spec.App}, true)
 		} else if service := s.serviceIn(st); service != nil {
 			for _, client := range clientsOfService(st, service) {

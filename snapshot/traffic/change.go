@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // callChanges returns the changes to calls. It returns [ErrTooLarge] or ctx's error on failure.
@@ -156,11 +157,11 @@ func unlistedWay(key callKey, cluster string, before, after *graphBuilder) respo
 	case from.Kind == response.NodeApp && hasAppLeft():
 		return rejection("the app no longer runs there")
 	}
-	spec, isService := service.Spec.(*intent.ServiceSpec)
+	spec, isService := service.Spec.(*v1.ServiceSpec)
 	if !isService {
 		return rejection("the app is no longer declared as a client")
 	}
-	i := slices.IndexFunc(spec.AllPorts(), func(p intent.ServicePort) bool { return p.Port == key.port })
+	i := slices.IndexFunc(spec.AllPorts(), func(p v1.ServicePort) bool { return p.Port == key.port })
 	if key.identity != "" && record != nil && i >= 0 {
 		c, former := after.newServiceCalls(service), call.caller
 		former.Client = ""

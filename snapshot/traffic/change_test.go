@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -21,7 +21,7 @@ func TestCompare(t *testing.T) {
 		return spec
 	}
 	wide, open := fleettest.ServiceSpec(0), fleettest.ServiceSpec(0)
-	wide.Scope, open.Scope, open.Authorization = intent.ScopeFleet, intent.ScopeFleet, intent.AuthorizeOpen
+	wide.Scope, open.Scope, open.Authorization = v1.ScopeFleet, v1.ScopeFleet, v1.AuthorizeOpen
 	for _, step := range []struct {
 		name string
 		ops  []intent.Op
@@ -82,7 +82,7 @@ func TestCompareIdentities(t *testing.T) {
 	store.MustApply(t, fleettest.PutOp(t, in, fleettest.ServiceSpec(0)), fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec()))
 	report, twin := fleettest.ClientSpec(), fleettest.ClientSpec()
 	report.AppLabel, report.ServiceAccount, twin.App = "app=report", "report", "twin"
-	redirect := &intent.RoutingRuleSpec{Match: []routing.Match{{Clients: []string{"c"}, Methods: []string{"PUT"}}}, Redirect: &routing.Redirect{URI: "/"}}
+	redirect := &v1.RouteSpec{Match: []v1.Match{{Clients: []string{"c"}, Methods: []string{"PUT"}}}, Redirect: &v1.Redirect{URI: "/"}}
 	const service, way = " svc0.shop.mesh.internal:8080", ": all calls are allowed; goes to c0; uses mutual TLS; passes through an east-west gateway"
 	for _, step := range []struct {
 		name string

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -13,14 +14,14 @@ import (
 
 // TestRecordEdits checks which edits to a serving cluster's record require confirmation.
 func TestRecordEdits(t *testing.T) {
-	type record = intent.ClusterSpec
+	type record = v1.ClusterSpec
 	const (
 		noXDS = " removes Istio objects from the API server, and no agent has reported that every istiod receives them over xDS, " +
 			"so pods may lose their routes and policies: first add Meshwright to istiod's configSources"
 		noPolicies = "dataPlane: sidecar removes the policies from the API server, so anyone could call the pods that are still in ambient mode"
 	)
-	both, xds, bundle := record{}, record{Delivery: intent.DeliverXDS}, record{Delivery: intent.DeliverBundle}
-	mixed := record{DataPlane: intent.Mixed}
+	both, xds, bundle := record{}, record{Delivery: v1.DeliverXDS}, record{Delivery: v1.DeliverBundle}
+	mixed := record{DataPlane: v1.Mixed}
 	serving, idle := &intent.AgentReport{}, &intent.AgentReport{AckError: "no istiod is connected"}
 	for name, test := range map[string]struct {
 		old, next record
@@ -37,9 +38,9 @@ func TestRecordEdits(t *testing.T) {
 		"to sidecars":                   {mixed, both, serving, ""},
 		"to sidecars and xds":           {mixed, xds, serving, noPolicies},
 		"to sidecars, without an agent": {mixed, both, nil, noPolicies},
-		"revision and version":          {both, record{Istio: &intent.IstioInstall{Revision: "canary", Version: "1.30"}}, idle, ""},
+		"revision and version":          {both, record{Istio: &v1.IstioInstall{Revision: "canary", Version: "1.30"}}, idle, ""},
 		"cluster domain":                {both, record{ClusterDomain: "k8s.local"}, idle, ""},
-		"root namespace of the service": {both, record{Istio: &intent.IstioInstall{RootNamespace: "shop"}}, serving, "anyone could call the pods with app=server0 in shop, which would lose authorization and mutual TLS"},
+		"root namespace of the service": {both, record{Istio: &v1.IstioInstall{RootNamespace: "shop"}}, serving, "anyone could call the pods with app=server0 in shop, which would lose authorization and mutual TLS"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m, path := fleettest.Fleet(t, 2), fleettest.ClusterPath(0)

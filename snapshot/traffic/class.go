@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -141,9 +142,9 @@ func addressForm(address string) string {
 	case !ip.IsGlobalUnicast():
 		return address
 	case ip.Is4():
-		return string(intent.IPv4)
+		return string(v1.IPv4)
 	}
-	return string(intent.IPv6)
+	return string(v1.IPv6)
 }
 
 func (l *callClassifier) isScopeKey(key string) bool {
@@ -191,7 +192,7 @@ func (l *callClassifier) isNamedDomain(domain string) bool {
 // policyValues returns the values that raw policies and access points match callers against. It also returns
 // values that are not principals or trust domains; at worst, these split a group of equivalent clusters.
 func policyValues(st *state.State) (values []string) {
-	addConditions := func(all []intent.Condition) {
+	addConditions := func(all []v1.Condition) {
 		for _, c := range all {
 			values = append(append(values, c.Values...), c.NotValues...)
 		}
@@ -199,7 +200,7 @@ func policyValues(st *state.State) (values []string) {
 	for o := range st.List(intent.KindAccessPoint, "") {
 		addConditions(o.AccessPointSpec().When)
 	}
-	addObject := func(o *intent.KubernetesObject) {
+	addObject := func(o *v1.KubernetesObject) {
 		var spec any
 		if o.Kind == resource.Types[resource.AuthorizationPolicy].Kind && json.Unmarshal(o.Spec, &spec) == nil {
 			values = appendTexts(values, spec)

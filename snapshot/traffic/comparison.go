@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -171,7 +172,7 @@ func (c *comparison) unitsConcernedBy(st *state.State, o *intent.Object) (out []
 	for _, kind := range c.fleet.divide(plan.UnitClusters(st, o)) {
 		cluster := kind[0]
 		record := clusterSpec(st, cluster)
-		if isForHosts || namespace == plan.RootNamespace(record) || slices.ContainsFunc(record.Gateways, func(g intent.Gateway) bool { return g.Namespace == namespace }) {
+		if isForHosts || namespace == plan.RootNamespace(record) || slices.ContainsFunc(record.Gateways, func(g v1.Gateway) bool { return g.Namespace == namespace }) {
 			out = append(out, plan.ClusterUnits(st, cluster)...)
 			continue
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/golden"
@@ -29,7 +30,7 @@ func readOnlyOp(t testing.TB, service, client string) intent.Op {
 	return fleettest.PutOp(t, fleettest.ChainService(service)+intent.Path("/clients/"+client+"/access-points/read"), fleettest.AccessPointSpec("GET"))
 }
 
-func scopeOp(t testing.TB, service string, scope intent.Scope, hasNames bool) intent.Op {
+func scopeOp(t testing.TB, service string, scope v1.Scope, hasNames bool) intent.Op {
 	spec := fleettest.ChainServiceSpec(service)
 	spec.Scope, spec.PerClusterNames = scope, hasNames
 	return fleettest.PutOp(t, fleettest.ChainService(service), spec)
@@ -54,11 +55,11 @@ func TestChainEffects(t *testing.T) {
 		{"the shops call the center", client("central-0", "local-9")},
 		{"the center calls the shops", client("local-5", "central-0")},
 		{"per-cluster names", scopeOp(t, "local-5", "", true)},
-		{"scope cluster", scopeOp(t, "local-5", intent.ScopeCluster, false)},
-		{"scope fleet", scopeOp(t, "local-1", intent.ScopeFleet, false)},
+		{"scope cluster", scopeOp(t, "local-5", v1.ScopeCluster, false)},
+		{"scope fleet", scopeOp(t, "local-1", v1.ScopeFleet, false)},
 		{"a shop loses its gateway", fleettest.Chain{}.ShopOp(t, 7)},
 		{"a client of the whole fleet", client("local-1", "local-9")},
-		{"scope region", scopeOp(t, "local-1", intent.ScopeRegion, false)},
+		{"scope region", scopeOp(t, "local-1", v1.ScopeRegion, false)},
 	} {
 		old, next, changes := store.MustChange(t, step.op)
 		p := effectsOf(t, old, next, changes)
@@ -83,7 +84,7 @@ func TestChainWork(t *testing.T) {
 		measure := func(shops int) (sizes []int, wideWork int) {
 			chain.Shops = shops
 			store := fleettest.Shops(t, chain)
-			for _, op := range []intent.Op{chain.ShopOp(t, shops), readOnlyOp(t, "local-0", "local-1"), readOnlyOp(t, "central-0", "local-0"), scopeOp(t, "local-0", intent.ScopeFleet, false)} {
+			for _, op := range []intent.Op{chain.ShopOp(t, shops), readOnlyOp(t, "local-0", "local-1"), readOnlyOp(t, "central-0", "local-0"), scopeOp(t, "local-0", v1.ScopeFleet, false)} {
 				old, next, changes := store.MustChange(t, op)
 				c, p := newComparison(newFleet(nil, old, next), changes, nil), &response.Preview{}
 				if err := c.addTo(t.Context(), p); err != nil {
@@ -125,7 +126,7 @@ func BenchmarkChain(b *testing.B) {
 		write("new shop", chain.ShopOp(b, chain.Shops))
 		write("local access point", readOnlyOp(b, "local-0", "local-1"))
 		write("central access point", readOnlyOp(b, "central-0", "local-0"))
-		write("scope fleet", scopeOp(b, "local-0", intent.ScopeFleet, false))
+		write("scope fleet", scopeOp(b, "local-0", v1.ScopeFleet, false))
 		run("graph with scope fleet", graph)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -38,7 +39,7 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 	if a.service != nil {
 		record := s.state.Get(server)
 		callerPlane := s.state.DataPlane(t.app.group, t.app.name, record)
-		spec, a.pods = a.service.ServiceSpec(), s.podsCalledBy(callerPlane.HasZtunnel() && tlsMode == intent.TLSMutual, a.service, server)
+		spec, a.pods = a.service.ServiceSpec(), s.podsCalledBy(callerPlane.HasZtunnel() && tlsMode == v1.TLSMutual, a.service, server)
 		mayBeAmbient := s.state.DataPlane(a.service.Path.Group(), spec.App, record).HasZtunnel()
 		if a.pods.isTarget && !a.pods.bypassesWaypoint && mayBeAmbient && callerPlane.HasSidecars() {
 			t.addNote("Sidecars bypass the waypoint, so ambient pods refuse a sidecar's call if any rule needs to inspect the request.")
@@ -82,8 +83,8 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 
 // acceptConnection compares the TLS mode of the client's proxy with that of the pods.
 func (a *arrival) acceptConnection(d *departure, clientMode string) response.Outcome {
-	service, isMutual, root := a.trace.service.Path, clientMode == intent.TLSMutual, plan.RootNamespace(a.eval.cluster)
-	if clientMode == intent.TLSSimple && a.eval.isHTTP && a.service != nil && plan.ServedPlane(a.server.state, a.service, a.server.state.Get(a.pods.cluster)).HasSidecars() {
+	service, isMutual, root := a.trace.service.Path, clientMode == v1.TLSMutual, plan.RootNamespace(a.eval.cluster)
+	if clientMode == v1.TLSSimple && a.eval.isHTTP && a.service != nil && plan.ServedPlane(a.server.state, a.service, a.server.state.Get(a.pods.cluster)).HasSidecars() {
 		return refused(response.CauseTLSMode, service, a.editFix("Change management.tlsType", service), "the service's sidecar doesn't pass TLS through to the app on an HTTP port")
 	}
 	certain := slices.Clip(ofType(a.policies, resource.PeerAuthentication))
@@ -363,7 +364,7 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 	}
 	r, by := a.callsOf(a.server, a.service).from(from), a.service.Path
 	isOpenTo := func(client intent.Path) bool {
-		return slices.ContainsFunc(r.NetworkPorts(client), func(p intent.ServicePort) bool { return p.Port == a.port.Port })
+		return slices.ContainsFunc(r.NetworkPorts(client), func(p v1.ServicePort) bool { return p.Port == a.port.Port })
 	}
 	// If the client has no labels, the app's labels come from other intents, which may describe other pods.
 	unlessLabelsAreInferred := func(o response.Outcome) response.Outcome {

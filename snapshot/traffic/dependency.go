@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -144,7 +145,7 @@ func findEntrances(ctx context.Context, s *graphBuilder, next *state.State, unit
 
 // addEntrances adds to out the gateway routes and authorization policies that other clusters need in order to
 // accept the calls that the caller from, running in cluster, makes to port.
-func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.Path, port intent.ServicePort, need Need) {
+func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.Path, port v1.ServicePort, need Need) {
 	r := c.from(cluster)
 	gatewayPorts := r.GatewayPorts()
 	id := from.identityOn(c.state, cluster)

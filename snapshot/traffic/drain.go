@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -47,7 +48,7 @@ func ClusterDrains(old, next *state.State, changes []state.Change) []ClusterDrai
 }
 
 // listenerChange returns why the difference between two versions of a cluster record affects all proxies, or "".
-func listenerChange(was, is *intent.ClusterSpec) string {
+func listenerChange(was, is *v1.ClusterSpec) string {
 	oldHost, oldPort := was.FailedCallsReceiver()
 	newHost, newPort := is.FailedCallsReceiver()
 	switch {

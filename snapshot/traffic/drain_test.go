@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -20,7 +20,7 @@ func TestDrains(t *testing.T) {
 	tcp.Protocol = "TCP"
 	spread := fleettest.GroupSpec("shop", 0, 1)
 	spread.Placements[1].Clusters = fleettest.ClusterRefs(1, 2)
-	split := &intent.RoutingRuleSpec{Split: []routing.Split{{Weight: 100, Cluster: "edge/c0"}}}
+	split := &v1.RouteSpec{Split: []v1.Split{{Weight: 100, Cluster: "edge/c0"}}}
 	const byPolicy = ".shop.mesh.internal on c0 will be closed within 45 s, because the pods' policies change"
 	for _, step := range []struct {
 		name string
@@ -55,16 +55,16 @@ func TestDrains(t *testing.T) {
 // changes a call, or keeps it from being evaluated.
 func TestClusterDrains(t *testing.T) {
 	store := fleettest.Fleet(t, 2)
-	put := func(i int, reports bool, edit func(*intent.ClusterSpec)) intent.Op {
+	put := func(i int, reports bool, edit func(*v1.ClusterSpec)) intent.Op {
 		spec := fleettest.ClusterSpec(i)
 		spec.ReportFailedCalls = reports
 		edit(spec)
 		return fleettest.PutOp(t, fleettest.ClusterPath(i), spec)
 	}
-	nothing := func(*intent.ClusterSpec) {}
-	noProbes := func(s *intent.ClusterSpec) { s.Probes = intent.ProbesDisabled }
-	address := func(text string) func(*intent.ClusterSpec) {
-		return func(s *intent.ClusterSpec) { s.FailedCallsAddress = text }
+	nothing := func(*v1.ClusterSpec) {}
+	noProbes := func(s *v1.ClusterSpec) { s.Probes = v1.ProbesDisabled }
+	address := func(text string) func(*v1.ClusterSpec) {
+		return func(s *v1.ClusterSpec) { s.FailedCallsAddress = text }
 	}
 	drain := func(clusters, reason string) []string {
 		return []string{"open TCP connections of all sidecars and gateways on " + clusters + " will be closed within 45 s, because " + reason}
@@ -82,7 +82,7 @@ func TestClusterDrains(t *testing.T) {
 		{"another port", []intent.Op{put(0, true, address("agent.istio-system.svc.cluster.local.:80"))}, drain("c0", moves)},
 		{"turned off", []intent.Op{put(0, false, nothing)}, drain("c0", "reportFailedCalls is turned off")},
 		{"a new cluster", []intent.Op{put(2, true, nothing)}, nil},
-		{"another cluster domain", []intent.Op{put(2, true, func(s *intent.ClusterSpec) { s.ClusterDomain = "k8s.local" })}, drain("c2", moves)},
+		{"another cluster domain", []intent.Op{put(2, true, func(s *v1.ClusterSpec) { s.ClusterDomain = "k8s.local" })}, drain("c2", moves)},
 		{"a deleted cluster", []intent.Op{fleettest.RemoveOp(fleettest.ClusterPath(2))}, nil},
 	} {
 		old, next, changes := store.MustChange(t, step.ops...)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -17,7 +18,7 @@ const notEnforced = "this is not enforced, because the service still admits the 
 
 // admitsIdentity reports whether any instance of the service admits id and is reachable by workloads on
 // cluster. The cluster need not be registered.
-func (c *serviceCalls) admitsIdentity(id identity, cluster intent.Path, port intent.ServicePort) bool {
+func (c *serviceCalls) admitsIdentity(id identity, cluster intent.Path, port v1.ServicePort) bool {
 	if !c.service.ServiceSpec().HasSidecar() {
 		return false
 	}
@@ -71,6 +72,6 @@ func isStillAdmitted(key callKey, cluster intent.Path, before, after *graphBuild
 	if client := after.state.Get(call.caller.Client); client != nil && contains(after.state.ClientClusters(client), cluster) && slices.ContainsFunc(c.callersOf(client), isSame) {
 		return false // it is still a client, and has only lost one of the service's names
 	}
-	i := slices.IndexFunc(ports, func(p intent.ServicePort) bool { return p.Port == key.port })
+	i := slices.IndexFunc(ports, func(p v1.ServicePort) bool { return p.Port == key.port })
 	return i >= 0 && c.admitsIdentity(call.caller.identityOn(before.state, cluster), cluster, ports[i])
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -39,7 +40,7 @@ func TestUnenforcedClusters(t *testing.T) {
 			spec.Region = region
 			switch {
 			case test.domains == "pattern" && i > 0:
-				spec.TrustDomain, spec.MeshCA = fmt.Sprintf("shop-%d.example", i), intent.CAFromHub
+				spec.TrustDomain, spec.MeshCA = fmt.Sprintf("shop-%d.example", i), v1.CAFromHub
 			case test.domains != "shared":
 				spec.TrustDomain = fmt.Sprintf("c%d.example", i)
 			}
@@ -51,8 +52,8 @@ func TestUnenforcedClusters(t *testing.T) {
 			store.MustApply(t, cluster(i, "r1", "shop"))
 		}
 		group, service := fleettest.GroupSpec("shop", 0, 1), fleettest.ServiceSpec(0)
-		group.Placements[1] = intent.Placement{App: "client", Selector: &intent.Selector{MatchLabels: map[string]string{"tier": "shop"}}}
-		service.Scope = intent.ScopeRegion
+		group.Placements[1] = intent.Placement{App: "client", Selector: &v1.Selector{MatchLabels: map[string]string{"tier": "shop"}}}
+		service.Scope = v1.ScopeRegion
 		store.MustApply(t, fleettest.GroupOps(t, 0, group)...)
 		store.MustApply(t, append(fleettest.ServiceOps(t, 0, 0), fleettest.PutOp(t, fleettest.ServicePath(0, 0), service))...)
 		old, next, changes := store.MustChange(t, map[string]intent.Op{

@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -17,8 +18,8 @@ import (
 // evaluation evaluates policies for the calls of one caller to one port.
 type evaluation struct {
 	id      identity
-	cluster *intent.ClusterSpec // of the service
-	port    int                 // of the pods
+	cluster *v1.ClusterSpec // of the service
+	port    int             // of the pods
 	isHTTP  bool
 }
 
@@ -74,9 +75,9 @@ func (e *evaluation) matches(o object) (out []response.Permission) {
 
 // rule returns the caller's calls that a rule of a policy matches.
 func (e *evaluation) rule(o object, rule *security.Rule) (out []response.Permission) {
-	var when []intent.Condition
+	var when []v1.Condition
 	for _, c := range rule.GetWhen() {
-		when = append(when, intent.Condition{Key: c.GetKey(), Values: c.GetValues(), NotValues: c.GetNotValues()})
+		when = append(when, v1.Condition{Key: c.GetKey(), Values: c.GetValues(), NotValues: c.GetNotValues()})
 	}
 	from, to := rule.GetFrom(), rule.GetTo()
 	if len(from) == 0 {
@@ -129,7 +130,7 @@ func (e *evaluation) operation(o *security.Operation) (requests response.Permiss
 
 // conditions evaluates the conditions in all against the caller's identity and the port, and returns those that
 // remain undecided. isMatch is false if any condition can't be met.
-func (e *evaluation) conditions(o object, all []intent.Condition) (open []intent.Condition, isMatch bool) {
+func (e *evaluation) conditions(o object, all []v1.Condition) (open []v1.Condition, isMatch bool) {
 	for _, c := range all {
 		hasValue, values := e.matchValues(o, c.Key, c.Values)
 		hasNotValue, notValues := e.matchValues(o, c.Key, c.NotValues)
@@ -137,7 +138,7 @@ func (e *evaluation) conditions(o object, all []intent.Condition) (open []intent
 			return nil, false
 		}
 		if len(values)+len(notValues) > 0 {
-			open = append(open, intent.Condition{Key: c.Key, Values: values, NotValues: notValues})
+			open = append(open, v1.Condition{Key: c.Key, Values: values, NotValues: notValues})
 		}
 	}
 	return open, true
@@ -207,17 +208,17 @@ func needsHTTP(rule *security.Rule) bool {
 	}) || slices.ContainsFunc(rule.GetTo(), func(to *security.Rule_To) bool {
 		o := to.GetOperation()
 		return len(o.GetMethods())+len(o.GetNotMethods())+len(o.GetPaths())+len(o.GetNotPaths())+len(o.GetHosts())+len(o.GetNotHosts()) > 0
-	}) || slices.ContainsFunc(rule.GetWhen(), func(c *security.Condition) bool { return (&intent.Condition{Key: c.GetKey()}).NeedsHTTP() })
+	}) || slices.ContainsFunc(rule.GetWhen(), func(c *security.Condition) bool { return (&v1.Condition{Key: c.GetKey()}).NeedsHTTP() })
 }
 
 // withoutHTTP returns p without its HTTP conditions, which is how Istio applies a DENY rule to a TCP port.
 func withoutHTTP(p *response.Permission) response.Permission {
-	return response.Permission{When: slices.DeleteFunc(slices.Clone(p.When), func(c intent.Condition) bool { return c.NeedsHTTP() })}
+	return response.Permission{When: slices.DeleteFunc(slices.Clone(p.When), func(c v1.Condition) bool { return c.NeedsHTTP() })}
 }
 
 func addCondition(p *response.Permission, key string, values, notValues []string) {
 	if len(values)+len(notValues) > 0 {
-		p.When = append(p.When, intent.Condition{Key: key, Values: values, NotValues: notValues})
+		p.When = append(p.When, v1.Condition{Key: key, Values: values, NotValues: notValues})
 	}
 }
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -183,7 +183,7 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 func TestExplanationWithInferredLabels(t *testing.T) {
 	store, service := fleettest.Clusters(t, 1), fleettest.ServicePath(0, 0)
 	spec, unlabeled := fleettest.ServiceSpec(0), fleettest.ClientSpec()
-	spec.ServiceMesh, spec.Authorization = "none", intent.AuthorizeClients
+	spec.ServiceMesh, spec.Authorization = "none", v1.AuthorizeClients
 	unlabeled.AppLabel, unlabeled.ServiceAccount = "", "batch"
 	store.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
 	store.MustApply(t, fleettest.PutOp(t, service, spec),
@@ -261,7 +261,7 @@ func FuzzRequest(f *testing.F) {
 	f.Add("/a/%2e%2E//b\\..?x=%zz", "/a/{*}/{**}")
 	f.Add("/v1/7", "/v1")
 	f.Fuzz(func(t *testing.T, target, pattern string) {
-		q := newRequest("GET", "/"+target).normalized(intent.DecodeAndMergeSlashes)
+		q := newRequest("GET", "/"+target).normalized(v1.DecodeAndMergeSlashes)
 		if strings.Contains(q.path+"/", "/../") || strings.Contains(q.path, "//") || !strings.HasPrefix(q.path, "/") {
 			t.Errorf("%q is normalized to %q", target, q.path)
 		}
@@ -277,9 +277,9 @@ func FuzzRequest(f *testing.F) {
 func TestSuggestedExternalService(t *testing.T) {
 	store := fleettest.Shops(t, fleettest.Chain{Shops: 1})
 	external := fleettest.ChainService("local-0").Parent() + "/outbound-intents/maps"
-	spec := intent.ExternalServiceSpec{
+	spec := v1.ExternalServiceSpec{
 		App: "central-0", AppLabel: "app=central-0", ExternalServiceName: "maps.example.com", Port: 80, Protocol: "HTTP", Resolution: "DNS",
-		TLS: &intent.ExternalServiceTLS{Mode: intent.TLSSimple}, EgressGateway: true,
+		TLS: &v1.ExternalServiceTLS{Mode: v1.TLSSimple}, EgressGateway: true,
 	}
 	store.MustApply(t, fleettest.PutOp(t, external, new(spec)))
 	in := newCallQuery(callQueryOf(store.State(), nil))
@@ -307,7 +307,7 @@ func TestSuggestedExternalService(t *testing.T) {
 func TestSuggestionForAuditedService(t *testing.T) {
 	store, service := fleettest.Shops(t, fleettest.Chain{Shops: 1, HasGateways: true}), fleettest.ChainService("central-0")
 	spec := *store.State().Get(service).ServiceSpec()
-	spec.Authorization = intent.AuthorizeAudit
+	spec.Authorization = v1.AuthorizeAudit
 	store.MustApply(t, fleettest.PutOp(t, service, &spec))
 	for client := range store.State().List(intent.KindClient, service) {
 		store.MustApply(t, intent.Op{Method: intent.Delete, Path: client.Path, Cascade: true})
@@ -335,7 +335,7 @@ func TestExplanationWithFailover(t *testing.T) {
 // TestQueryIsMatchedAsSent checks that a route matches against a query parameter's first value, without
 // decoding it, as Envoy does.
 func TestQueryIsMatchedAsSent(t *testing.T) {
-	match := []plan.RouteMatch{{QueryParams: map[string]routing.StringMatch{"q": {Exact: "a+b"}}}}
+	match := []plan.RouteMatch{{QueryParams: map[string]v1.StringMatch{"q": {Exact: "a+b"}}}}
 	for query, want := range map[string]truth{"q=a+b": always, "x=1;2&q=a+b&q=c": always, "q=a%2Bb": never, "q=c&q=a+b": never, "q": never, "": never} {
 		if got := newRequest("GET", "/?"+query).matchRoute(match); got != want {
 			t.Errorf("the match of %q is %d, want %d", query, got, want)

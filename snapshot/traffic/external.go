@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -38,12 +39,12 @@ func (in *callQuery) findExternalService(s *subject) {
 	switch {
 	case len(externals) > 0:
 		spec := externals[0].ExternalServiceSpec()
-		s.service, s.port = externals[0], intent.ServicePort{Port: spec.Port, Protocol: spec.Protocol}
+		s.service, s.port = externals[0], v1.ServicePort{Port: spec.Port, Protocol: spec.Protocol}
 	case s.service != nil && s.service.ExternalServiceSpec().Port == s.port.Port:
 	case s.port.Port == 80 || s.port.Port != 443 && s.request.path != "":
-		s.port = intent.ServicePort{Port: cmp.Or(s.port.Port, 80), Protocol: "HTTP"}
+		s.port = v1.ServicePort{Port: cmp.Or(s.port.Port, 80), Protocol: "HTTP"}
 	case s.port.Port == 0 || s.port.Port == 443:
-		s.port = intent.ServicePort{Port: 443, Protocol: "HTTPS"}
+		s.port = v1.ServicePort{Port: 443, Protocol: "HTTPS"}
 	default:
 		s.port.Protocol = "TCP"
 	}

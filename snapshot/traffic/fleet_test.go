@@ -12,8 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
@@ -40,8 +40,8 @@ func TestLikeClustersWithoutLocality(t *testing.T) {
 	}
 	group.Placements[1].Clusters = group.Placements[0].Clusters
 	m.MustApply(t, append(fleettest.GroupOps(t, 0, group), fleettest.ServiceOps(t, 0, 0)...)...)
-	m.MustApply(t, serviceOp(t, func(s *intent.ServiceSpec) {
-		s.Scope, s.TrafficPolicy = "fleet", &routing.TrafficPolicy{Locality: &routing.Locality{Mode: "none"}}
+	m.MustApply(t, serviceOp(t, func(s *v1.ServiceSpec) {
+		s.Scope, s.TrafficPolicy = "fleet", &v1.TrafficPolicy{Locality: &v1.Locality{Mode: "none"}}
 	}))
 
 	alone, grouped := newFleet(nil, m.State()), newFleet(nil, m.State())
@@ -142,7 +142,7 @@ func randomFleetWithCopies(t *testing.T, roll fleettest.Dice) (store *fleettest.
 		object := *op.Object
 		object.Spec, op.Object = fleettest.CopySpec(op.Path, object.Spec), &object
 		switch spec := object.Spec.(type) {
-		case *intent.ClusterSpec:
+		case *v1.ClusterSpec:
 			for _, copied := range copiesOf(t, roll, &object, counts[op.Path.Name()]) {
 				write(copied)
 			}
@@ -152,10 +152,10 @@ func randomFleetWithCopies(t *testing.T, roll fleettest.Dice) (store *fleettest.
 			}
 		case *intent.IstioResourceSpec:
 			spec.Clusters.Clusters = withCopies(spec.Clusters.Clusters)
-		case *intent.ServiceSpec:
+		case *v1.ServiceSpec:
 			write(op) // this version remains if the modified version below is rejected
 			other, service := fleettest.CopySpec(op.Path, spec), object
-			other.Scope = []intent.Scope{"", "", "cluster", "zone", "region", "label:half", "fleet", "fleet"}[roll("scope", 8)]
+			other.Scope = []v1.Scope{"", "", "cluster", "zone", "region", "label:half", "fleet", "fleet"}[roll("scope", 8)]
 			other.PerClusterNames = other.PerClusterNames || roll("names", 4) == 0
 			if service.Spec = other; service.Validate() == nil {
 				op.Object = &service

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -24,7 +25,7 @@ type callKey struct {
 // callWays holds a call's [response.Way] for each calling cluster.
 type callWays struct {
 	intent   intent.Path
-	protocol intent.Protocol
+	protocol v1.Protocol
 	caller   caller                  // if the key has an identity
 	ways     map[string]response.Way // keyed by the representative of the caller's cluster, or "" if the caller doesn't run on a cluster
 }

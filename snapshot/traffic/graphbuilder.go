@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -90,7 +91,7 @@ func (s *graphBuilder) otherNode(kind response.NodeKind, name string) string {
 
 // add records the way of a call from cluster, which is "" if the caller doesn't run on a cluster. If several
 // intents declare the call, the first one that makes it possible wins.
-func (s *graphBuilder) add(key callKey, of intent.Path, protocol intent.Protocol, cluster intent.Path, way response.Way) {
+func (s *graphBuilder) add(key callKey, of intent.Path, protocol v1.Protocol, cluster intent.Path, way response.Way) {
 	call := s.calls[key]
 	if call == nil {
 		call = &callWays{intent: of, protocol: protocol, ways: map[string]response.Way{}}
@@ -126,7 +127,7 @@ func (s *graphBuilder) addExternalService(unit *intent.Object) {
 		gateway, canLeave := plan.EgressGateway(unit, s.state.Get(cluster))
 		way := response.Way{Possible: canLeave}
 		if gateway != nil {
-			way.Gateways = []string{string(intent.Egress)}
+			way.Gateways = []string{string(v1.Egress)}
 			addUnevaluated(&way, s.unevaluatedAtGateway(cluster, gateway)...)
 		}
 		app := pods{cluster: cluster, namespace: s.state.Namespace(unit.Path)}
@@ -135,7 +136,7 @@ func (s *graphBuilder) addExternalService(unit *intent.Object) {
 		if !canLeave {
 			way.Problems = []string{"the cluster has no usable egress gateway"}
 		}
-		tls := intent.TLSNone
+		tls := v1.TLSNone
 		if spec.OriginatesTLS() {
 			tls = spec.TLS.Mode
 		}

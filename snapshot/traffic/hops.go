@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -43,7 +44,7 @@ func (s *subject) serviceIn(st *state.State) *intent.Object {
 	return nil
 }
 
-func portOf(spec *intent.ServiceSpec, number int) (port intent.ServicePort, isFound bool) {
+func portOf(spec *v1.ServiceSpec, number int) (port v1.ServicePort, isFound bool) {
 	for _, port := range spec.AllPorts() {
 		if port.Port == number {
 			return port, true
@@ -119,10 +120,10 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 			host, d.routes = r.OwnHost, r.OfOthers(who.Namespace, port)
 		}
 		if isAmbient && r.Service.HasSidecar() && !plan.ServedPlane(s.state, service, record).HasZtunnel() { // ztunnel has no routing rules
-			host, d.routes = r.OwnHost, callDirectly(intent.TLSMutual)
+			host, d.routes = r.OwnHost, callDirectly(v1.TLSMutual)
 		}
 		if group := hidingGroup(s.state, record, t.app.namespace, s.state.Namespace(service.Path), r.OwnHost); group != "" && !isAmbient {
-			host, d.routes, d.hiddenBy = r.OwnHost, callDirectly(intent.TLSNone), group
+			host, d.routes, d.hiddenBy = r.OwnHost, callDirectly(v1.TLSNone), group
 		}
 	}
 	var way response.Way
@@ -160,15 +161,15 @@ func hidingGroup(st *state.State, cluster *intent.Object, namespace, hostNamespa
 }
 
 // explainNoRoute returns the final hop of a call that has no route on the client's cluster.
-func (t *trace) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient bool, plane intent.DataPlane) response.Hop {
+func (t *trace) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient bool, plane v1.DataPlane) response.Hop {
 	service, app, scope := c.service.Path, r.Service.App, c.visibility.Scope()
 	atRoute := func(o response.Outcome) response.Hop { return t.newHop(response.HopRoute, t.cluster, o) }
 	servers := c.visibility.ServersFor(t.cluster)
 	if len(servers) == 0 {
-		own, hasValue := scope.ValueOf(c.state.Get(t.cluster))
+		own, hasValue := intent.ScopeValue(scope, c.state.Get(t.cluster))
 		for _, cluster := range shutOutClusters(c.state, c.state.Placement(service.Group(), app)) {
-			value, _ := scope.ValueOf(c.state.Get(cluster))
-			isFleetWide := scope == intent.ScopeDefault || scope == intent.ScopeFleet
+			value, _ := intent.ScopeValue(scope, c.state.Get(cluster))
+			isFleetWide := scope == v1.ScopeDefault || scope == v1.ScopeFleet
 			if isFleetWide || hasValue && value == own {
 				return atRoute(shutOut(c.state.Get(cluster)))
 			}
@@ -177,12 +178,12 @@ func (t *trace) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient b
 	if reason := plan.RemoteCallRejection(c.state, c.service, c.state.Get(t.cluster), plane); reason != "" {
 		return atRoute(refused(response.CauseNoEndpoints, service, "", "%s", reason))
 	}
-	role := intent.EastWest
+	role := v1.EastWest
 	if !r.Service.IsInMesh() {
-		role = intent.Ingress
+		role = v1.Ingress
 	}
 	hasGateway := func(server intent.Path) bool {
-		return server == t.cluster || slices.ContainsFunc(clusterSpec(c.state, server).GatewaysOf(role), func(g *intent.Gateway) bool { return len(g.Addresses) > 0 })
+		return server == t.cluster || slices.ContainsFunc(clusterSpec(c.state, server).GatewaysOf(role), func(g *v1.Gateway) bool { return len(g.Addresses) > 0 })
 	}
 	switch {
 	case len(c.servers) == 0:
@@ -224,7 +225,7 @@ func (t *trace) explainUndeclared(st *state.State, service *intent.Object) respo
 
 // followRoute returns the deciding hop of each share of a route.
 func (t *trace) followRoute(d *departure, route *plan.CallRoute, q request) (results []response.Hop) {
-	rule, spec := t.name(route.Rule), cmp.Or(route.Spec, &intent.RoutingRuleSpec{})
+	rule, spec := t.name(route.Rule), cmp.Or(route.Spec, &v1.RouteSpec{})
 	if len(route.Match) > 0 {
 		var conditions []string
 		for _, m := range route.Match {
@@ -368,7 +369,7 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 	}
 	var seen []request
 	for _, q := range requests {
-		if server != t.cluster && share.TLSMode == intent.TLSMutual && !s.state.MayUseAmbient() {
+		if server != t.cluster && share.TLSMode == v1.TLSMutual && !s.state.MayUseAmbient() {
 			q.serverName = d.table.ServerName(share, t.port.Port)
 		}
 		seen = append(seen, q)
@@ -379,7 +380,7 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 	leg.Judge = func(trustDomain, account string) response.Hop {
 		tlsMode, copied := clientMode, *t // its notes would be about another call
 		if trustDomain == "" {
-			tlsMode = intent.TLSNone
+			tlsMode = v1.TLSNone
 		}
 		hops := copied.enterPods(d, server, tlsMode, identity{trustDomain, t.app.namespace, account}, seen)
 		return hops[len(hops)-1]
@@ -415,7 +416,7 @@ func (t *trace) passGateway(d *departure, s *graphBuilder, share *plan.CallShare
 		return unlessUnevaluated(refused(response.CauseNoGatewayRoute, service.Path, "", "the gateway of %s has no route for the %s", name, needed[i]), unevaluated)
 	}
 	address := gateway.Addresses[0]
-	if !slices.ContainsFunc(clusterSpec(t.latest, server).Gateways, func(g intent.Gateway) bool { return slices.Contains(g.Addresses, address) }) {
+	if !slices.ContainsFunc(clusterSpec(t.latest, server).Gateways, func(g v1.Gateway) bool { return slices.Contains(g.Addresses, address) }) {
 		return unknown(response.CauseOutdated, server, connectFix(t.cluster.ShortClusterName()), "%s dials %s, which is no longer an address of %s", t.cluster.ShortClusterName(), address, name)
 	}
 	if expected := t.serviceIdentity(t.graphBuilderOn(t.cluster).state, server); expected.account != "" && expected != t.serviceIdentity(t.latest, server) {

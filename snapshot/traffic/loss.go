@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -194,7 +195,7 @@ func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster inte
 	}
 	for unit, clusters := range c.emptiedClusters(units, l.canSee) {
 		emptied := loss{opening: "no intents would remain"}
-		if !l.canSee(clusters[0], intent.ProjectPath(intent.AllProjects)) {
+		if !l.canSee(clusters[0], intent.ProjectPath(v1.AllProjects)) {
 			emptied.opening = "no intents that you can read would remain"
 		}
 		l.record(emptied, []intent.Path{unit}, []intent.Path{unit}, keep(clusters))

@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -23,8 +24,8 @@ import (
 
 // rawPolicySpec returns an IstioResource that contains a policy, for the clusters with the given tier label.
 func rawPolicySpec(kind, namespace, spec, tier string) *intent.IstioResourceSpec {
-	out := &intent.IstioResourceSpec{Resource: intent.KubernetesObject{
-		APIVersion: "security.istio.io/v1", Kind: kind, Metadata: intent.KubernetesMetadata{Name: "own", Namespace: namespace}, Spec: json.RawMessage(spec),
+	out := &intent.IstioResourceSpec{Resource: v1.KubernetesObject{
+		APIVersion: "security.istio.io/v1", Kind: kind, Metadata: v1.KubernetesMetadata{Name: "own", Namespace: namespace}, Spec: json.RawMessage(spec),
 	}}
 	if kind == "NetworkPolicy" {
 		out.Resource.APIVersion = "networking.k8s.io/v1"
@@ -33,8 +34,8 @@ func rawPolicySpec(kind, namespace, spec, tier string) *intent.IstioResourceSpec
 	return out
 }
 
-func tierSelector(tier string) *intent.Selector {
-	return &intent.Selector{MatchLabels: map[string]string{"tier": tier}}
+func tierSelector(tier string) *v1.Selector {
+	return &v1.Selector{MatchLabels: map[string]string{"tier": tier}}
 }
 
 func tierGroup(namespace, server, client string) *intent.GroupSpec {
@@ -57,14 +58,14 @@ func TestLosses(t *testing.T) {
 	remove := func(path intent.Path) ops { return ops{fleettest.RemoveOp(path)} }
 	label := func(i int, tier string) ops {
 		spec := fleettest.ClusterSpec(i)
-		spec.Gateways = append(spec.Gateways, intent.Gateway{Name: "ingress", Role: intent.Ingress, Addresses: []string{fmt.Sprint("192.0.2.", i+1)}})
+		spec.Gateways = append(spec.Gateways, v1.Gateway{Name: "ingress", Role: v1.Ingress, Addresses: []string{fmt.Sprint("192.0.2.", i+1)}})
 		return ops{fleettest.PutOp(t, fleettest.ClusterPath(i), spec, "tier", tier)}
 	}
 	group := func(spec *intent.GroupSpec) ops { return put(fleettest.GroupPath(0), spec) }
-	service := func(edit func(*intent.ServiceSpec)) ops { return put(in, edited(fleettest.ServiceSpec(0), edit)) }
+	service := func(edit func(*v1.ServiceSpec)) ops { return put(in, edited(fleettest.ServiceSpec(0), edit)) }
 	caller := func(edit func(*intent.ClientSpec)) ops { return put(client, edited(fleettest.ClientSpec(), edit)) }
 	deny := func(paths ...string) ops {
-		return put(client+"/access-points/no", &intent.AccessPointSpec{Action: intent.Deny, URL: paths, Access: []string{"*"}})
+		return put(client+"/access-points/no", &v1.AccessPointSpec{Action: v1.Deny, URL: paths, Access: []string{"*"}})
 	}
 	policy := func(kind, namespace, spec, tier string) ops {
 		return put(raw, rawPolicySpec(kind, namespace, spec, tier))
@@ -77,25 +78,25 @@ func TestLosses(t *testing.T) {
 		}
 		return spec
 	}
-	second := put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *intent.ServiceSpec) { s.AppLabel, s.Port = "app=server0", 9090 }))
+	second := put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *v1.ServiceSpec) { s.AppLabel, s.Port = "app=server0", 9090 }))
 	labels := func(labels string) ops {
 		return group(edited(tierGroup("shop", "shop", "dc"), func(g *intent.GroupSpec) { g.AppLabels = map[string]map[string]string{"server": plan.Labels(labels)} }))
 	}
 	byApp := func(text string) ops {
-		return slices.Concat(labels(text), service(func(s *intent.ServiceSpec) { s.AppLabel = "" }))
+		return slices.Concat(labels(text), service(func(s *v1.ServiceSpec) { s.AppLabel = "" }))
 	}
 	// groupWide adds a client "client" with the rules own to the service, and an entry of that name to the group.
 	groupWide := func(inherited []string, own ...string) ops {
 		out := slices.Concat(
 			group(edited(tierGroup("shop", "shop", "dc"), func(g *intent.GroupSpec) { g.Clients = []intent.GroupClient{{Name: "client", Allow: inherited}} })),
-			put(in+"/clients/client", &intent.ClientSpec{App: "client", Access: intent.AccessListed}))
+			put(in+"/clients/client", &intent.ClientSpec{App: "client", Access: v1.AccessListed}))
 		for i, method := range own {
 			out = append(out, put(in+"/clients/client/access-points/allow-"+intent.Path(fmt.Sprint(i+1)), fleettest.AccessPointSpec(method))...)
 		}
 		return out
 	}
-	withoutMesh := service(func(s *intent.ServiceSpec) { s.ServiceMesh = "none" })
-	exposed := service(func(s *intent.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" })
+	withoutMesh := service(func(s *v1.ServiceSpec) { s.ServiceMesh = "none" })
+	exposed := service(func(s *v1.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" })
 	const (
 		shops, pods = "on c0, c1: ", " the pods with app=server0 in shop"
 		open        = "anyone could call" + pods + ", which would lose authorization and mutual TLS"
@@ -114,38 +115,38 @@ func TestLosses(t *testing.T) {
 		"a client leaves":        {nil, group(tierGroup("shop", "shop", "shop")), []string{"on c2: no intents would remain"}},
 		"another namespace":      {nil, group(tierGroup("shpo", "shop", "dc")), []string{shops + open}},
 		"a cluster goes":         {nil, remove(fleettest.ClusterPath(0)), []string{"on c0: the cluster is not retired, and would keep its last configuration without receiving updates or revocations: retire a cluster before you delete it"}},
-		"a planned cluster goes": {ops{fleettest.PutOp(t, fleettest.ClusterPath(3), &intent.ClusterSpec{Planned: true}, "tier", "shop")}, remove(fleettest.ClusterPath(3)), nil},
+		"a planned cluster goes": {ops{fleettest.PutOp(t, fleettest.ClusterPath(3), &v1.ClusterSpec{Planned: true}, "tier", "shop")}, remove(fleettest.ClusterPath(3)), nil},
 		"a new shop":             {nil, label(3, "shop"), nil},
 		"a cluster joins":        {label(3, "spare"), label(3, "shop"), nil},
-		"another appLabel":       {nil, service(func(s *intent.ServiceSpec) { s.AppLabel = "app=sever0" }), []string{shops + open}},
+		"another appLabel":       {nil, service(func(s *v1.ServiceSpec) { s.AppLabel = "app=sever0" }), []string{shops + open}},
 		"the app's labels":       {nil, byApp("app=server0"), nil},
 		"other app labels":       {byApp("app=server0"), labels("app=sever0"), []string{shops + open}},
 		"one more app label":     {byApp("app=server0"), labels("app=server0,release=a"), []string{shops + open}},
 		"one app label less":     {byApp("app=server0,release=a"), labels("app=server0"), nil},
 		"overridden labels":      {labels("app=server0"), labels("app=other"), nil},
-		"another port":           {nil, service(func(s *intent.ServiceSpec) { s.Port, s.OpenPorts = 80, []int{9090} }), nil},
+		"another port":           {nil, service(func(s *v1.ServiceSpec) { s.Port, s.OpenPorts = 80, []int{9090} }), nil},
 		"another name":           {nil, slices.Concat(remove(in), put(in+"-2", fleettest.ServiceSpec(0)), put(in+"-2/clients/c", fleettest.ClientSpec())), nil},
 		"authorization open": {
-			nil, service(func(s *intent.ServiceSpec) { s.Authorization = intent.AuthorizeOpen }),
+			nil, service(func(s *v1.ServiceSpec) { s.Authorization = v1.AuthorizeOpen }),
 			[]string{shops + "every workload in the mesh could call" + pods + ", which would lose authorization"},
 		},
 		"no mutual TLS": {
-			nil, service(func(s *intent.ServiceSpec) { s.Management = &intent.Management{TLSType: intent.TLSNone} }),
+			nil, service(func(s *v1.ServiceSpec) { s.Management = &v1.Management{TLSType: v1.TLSNone} }),
 			[]string{shops + "callers without mutual TLS could connect to" + pods + ", which would lose mutual TLS"},
 		},
 		"one of two services goes": {second, remove(fleettest.ServicePath(0, 1)), nil},
 		"one of two services opens": {
-			slices.Concat(second, put(fleettest.ServicePath(0, 1)+"/clients/c", fleettest.ClientSpec())), service(func(s *intent.ServiceSpec) { s.Authorization = intent.AuthorizeOpen }),
+			slices.Concat(second, put(fleettest.ServicePath(0, 1)+"/clients/c", fleettest.ClientSpec())), service(func(s *v1.ServiceSpec) { s.Authorization = v1.AuthorizeOpen }),
 			[]string{shops + "every workload in the mesh could call" + pods + ", which would lose authorization on port 8080"},
 		},
 		"a NetworkPolicy goes": {
-			withoutMesh, service(func(s *intent.ServiceSpec) { s.ServiceMesh, s.AppLabel = "none", "app=other" }),
+			withoutMesh, service(func(s *v1.ServiceSpec) { s.ServiceMesh, s.AppLabel = "none", "app=other" }),
 			[]string{shops + "anyone could call" + pods + ", which would lose their NetworkPolicy"},
 		},
 		"sidecars replace a NetworkPolicy": {withoutMesh, put(in, fleettest.ServiceSpec(0)), nil},
 		"tokens go": {
-			service(func(s *intent.ServiceSpec) {
-				s.JWT = []intent.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
+			service(func(s *v1.ServiceSpec) {
+				s.JWT = []v1.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
 			}), put(in, fleettest.ServiceSpec(0)),
 			[]string{shops + "the jwt setting of service in0 would no longer validate the tokens of calls to" + pods},
 		},
@@ -160,9 +161,9 @@ func TestLosses(t *testing.T) {
 		"an app moves without its service": {nil, slices.Concat(remove(in), group(place()), fleettest.GroupOps(t, 1, place("server"))), []string{emptied, shops + open}},
 
 		"another method": {nil, put(point, fleettest.AccessPointSpec("POST")), nil},
-		"a wider grant":  {nil, put(point+"2", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"*"}, Access: []string{"*"}}), nil},
+		"a wider grant":  {nil, put(point+"2", &v1.AccessPointSpec{Action: v1.Allow, URL: []string{"*"}, Access: []string{"*"}}), nil},
 		"an emptied list": {
-			nil, put(point, edited(fleettest.AccessPointSpec("GET"), func(s *intent.AccessPointSpec) { s.URL = []string{} })),
+			nil, put(point, edited(fleettest.AccessPointSpec("GET"), func(s *v1.AccessPointSpec) { s.URL = []string{} })),
 			[]string{shops + "client c could call" + pods + " with no restriction on paths"},
 		},
 		"the last access point is pruned": {
@@ -183,8 +184,8 @@ func TestLosses(t *testing.T) {
 			caller(func(s *intent.ClientSpec) { s.Namespaces = []string{"jobs"} }), put(client, fleettest.ClientSpec()),
 			[]string{shops + "workloads in namespace shop could impersonate client c and call" + pods},
 		},
-		"an exposed service loses its tokens": {service(func(s *intent.ServiceSpec) {
-			s.ExternalSupport, s.ExternalName, s.JWT = true, "shop.example.com", []intent.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
+		"an exposed service loses its tokens": {service(func(s *v1.ServiceSpec) {
+			s.ExternalSupport, s.ExternalName, s.JWT = true, "shop.example.com", []v1.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
 		}), exposed, []string{
 			shops + "callers outside the mesh could call" + pods + " without a token",
 			shops + "the jwt setting of service in0 would no longer validate the tokens of calls to" + pods,
@@ -214,8 +215,8 @@ func TestLosses(t *testing.T) {
 		},
 		"an inbound overrules a raw policy": {
 			policy("PeerAuthentication", "shop", strict, "shop"),
-			put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *intent.ServiceSpec) {
-				s.Management, s.Authorization = &intent.Management{TLSType: intent.TLSNone}, intent.AuthorizeOpen
+			put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *v1.ServiceSpec) {
+				s.Management, s.Authorization = &v1.Management{TLSType: v1.TLSNone}, v1.AuthorizeOpen
 			})),
 			[]string{shops + "anyone could call the pods with app=server1 in shop, which would lose mutual TLS"},
 		},
@@ -299,8 +300,8 @@ func BenchmarkLosses(b *testing.B) {
 		"new shop":       chain.ShopOp(b, chain.Shops),
 		"mistyped label": mistyped,
 		"access point":   fleettest.PutOp(b, fleettest.ChainService("local-0")+"/clients/local-1/access-points/read", fleettest.AccessPointSpec("GET")),
-		"scope":          scopeOp(b, "central-0", intent.ScopeCluster, false),
-		"local scope":    scopeOp(b, "local-0", intent.ScopeCluster, false),
+		"scope":          scopeOp(b, "central-0", v1.ScopeCluster, false),
+		"local scope":    scopeOp(b, "local-0", v1.ScopeCluster, false),
 		"lost gateway":   fleettest.Chain{HasTrustDomains: true}.ShopOp(b, 7),
 		"new address":    readdressed,
 		"placement":      chainGroup(b, old, func(s *intent.GroupSpec) { s.Placements[0].Selector = tierSelector("shpo") }),
@@ -366,17 +367,17 @@ func randomWrite(t *testing.T, rt *rapid.T) intent.Op {
 	switch one("kind", "cluster", "group", "inbound", "inbound", "client", "access point", "raw", "deletion") {
 	case "cluster":
 		spec := fleettest.ClusterSpec(i)
-		spec.Istio = &intent.IstioInstall{RootNamespace: one("root namespace", "", "", "", "bank")}
+		spec.Istio = &v1.IstioInstall{RootNamespace: one("root namespace", "", "", "", "bank")}
 		return fleettest.PutOp(t, fleettest.ClusterPath(i), spec, "tier", one("tier", "a", "b", "c"))
 	case "group":
 		return fleettest.PutOp(t, fleettest.GroupPath(g), tierGroup(one("namespace", "shop", "shop", "bank"), one("server", "a", "b"), one("client", "a", "b", "c")))
 	case "inbound":
 		spec := fleettest.ServiceSpec(2*g + i%2)
 		spec.AppLabel = one("appLabel", "app=server0", "app=server1")
-		spec.Authorization = one("authorization", "", intent.AuthorizeOpen, intent.AuthorizeAudit)
+		spec.Authorization = one("authorization", "", v1.AuthorizeOpen, v1.AuthorizeAudit)
 		switch one("mesh", "", "", "plain", "none") {
 		case "plain":
-			spec.Management = &intent.Management{TLSType: intent.TLSNone}
+			spec.Management = &v1.Management{TLSType: v1.TLSNone}
 		case "none":
 			spec.ServiceMesh, spec.Authorization = "none", ""
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -70,7 +71,7 @@ func mayBreakCalls(c state.Change) bool {
 }
 
 // withAddressForms returns a copy of spec in which each gateway address is replaced by its [addressForm].
-func withAddressForms(spec intent.ClusterSpec) intent.ClusterSpec {
+func withAddressForms(spec v1.ClusterSpec) v1.ClusterSpec {
 	spec.Gateways = slices.Clone(spec.Gateways)
 	for i, g := range spec.Gateways {
 		spec.Gateways[i].Addresses = nil

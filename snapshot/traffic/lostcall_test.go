@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -28,23 +29,23 @@ func TestLostCalls(t *testing.T) {
 	client := in + "/clients/c"
 	put := func(path intent.Path, spec intent.Spec) ops { return ops{fleettest.PutOp(t, path, spec)} }
 	remove := func(path intent.Path) ops { return ops{fleettest.RemoveOp(path)} }
-	cluster := func(i int, tier string, edit func(*intent.ClusterSpec)) ops {
+	cluster := func(i int, tier string, edit func(*v1.ClusterSpec)) ops {
 		return ops{fleettest.PutOp(t, fleettest.ClusterPath(i), edited(fleettest.ClusterSpec(i), edit), "tier", tier)}
 	}
-	service := func(edit func(*intent.ServiceSpec)) ops { return put(in, edited(fleettest.ServiceSpec(0), edit)) }
+	service := func(edit func(*v1.ServiceSpec)) ops { return put(in, edited(fleettest.ServiceSpec(0), edit)) }
 	place := func(server, client string) ops { return put(fleettest.GroupPath(0), tierGroup("shop", server, client)) }
-	plain := func(*intent.ClusterSpec) {}
-	noGateway := func(s *intent.ClusterSpec) { s.Gateways = nil }
-	ambient := func(s *intent.ClusterSpec) { s.DataPlane = intent.Ambient }
-	withIngress := func(s *intent.ClusterSpec) {
-		s.Gateways = append(s.Gateways, intent.Gateway{Name: "ingress", Role: intent.Ingress, Addresses: []string{"192.0.2.1"}})
+	plain := func(*v1.ClusterSpec) {}
+	noGateway := func(s *v1.ClusterSpec) { s.Gateways = nil }
+	ambient := func(s *v1.ClusterSpec) { s.DataPlane = v1.Ambient }
+	withIngress := func(s *v1.ClusterSpec) {
+		s.Gateways = append(s.Gateways, v1.Gateway{Name: "ingress", Role: v1.Ingress, Addresses: []string{"192.0.2.1"}})
 	}
-	scoped := service(func(s *intent.ServiceSpec) { s.Scope = intent.ScopeCluster })
-	exposed := slices.Concat(cluster(0, "dc", withIngress), service(func(s *intent.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" }))
-	described := service(func(s *intent.ServiceSpec) { s.OpenPorts = []int{9090} }) // makes the guard evaluate the service
-	allowsNothing := slices.Concat(remove(client+"/access-points/ap"), put(client, edited(fleettest.ClientSpec(), func(s *intent.ClientSpec) { s.Access = intent.AccessListed })))
-	bank := func(edit func(*intent.ExternalServiceSpec)) ops {
-		return put(in.Parent()+"/outbound-intents/bank", edited(&intent.ExternalServiceSpec{App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP"}, edit))
+	scoped := service(func(s *v1.ServiceSpec) { s.Scope = v1.ScopeCluster })
+	exposed := slices.Concat(cluster(0, "dc", withIngress), service(func(s *v1.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" }))
+	described := service(func(s *v1.ServiceSpec) { s.OpenPorts = []int{9090} }) // makes the guard evaluate the service
+	allowsNothing := slices.Concat(remove(client+"/access-points/ap"), put(client, edited(fleettest.ClientSpec(), func(s *intent.ClientSpec) { s.Access = v1.AccessListed })))
+	bank := func(edit func(*v1.ExternalServiceSpec)) ops {
+		return put(in.Parent()+"/outbound-intents/bank", edited(&v1.ExternalServiceSpec{App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP"}, edit))
 	}
 	const (
 		fails       = "calls from client to svc0.shop.mesh.internal would fail: "
@@ -61,24 +62,24 @@ func TestLostCalls(t *testing.T) {
 		want          []string
 	}{
 		"a scope":                       {nil, scoped, []string{"on c1, c2: " + outOfScope}},
-		"a scope and another port":      {nil, service(func(s *intent.ServiceSpec) { s.Scope, s.Port = intent.ScopeCluster, 80 }), []string{"on c1, c2: " + outOfScope}},
+		"a scope and another port":      {nil, service(func(s *v1.ServiceSpec) { s.Scope, s.Port = v1.ScopeCluster, 80 }), []string{"on c1, c2: " + outOfScope}},
 		"a scope and a renamed intent":  {nil, slices.Concat(remove(in), put(in+"-2", scoped[0].Object.Spec), put(in+"-2/clients/c", fleettest.ClientSpec())), []string{"on c1, c2: " + outOfScope}},
-		"a caller leaves the region":    {service(func(s *intent.ServiceSpec) { s.Scope = intent.ScopeRegion }), cluster(2, "shop", func(s *intent.ClusterSpec) { s.Region = "r2" }), []string{"on c2: " + otherRegion}},
+		"a caller leaves the region":    {service(func(s *v1.ServiceSpec) { s.Scope = v1.ScopeRegion }), cluster(2, "shop", func(s *v1.ClusterSpec) { s.Region = "r2" }), []string{"on c2: " + otherRegion}},
 		"a lost gateway":                {nil, cluster(0, "dc", noGateway), []string{"on c1, c2: " + fails + "cluster c0" + unreachable}},
 		"a move behind no gateway":      {cluster(3, "spare", noGateway), place("spare", "shop"), []string{"on c1, c2: " + fails + "cluster c3" + unreachable}},
 		"a placement without clusters":  {nil, place("cd", "shop"), []string{"on c1, c2: " + nowhere}},
 		"the only cluster is deleted":   {nil, remove(fleettest.ClusterPath(0)), []string{"on c1, c2: " + nowhere}},
 		"a lost ingress gateway":        {exposed, cluster(0, "dc", plain), []string{"on c0: calls from outside the mesh to shop.example.com would fail: no ingress gateway exposes the service"}},
-		"a missing egress gateway":      {bank(func(*intent.ExternalServiceSpec) {}), bank(func(s *intent.ExternalServiceSpec) { s.EgressGateway = true }), []string{"on c1, c2: calls from client to bank.example.com would fail: the cluster has no usable egress gateway"}},
+		"a missing egress gateway":      {bank(func(*v1.ExternalServiceSpec) {}), bank(func(s *v1.ExternalServiceSpec) { s.EgressGateway = true }), []string{"on c1, c2: calls from client to bank.example.com would fail: the cluster has no usable egress gateway"}},
 		"a raw policy refuses everyone": {nil, put(fleettest.IstioResourcePath(0, 0), rawPolicySpec("AuthorizationPolicy", "shop", `{"action":"DENY","rules":[{}]}`, "dc")), []string{"on c1, c2: " + fails + "the service allows no calls from this caller"}},
 		"the service turns ambient":     {nil, cluster(0, "dc", ambient), []string{"on c1, c2: " + needSidecars}},
 		"a caller turns ambient": {
-			bank(func(s *intent.ExternalServiceSpec) { s.TLS = &intent.ExternalServiceTLS{Mode: intent.TLSSimple} }), cluster(1, "shop", ambient),
+			bank(func(s *v1.ExternalServiceSpec) { s.TLS = &v1.ExternalServiceTLS{Mode: v1.TLSSimple} }), cluster(1, "shop", ambient),
 			[]string{"on c1: " + needSidecars, "on c1: calls from client to bank.example.com would fail: ambient mode does not support tls or egressGateway for an external service, " +
 				"so app client needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app originate TLS itself"},
 		},
 
-		"the service turns mixed":        {nil, cluster(0, "dc", func(s *intent.ClusterSpec) { s.DataPlane = intent.Mixed }), nil},
+		"the service turns mixed":        {nil, cluster(0, "dc", func(s *v1.ClusterSpec) { s.DataPlane = v1.Mixed }), nil},
 		"the call never worked":          {scoped, cluster(0, "dc", noGateway), nil},
 		"a new caller that can't work":   {slices.Concat(scoped, place("dc", "dc")), place("dc", "shop"), nil},
 		"another instance remains":       {cluster(3, "dc", plain), cluster(0, "dc", noGateway), nil},
@@ -86,15 +87,15 @@ func TestLostCalls(t *testing.T) {
 		"a caller loses its gateway":     {nil, cluster(1, "shop", noGateway), nil},
 		"a caller's cluster is deleted":  {nil, remove(fleettest.ClusterPath(1)), nil},
 		"the client is placed nowhere":   {nil, place("dc", "none"), nil},
-		"another port and name":          {nil, service(func(s *intent.ServiceSpec) { s.Port, s.ServiceName = 80, "other" }), nil},
+		"another port and name":          {nil, service(func(s *v1.ServiceSpec) { s.Port, s.ServiceName = 80, "other" }), nil},
 		"the service is deleted":         {nil, remove(in), nil},
 		"an exposing cluster is deleted": {slices.Concat(exposed, cluster(3, "dc", withIngress)), remove(fleettest.ClusterPath(0)), nil},
 		"the exposure ends":              {exposed, slices.Concat(cluster(0, "dc", plain), put(in, fleettest.ServiceSpec(0))), nil},
 		"a client goes with the scope":   {nil, slices.Concat(scoped, remove(client)), nil},
 		"the last rule is revoked":       {nil, slices.Concat(described, allowsNothing), nil},
-		"everything is denied":           {nil, slices.Concat(described, put(client+"/access-points/no", &intent.AccessPointSpec{Action: intent.Deny, URL: []string{"*"}, Access: []string{"*"}})), nil},
+		"everything is denied":           {nil, slices.Concat(described, put(client+"/access-points/no", &v1.AccessPointSpec{Action: v1.Deny, URL: []string{"*"}, Access: []string{"*"}})), nil},
 		"a revocation is enforced": {
-			slices.Concat(allowsNothing, service(func(s *intent.ServiceSpec) { s.Authorization = intent.AuthorizeAudit })), put(in, fleettest.ServiceSpec(0)), nil,
+			slices.Concat(allowsNothing, service(func(s *v1.ServiceSpec) { s.Authorization = v1.AuthorizeAudit })), put(in, fleettest.ServiceSpec(0)), nil,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -126,8 +127,8 @@ func TestLostCalls(t *testing.T) {
 
 func TestConsentToLostCalls(t *testing.T) {
 	service, record := fleettest.ServicePath(0, 0), fleettest.ClusterPath(0)
-	scope := fleettest.PutOp(t, service, edited(fleettest.ServiceSpec(0), func(s *intent.ServiceSpec) { s.Scope = intent.ScopeCluster }))
-	noGateway := fleettest.PutOp(t, record, &intent.ClusterSpec{Network: "net-0"})
+	scope := fleettest.PutOp(t, service, edited(fleettest.ServiceSpec(0), func(s *v1.ServiceSpec) { s.Scope = v1.ScopeCluster }))
+	noGateway := fleettest.PutOp(t, record, &v1.ClusterSpec{Network: "net-0"})
 	for name, test := range map[string]struct {
 		write     intent.Op
 		consented intent.Path
@@ -158,7 +159,7 @@ func TestLostCallsOfAChain(t *testing.T) {
 		decision := must(rules.Decide(st, c))
 		return diff.New(st, decision.Next, decision.Changes)
 	}
-	scope := rules.Command{Kind: rules.Transact, Ops: []intent.Op{scopeOp(t, "central-0", intent.ScopeCluster, false)}}
+	scope := rules.Command{Kind: rules.Transact, Ops: []intent.Op{scopeOp(t, "central-0", v1.ScopeCluster, false)}}
 	want := []string{"on 300 clusters with tier=shop: calls from local-0 to central-0.shop.mesh.internal would fail: " +
 		"the client's calls fail, because the service's scope is cluster and the service does not run on this cluster: place app central-0 on this cluster, or widen the scope"}
 	if diff := cmp.Diff(want, describeLostCalls(t, diffOf(st, scope))); diff != "" {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -139,7 +140,7 @@ func (s *graphBuilder) otherPorts(namespace, appLabel string, cluster intent.Pat
 		for _, port := range spec.AllPorts() {
 			listed = append(listed, port.PodPort())
 		}
-		if spec.TLSMode() == intent.TLSMutual && !spec.IsAudited() {
+		if spec.TLSMode() == v1.TLSMutual && !spec.IsAudited() {
 			closedTo = "callers without a sidecar"
 		}
 	}

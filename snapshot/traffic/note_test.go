@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -24,12 +25,12 @@ func TestNotes(t *testing.T) {
 		op   intent.Op
 		want []string
 	}{
-		{service(intent.AuthorizeOpen), []string{"on c0 are closed to callers without a sidecar"}},
-		{service(intent.AuthorizeOpen, 9090), []string{"on c0 is open to every caller"}},
+		{service(v1.AuthorizeOpen), []string{"on c0 are closed to callers without a sidecar"}},
+		{service(v1.AuthorizeOpen, 9090), []string{"on c0 is open to every caller"}},
 		{fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec()), []string{"accept any workload in the mesh as"}},
-		{service(intent.AuthorizeClients, 9090), []string{"closed to all callers that are not explicitly allowed", "can call all ports of its pods"}},
+		{service(v1.AuthorizeClients, 9090), []string{"closed to all callers that are not explicitly allowed", "can call all ports of its pods"}},
 		{fleettest.PutOp(t, path.Group(), named), []string{"can now call each other"}},
-		{service(intent.AuthorizeClients), []string{"is no longer open to every caller"}},
+		{service(v1.AuthorizeClients), []string{"is no longer open to every caller"}},
 		{fleettest.PutOp(t, path.Group(), fleettest.GroupSpec("shop", 0, 1)), []string{"accept any workload in the mesh as", "can no longer call each other"}},
 	} {
 		old, next, changes := m.MustChange(t, step.op)

@@ -6,6 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -26,7 +27,7 @@ func TestPatternNotes(t *testing.T) {
 		{"the eighth shop", chain.ShopOp(t, 7), []string{"admits " + pattern + future}, true},
 		{"the ninth shop", chain.ShopOp(t, 8), nil, true},
 		{
-			"a removed label", fleettest.PutOp(t, fleettest.ShopPath(0), &intent.ClusterSpec{TrustDomain: "shop-0.shops.example"}),
+			"a removed label", fleettest.PutOp(t, fleettest.ShopPath(0), &v1.ClusterSpec{TrustDomain: "shop-0.shops.example"}),
 			[]string{"admits " + pattern + " except from shop-0.*" + future},
 			false,
 		},

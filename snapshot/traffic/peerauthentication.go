@@ -7,6 +7,7 @@ import (
 	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -66,19 +67,19 @@ func portsWithOwnMode(policies []object) (out []int) {
 	return out
 }
 
-// clientTLSMode returns the TLS mode of a planned call, as in [intent.Management]. Local callers of an audited
+// clientTLSMode returns the TLS mode of a planned call, as in [v1.Management]. Local callers of an audited
 // service use Istio's auto mTLS, which sends plain text to pods that refuse mutual TLS.
 // See https://istio.io/latest/docs/ops/configuration/traffic-management/tls-configuration/#auto-mtls.
-func (s *graphBuilder) clientTLSMode(planned string, service *intent.Object, from, to intent.Path, port intent.ServicePort) string {
+func (s *graphBuilder) clientTLSMode(planned string, service *intent.Object, from, to intent.Path, port v1.ServicePort) string {
 	hasFixedMode := func(o *intent.Object) bool {
-		return !o.ServiceSpec().IsAudited() || o.ServiceSpec().TLSMode() != intent.TLSMutual
+		return !o.ServiceSpec().IsAudited() || o.ServiceSpec().TLSMode() != v1.TLSMutual
 	}
 	if from != to || service == nil || hasFixedMode(service) || slices.ContainsFunc(s.state.IntentsOfService(service), hasFixedMode) {
 		return planned
 	}
 	policies := ofType(s.policiesOf(s.podsOf(service, to)), resource.PeerAuthentication)
 	if mode, _ := tlsModeAt(policies, plan.RootNamespace(clusterSpec(s.state, to)), port.PodPort()); !acceptsConnection(mode, true) {
-		return intent.TLSNone
+		return v1.TLSNone
 	}
 	return planned
 }

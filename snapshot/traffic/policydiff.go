@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/generate"
@@ -272,8 +273,8 @@ func rootOf(cluster *intent.Object) string {
 	return plan.RootNamespace(cluster.ClusterSpec())
 }
 
-func revisionOf(cluster *intent.ClusterSpec) string {
-	return cmp.Or(cmp.Or(cluster.Istio, &intent.IstioInstall{}).Revision, "default")
+func revisionOf(cluster *v1.ClusterSpec) string {
+	return cmp.Or(cmp.Or(cluster.Istio, &v1.IstioInstall{}).Revision, "default")
 }
 
 // recordsOf returns the old and the new record of each cluster.

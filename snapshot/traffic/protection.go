@@ -16,6 +16,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/generate"
@@ -26,7 +27,7 @@ import (
 // A protection holds all policies that apply to a set of pods on one cluster.
 type protection struct {
 	state    *state.State
-	cluster  *intent.ClusterSpec // nil if the cluster is not in the State
+	cluster  *v1.ClusterSpec // nil if the cluster is not in the State
 	services []*intent.Object
 	policies []object                    // generated and raw
 	grants   map[intent.Path]plan.Policy // the enforced ALLOW policy of each client
@@ -49,7 +50,7 @@ func (p *protection) addService(d *diff.Diff, service, cluster *intent.Object) {
 		p.grants = map[intent.Path]plan.Policy{}
 	}
 	for _, policy := range u.Inbound.Access.Policies {
-		if policy.Kind == plan.ClientPolicy && policy.Action == intent.Allow && intent.RestrictsCallers(service) {
+		if policy.Kind == plan.ClientPolicy && policy.Action == v1.Allow && intent.RestrictsCallers(service) {
 			p.grants[policy.Owner] = policy
 		}
 	}
@@ -317,8 +318,8 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 		}
 		isNew := func(origin intent.Path) bool { return p.state.Get(origin) == nil }
 		isNewGrant := func(origin intent.Path) bool {
-			spec, ok := next.state.Get(origin).Spec.(*intent.AccessPointSpec)
-			return ok && spec.Action == intent.Allow && !slices.Contains(was.Origins, origin)
+			spec, ok := next.state.Get(origin).Spec.(*v1.AccessPointSpec)
+			return ok && spec.Action == v1.Allow && !slices.Contains(was.Origins, origin)
 		}
 		switch {
 		case next.state.IsInherited(path) && !p.state.IsInherited(path):
@@ -358,7 +359,7 @@ func limitsOf(policy *plan.Policy) (out [][]string) {
 			if len(scope.Users) > 0 {
 				common = append(common, "users")
 			}
-			if slices.ContainsFunc(scope.Conditions, func(c intent.Condition) bool { return !isAboutCaller(c.Key) }) {
+			if slices.ContainsFunc(scope.Conditions, func(c v1.Condition) bool { return !isAboutCaller(c.Key) }) {
 				common = append(common, "conditions")
 			}
 			if len(scope.Operations) == 0 {
@@ -447,7 +448,7 @@ type exposure struct{ isExposed, limitsAddresses, needsToken bool }
 func (p *protection) exposureAt(port int) (e exposure) {
 	for _, service := range p.services {
 		spec := service.ServiceSpec()
-		if slices.ContainsFunc(spec.AllPorts(), func(p intent.ServicePort) bool { return p.PodPort() == port }) {
+		if slices.ContainsFunc(spec.AllPorts(), func(p v1.ServicePort) bool { return p.PodPort() == port }) {
 			e.isExposed = e.isExposed || spec.ExternalSupport
 			e.limitsAddresses = e.limitsAddresses || p.state.RestrictsAddresses(service)
 			e.needsToken = e.needsToken || spec.NeedsOutsideToken()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
@@ -107,7 +108,7 @@ type pods struct {
 	bypassesWaypoint bool // the pods are ambient, and the calls in question don't pass their waypoint
 }
 
-func gatewayPods(cluster intent.Path, g *intent.Gateway) pods {
+func gatewayPods(cluster intent.Path, g *v1.Gateway) pods {
 	return pods{cluster: cluster, namespace: g.Namespace, labels: g.Selector, isGateway: true}
 }
 
@@ -125,7 +126,7 @@ func (s *graphBuilder) rawObjectsOf(p pods, types ...resource.TypeID) (out []obj
 }
 
 // isSelectedBy reports whether o may apply to p. If that is uncertain, doubt explains why.
-func (p pods) isSelectedBy(o object, cluster *intent.ClusterSpec) (isSelected bool, doubt string) {
+func (p pods) isSelectedBy(o object, cluster *v1.ClusterSpec) (isSelected bool, doubt string) {
 	if hasTargets(o) {
 		return p.isTarget, "may apply at the waypoint"
 	}
@@ -137,7 +138,7 @@ func (p pods) isSelectedBy(o object, cluster *intent.ClusterSpec) (isSelected bo
 			return false, ""
 		}
 	}
-	selectsGateway := func(g intent.Gateway) bool {
+	selectsGateway := func(g v1.Gateway) bool {
 		return len(g.Selector) > 0 && !slices.ContainsFunc(sortedKeys(g.Selector), func(key string) bool { return selector[key] != g.Selector[key] })
 	}
 	if doubt != "" && !p.isGateway && slices.ContainsFunc(cluster.Gateways, selectsGateway) {

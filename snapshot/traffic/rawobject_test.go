@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -20,7 +21,7 @@ import (
 func putRaw(t *testing.T, id resource.TypeID, name, body string) intent.Op {
 	t.Helper()
 	spec := fleettest.IstioResourceSpec("", 0, 1)
-	spec.Resource = intent.KubernetesObject{APIVersion: resource.Types[id].APIVersion(), Kind: resource.Types[id].Kind}
+	spec.Resource = v1.KubernetesObject{APIVersion: resource.Types[id].APIVersion(), Kind: resource.Types[id].Kind}
 	if err := yaml.UnmarshalStrict([]byte("{"+body+"}"), &spec.Resource); err != nil {
 		t.Fatal(err)
 	}
@@ -49,11 +50,11 @@ func TestRawObjects(t *testing.T) {
 	}
 	service, client := fleettest.PutOp(t, in, fleettest.ServiceSpec(0)), fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec())
 	open := fleettest.ServiceSpec(0)
-	open.Authorization = intent.AuthorizeOpen
+	open.Authorization = v1.AuthorizeOpen
 	openAtFirst := fleettest.PutOp(t, in, open)
 	tcp := fleettest.ServiceSpec(0)
 	tcp.Protocol = "TCP"
-	rule := fleettest.PutOp(t, in+"/routing-rules/r", &intent.RoutingRuleSpec{Timeout: "1s"})
+	rule := fleettest.PutOp(t, in+"/routing-rules/r", &v1.RouteSpec{Timeout: "1s"})
 	var got strings.Builder
 	for _, test := range []struct {
 		name          string

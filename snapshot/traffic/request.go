@@ -7,9 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -60,7 +59,7 @@ var (
 
 // normalized returns q as proxies match and forward it under the given Istio path normalization.
 func (q request) normalized(normalization string) request {
-	decodesSlashes := normalization == intent.DecodeAndMergeSlashes
+	decodesSlashes := normalization == v1.DecodeAndMergeSlashes
 	if q.path == "" || normalization == "NONE" {
 		return q
 	}
@@ -155,7 +154,7 @@ func matchesRegexp(expression, text string) bool {
 	return isMatch
 }
 
-func (q request) matchesString(m routing.StringMatch, text string) bool {
+func (q request) matchesString(m v1.StringMatch, text string) bool {
 	switch {
 	case m.Exact != "":
 		return text == m.Exact
@@ -181,7 +180,7 @@ func (q request) matchBlock(m *plan.RouteMatch) truth {
 		result = min(result, maybe)
 	}
 	if q.path == "" {
-		if m.Path != (routing.StringMatch{}) || len(m.QueryParams) > 0 {
+		if m.Path != (v1.StringMatch{}) || len(m.QueryParams) > 0 {
 			return min(result, maybe)
 		}
 		return result
@@ -205,16 +204,16 @@ func (q request) parameter(name string) (value string, isPresent bool) {
 
 // rewritten returns the requests that q can become after rule's rewrite. rule may be nil. The match block that
 // applies determines which part of the path is replaced.
-func (q request) rewritten(rule *intent.RoutingRuleSpec) (out []request) {
+func (q request) rewritten(rule *v1.RouteSpec) (out []request) {
 	if rule == nil || rule.Rewrite == nil || rule.Rewrite.URI == "" || q.path == "" {
 		return []request{q}
 	}
 	blocks := rule.Match
 	if len(blocks) == 0 {
-		blocks = []routing.Match{{}}
+		blocks = []v1.Match{{}}
 	}
 	for _, block := range blocks {
-		m := plan.RouteMatch{Path: routing.StringMatch{Prefix: "/"}, Methods: block.Methods, Headers: block.Headers, QueryParams: block.QueryParams}
+		m := plan.RouteMatch{Path: v1.StringMatch{Prefix: "/"}, Methods: block.Methods, Headers: block.Headers, QueryParams: block.QueryParams}
 		if block.Path != nil {
 			m.Path = *block.Path
 		}

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -39,7 +39,7 @@ func describeMatch(m plan.RouteMatch) string {
 
 // DescribeMatch describes the calls that m matches, such as "GET /beta* with header x-beta yes". It takes the
 // match as written in a route.
-func DescribeMatch(m routing.Match) string {
+func DescribeMatch(m v1.Match) string {
 	planned := plan.RouteMatch{Methods: m.Methods, Headers: m.Headers, QueryParams: m.QueryParams}
 	if m.Path != nil {
 		planned.Path = *m.Path
@@ -50,7 +50,7 @@ func DescribeMatch(m routing.Match) string {
 	return describeMatch(planned)
 }
 
-func describeString(m routing.StringMatch) string {
+func describeString(m v1.StringMatch) string {
 	switch {
 	case m.Exact != "":
 		return m.Exact
@@ -98,7 +98,7 @@ func describeCalls(p *response.Permission) string {
 	return strings.Join(words, " ")
 }
 
-func describeConditions(when []intent.Condition) string {
+func describeConditions(when []v1.Condition) string {
 	text, conjunction := "", " if "
 	for _, c := range when {
 		text, conjunction = text+conjunction+describeCondition(c), " and "
@@ -106,7 +106,7 @@ func describeConditions(when []intent.Condition) string {
 	return text
 }
 
-func describeCondition(c intent.Condition) string {
+func describeCondition(c v1.Condition) string {
 	var words []string
 	if len(c.Values) > 0 {
 		words = append(words, "is "+joinOr(c.Values))
@@ -258,12 +258,12 @@ func securityWords(w *response.Way) []string {
 	for _, r := range w.Routes {
 		for _, s := range r.Shares {
 			add(map[string]string{
-				intent.TLSMutual: "uses mutual TLS", intent.TLSSimple: "uses TLS without a caller identity", intent.TLSNone: "is not encrypted by the mesh",
+				v1.TLSMutual: "uses mutual TLS", v1.TLSSimple: "uses TLS without a caller identity", v1.TLSNone: "is not encrypted by the mesh",
 			}[s.TLS])
 		}
 	}
 	for _, role := range w.Gateways {
-		add("passes through " + map[string]string{string(intent.EastWest): "an east-west", string(intent.Ingress): "an ingress", string(intent.Egress): "an egress"}[role] + " gateway")
+		add("passes through " + map[string]string{string(v1.EastWest): "an east-west", string(v1.Ingress): "an ingress", string(v1.Egress): "an egress"}[role] + " gateway")
 	}
 	return out
 }

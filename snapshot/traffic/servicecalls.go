@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -68,7 +69,7 @@ func (c *serviceCalls) callersOf(o *intent.Object) (out []caller) {
 	return out
 }
 
-func (c *serviceCalls) addClient(client *intent.Object, ports []intent.ServicePort) {
+func (c *serviceCalls) addClient(client *intent.Object, ports []v1.ServicePort) {
 	node := c.appNode(intent.ClientGroup(client), client.ClientSpec().App)
 	clusters := c.state.ClientClusters(client)
 	if len(clusters) == 0 && !plan.IsIngressClient(c.state, client) && c.canSee("", c.service.Path, client.Path) {
@@ -87,7 +88,7 @@ func (c *serviceCalls) addClient(client *intent.Object, ports []intent.ServicePo
 
 // addCaller adds the calls that from makes on cluster, both by the global name and by per-cluster names. node
 // is the caller's graph node.
-func (c *serviceCalls) addCaller(node string, from caller, cluster intent.Path, ports []intent.ServicePort) {
+func (c *serviceCalls) addCaller(node string, from caller, cluster intent.Path, ports []v1.ServicePort) {
 	for _, port := range ports {
 		key := callKey{from: node, identity: from.identityOn(c.state, cluster).String(), to: c.to, host: c.from(cluster).Host, port: port.Port}
 		c.add(key, c.service.Path, port.Protocol, cluster, c.wayOf(from, cluster, port))
@@ -101,7 +102,7 @@ func (c *serviceCalls) addCaller(node string, from caller, cluster intent.Path, 
 }
 
 // wayOf returns the way of the calls that from makes on cluster using the global name.
-func (c *serviceCalls) wayOf(from caller, cluster intent.Path, port intent.ServicePort) response.Way {
+func (c *serviceCalls) wayOf(from caller, cluster intent.Path, port v1.ServicePort) response.Way {
 	r := c.from(cluster)
 	routes := r.OfCaller(from.Caller, port)
 	way := c.newWay(r, routes, port, cluster, from.identityOn(c.state, cluster), from.Caller)
@@ -116,7 +117,7 @@ func (c *serviceCalls) wayOf(from caller, cluster intent.Path, port intent.Servi
 
 // wayByName returns the pattern of the service's per-cluster names, and the way of the calls that from makes
 // using those names.
-func (c *serviceCalls) wayByName(from caller, cluster intent.Path, port intent.ServicePort) (host string, way response.Way, hasNames bool) {
+func (c *serviceCalls) wayByName(from caller, cluster intent.Path, port v1.ServicePort) (host string, way response.Way, hasNames bool) {
 	r := c.from(cluster)
 	host, routes := routesByName(r, from, cluster)
 	if len(routes) == 0 {
@@ -146,12 +147,12 @@ func routesByName(r *plan.CallerRoutes, from caller, cluster intent.Path) (host 
 		routes = append(routes, plan.CallRoute{Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{servers}, TLSMode: tlsMode}}})
 	}
 	host, servers := r.NamedServers(from.Caller)
-	if own := slices.Index(servers, cluster); own >= 0 && r.Service.TLSMode() != intent.TLSMutual {
+	if own := slices.Index(servers, cluster); own >= 0 && r.Service.TLSMode() != v1.TLSMutual {
 		add(r.Service.TLSMode(), cluster)
 		servers = slices.Delete(servers, own, own+1)
 	}
 	if len(servers) > 0 {
-		add(intent.TLSMutual, servers...)
+		add(v1.TLSMutual, servers...)
 	}
 	return host, routes
 }
@@ -196,10 +197,10 @@ func (c *serviceCalls) addRawRoutes(way *response.Way, r *plan.CallerRoutes, fro
 
 // wayFromAddresses returns the way of a client that doesn't run on any cluster. Such a client may run outside
 // the mesh and be recognized by its addresses, if the service accepts calls without an identity.
-func (c *serviceCalls) wayFromAddresses(client *intent.Object, port intent.ServicePort) response.Way {
+func (c *serviceCalls) wayFromAddresses(client *intent.Object, port v1.ServicePort) response.Way {
 	spec := client.ClientSpec()
 	isOutside := len(spec.CIDRs) > 0 && len(spec.Namespaces) == 0
-	usesPlaintext := spec.Plaintext || isOutside && c.service.ServiceSpec().TLSMode() != intent.TLSMutual
+	usesPlaintext := spec.Plaintext || isOutside && c.service.ServiceSpec().TLSMode() != v1.TLSMutual
 	if !usesPlaintext || len(c.servers) == 0 {
 		return response.Way{Problems: []string{"the calling app doesn't run on any cluster"}}
 	}
@@ -207,15 +208,15 @@ func (c *serviceCalls) wayFromAddresses(client *intent.Object, port intent.Servi
 }
 
 // plaintextWay returns the way of calls without a proxy to the pods on a cluster.
-func (c *serviceCalls) plaintextWay(cluster intent.Path, port intent.ServicePort, client intent.Path) response.Way {
-	direct := plan.CallRoute{Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{{cluster}}, TLSMode: intent.TLSNone}}}
+func (c *serviceCalls) plaintextWay(cluster intent.Path, port v1.ServicePort, client intent.Path) response.Way {
+	direct := plan.CallRoute{Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{{cluster}}, TLSMode: v1.TLSNone}}}
 	return c.newWay(c.from(cluster), []plan.CallRoute{direct}, port, cluster, identity{}, plan.Caller{Client: client})
 }
 
 // addOthers adds the calls of workloads that are not declared as clients. On clusters that run the service,
 // they call its Kubernetes name. On other clusters, they can use the global name if they share a namespace with
 // a client.
-func (c *serviceCalls) addOthers(ports []intent.ServicePort) {
+func (c *serviceCalls) addOthers(ports []v1.ServicePort) {
 	servers := slices.DeleteFunc(c.among(c.servers), func(cluster intent.Path) bool { return !c.mayAdmitOthers(cluster) })
 	if len(servers) == 0 && !c.mayAdmitNeighbors() {
 		return
@@ -246,10 +247,10 @@ func (c *serviceCalls) addOthers(ports []intent.ServicePort) {
 // addNeighbors adds the calls of other workloads in the clients' namespaces, from clusters where the service
 // does not run, or where only calls to its global name may carry an identity. It skips namespaces that are
 // admitted as a whole, because all of their workloads are clients.
-func (c *serviceCalls) addNeighbors(node string, ports []intent.ServicePort) {
+func (c *serviceCalls) addNeighbors(node string, ports []v1.ServicePort) {
 	var clients []plan.Client
 	var whole []string
-	isMutual := c.service.ServiceSpec().TLSMode() == intent.TLSMutual
+	isMutual := c.service.ServiceSpec().TLSMode() == v1.TLSMutual
 	for o := range c.state.List(intent.KindClient, c.service.Path) {
 		if client := plan.NewClient(c.state, o); client.ServiceAccount == "" {
 			whole = append(whole, client.Namespaces...)
@@ -314,7 +315,7 @@ func (c *serviceCalls) addIngress() {
 			id := identity{trustDomain: clusterSpec(c.state, cluster).TrustDomain, namespace: in.Gateway.Namespace}
 			routes := r.OfIngress(in.Service)
 			way := c.newWay(r, routes, in.Service, cluster, id, plan.Caller{})
-			way.Gateways = []string{string(intent.Ingress)}
+			way.Gateways = []string{string(v1.Ingress)}
 			limitToGateway(&way, &in)
 			c.addRawRoutes(&way, r, gatewayPods(cluster, in.Gateway), in.Host, routes)
 			if way.Possible {
@@ -328,7 +329,7 @@ func (c *serviceCalls) addIngress() {
 }
 
 // newWay returns the way of calls from a cluster to a port.
-func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, port intent.ServicePort, cluster intent.Path, id identity, from plan.Caller) response.Way {
+func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, port v1.ServicePort, cluster intent.Path, id identity, from plan.Caller) response.Way {
 	if len(routes) == 0 {
 		if len(r.Problems) == 0 {
 			return response.Way{Problems: []string{"the service can't be reached from this cluster"}}
@@ -355,7 +356,7 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 					}
 					if !isEvaluated[server] {
 						v := c.verdictAt(r, server, port, id.over(c.clientTLSMode(share.TLSMode, c.service, cluster, server, port)), from)
-						if share.TLSMode == intent.TLSSimple && port.Protocol.IsHTTP() && c.hasSidecarOn(r, server) {
+						if share.TLSMode == v1.TLSSimple && port.Protocol.IsHTTP() && c.hasSidecarOn(r, server) {
 							v = verdict{problem: "the service's sidecar doesn't pass TLS through to the app on an HTTP port", notEvaluated: v.notEvaluated}
 						}
 						answers[server].add(&way, v)
@@ -374,14 +375,14 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 	switch {
 	case !leaves:
 	case r.Service.IsInMesh():
-		way.Gateways = []string{string(intent.EastWest)}
+		way.Gateways = []string{string(v1.EastWest)}
 		for _, server := range sortedKeys(answers) {
 			if server != cluster && way.Possible {
 				addUnevaluated(&way, c.unevaluatedAtEastWestGateway(server)...)
 			}
 		}
 	default:
-		way.Gateways = []string{string(intent.Ingress)}
+		way.Gateways = []string{string(v1.Ingress)}
 	}
 	return way
 }
@@ -411,7 +412,7 @@ func firstProblems(all []string) []string {
 // unevaluatedAtEastWestGateway returns the raw objects that may change how cluster's gateway passes connections
 // to the service. Istio applies no AuthorizationPolicy to these connections.
 func (c *serviceCalls) unevaluatedAtEastWestGateway(cluster intent.Path) []response.Unevaluated {
-	g := clusterSpec(c.state, cluster).Gateway(intent.EastWest)
+	g := clusterSpec(c.state, cluster).Gateway(v1.EastWest)
 	if g == nil {
 		return nil
 	}
@@ -420,6 +421,6 @@ func (c *serviceCalls) unevaluatedAtEastWestGateway(cluster intent.Path) []respo
 	return append(c.unevaluatedAtProxy(p, true), c.unevaluatedForHost(p, use)...)
 }
 
-func clusterSpec(st *state.State, cluster intent.Path) *intent.ClusterSpec {
+func clusterSpec(st *state.State, cluster intent.Path) *v1.ClusterSpec {
 	return st.Get(cluster).ClusterSpec()
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -31,7 +32,7 @@ type subject struct {
 	known   *state.State   // the latest State that has the service
 	service *intent.Object // the service intent that declares the port, or an external service; nil for an undeclared host
 	host    string
-	port    intent.ServicePort
+	port    v1.ServicePort
 	app     workload
 	cluster intent.Path
 	request request
@@ -130,7 +131,7 @@ func (in *callQuery) findService(q *Question) (*subject, error) {
 		return s, nil
 	case s.isExternal():
 		spec := s.service.ExternalServiceSpec()
-		s.host, s.port = spec.ExternalServiceName, intent.ServicePort{Port: cmp.Or(q.Port, spec.Port), Protocol: spec.Protocol}
+		s.host, s.port = spec.ExternalServiceName, v1.ServicePort{Port: cmp.Or(q.Port, spec.Port), Protocol: spec.Protocol}
 		return s, nil
 	}
 	s.host = cmp.Or(q.Host, s.known.Host(s.service))

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/grant"
@@ -67,7 +68,7 @@ func inAuthorsForm(st *state.State, objects []*intent.Object) []*intent.Object {
 		return objects
 	}
 	client := st.Get(added.Path.Parent())
-	if client == nil || client.ClientSpec().Access != intent.AccessListed {
+	if client == nil || client.ClientSpec().Access != v1.AccessListed {
 		return objects
 	}
 
@@ -152,7 +153,7 @@ func (t *trace) missingObjects() []*intent.Object {
 		q = *t.unlisted
 	}
 	q = q.normalized("MERGE_SLASHES") // as the service's generated EnvoyFilter does
-	point := &intent.AccessPointSpec{Action: intent.Allow, Access: []string{"*"}, URL: []string{"*"}}
+	point := &v1.AccessPointSpec{Action: v1.Allow, Access: []string{"*"}, URL: []string{"*"}}
 	if q.path != "" && spec.HasSidecar() {
 		point.Access, point.URL = []string{q.method}, []string{q.path}
 	}
@@ -174,8 +175,8 @@ func (t *trace) missingObjects() []*intent.Object {
 	}
 	declared := t.newClient()
 	objects := []*intent.Object{newObject(st, t.service.Path+"/clients", t.app.name, declared)}
-	if isLimited && spec.Authorization != intent.AuthorizeOpen {
-		declared.Access = intent.AccessListed
+	if isLimited && spec.Authorization != v1.AuthorizeOpen {
+		declared.Access = v1.AccessListed
 		objects = append(objects, newObject(st, objects[0].Path+"/access-points", pointName, point))
 	}
 	return objects
@@ -203,7 +204,7 @@ func (s *subject) newClient() *intent.ClientSpec {
 // gateway and TLS settings as existing calls. If the settings include credentials, newExternalService returns nil
 // instead of copying them.
 func (t *trace) newExternalService() []*intent.Object {
-	spec := intent.ExternalServiceSpec{ExternalServiceName: t.host, Port: t.port.Port, Protocol: t.port.Protocol}
+	spec := v1.ExternalServiceSpec{ExternalServiceName: t.host, Port: t.port.Port, Protocol: t.port.Protocol}
 	others := t.externalServicesIn(t.known)
 	if t.service != nil && t.service.ExternalServiceSpec().Port == t.port.Port {
 		others = append(others, t.service)

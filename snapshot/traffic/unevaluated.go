@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -46,7 +47,7 @@ func (s *graphBuilder) unevaluatedAtProxy(p pods, isCalled bool) (out []response
 }
 
 // unevaluatedAtGateway returns the raw objects that may refuse or modify calls at an ingress or egress gateway.
-func (s *graphBuilder) unevaluatedAtGateway(cluster intent.Path, g *intent.Gateway) []response.Unevaluated {
+func (s *graphBuilder) unevaluatedAtGateway(cluster intent.Path, g *v1.Gateway) []response.Unevaluated {
 	p := gatewayPods(cluster, g)
 	out := s.unevaluatedAtProxy(p, true)
 	for _, o := range s.rawObjectsOf(p, resource.AuthorizationPolicy) {

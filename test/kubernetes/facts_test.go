@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/facts"
 	readback "github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/clusters/istiod/istiodtest"
@@ -78,7 +79,7 @@ func TestFacts(t *testing.T) {
 	s.apply(t, istio+"/services/entry", "{apiVersion: v1, kind: Service, spec: {type: LoadBalancer, ports: [{name: https, port: 443, nodePort: 31444}]}}")
 	s.apply(t, istio+"/services/entry/status", "{apiVersion: v1, kind: Service, status: {loadBalancer: {ingress: [{ip: 192.0.2.2}, {hostname: lb.example}]}}}")
 
-	catalogPods := []intent.PodFacts{{ServiceAccount: "catalog", DataPlane: intent.Sidecar, DNSCapture: true}}
+	catalogPods := []intent.PodFacts{{ServiceAccount: "catalog", DataPlane: v1.Sidecar, DNSCapture: true}}
 	want := &intent.ClusterFacts{
 		Meshes: []intent.MeshFacts{{
 			Release: "unknown", TrustDomain: "shop.example", TrustDomainAliases: []string{"old.example"}, OtherTrustDomains: []string{"other.example"}, OtherRoots: roots,
@@ -93,7 +94,7 @@ func TestFacts(t *testing.T) {
 				{Workload: intent.Workload{Namespace: "absent", Selector: "app=a", Service: "a"}},
 				{
 					Workload: intent.Workload{Namespace: "istio-system", Selector: "istio=east,tier=edge", Service: "east", IsGateway: true}, HasReadyPod: true,
-					Pods: []intent.PodFacts{{ServiceAccount: "default", DataPlane: intent.Sidecar, AcceptsHBONE: true, HasInjectionLabel: true, UsesHostNetwork: true}},
+					Pods: []intent.PodFacts{{ServiceAccount: "default", DataPlane: v1.Sidecar, AcceptsHBONE: true, HasInjectionLabel: true, UsesHostNetwork: true}},
 					Service: &intent.ServiceFacts{
 						Ports: []intent.PortFacts{{Port: 15443, NodePort: 31443, TargetPorts: []int{15443}, Protocol: "TLS"}}, Addresses: []string{"192.0.2.1"}, NodeAddresses: []string{"10.0.0.1"},
 					},
@@ -102,7 +103,7 @@ func TestFacts(t *testing.T) {
 					Workload: intent.Workload{Namespace: "istio-system", Selector: "istio=entry", Service: "entry", IsGateway: true},
 					Service:  &intent.ServiceFacts{Ports: []intent.PortFacts{{Port: 443, NodePort: 31444, TargetPorts: []int{443}, Protocol: "HTTPS"}}, Addresses: []string{"192.0.2.2", "lb.example"}},
 				},
-				{Workload: intent.Workload{Namespace: "shop", Selector: "app=till"}, HasReadyPod: true, Ztunnel: intent.OutageTotal, Pods: []intent.PodFacts{{ServiceAccount: "default", DataPlane: intent.Ambient}}},
+				{Workload: intent.Workload{Namespace: "shop", Selector: "app=till"}, HasReadyPod: true, Ztunnel: intent.OutageTotal, Pods: []intent.PodFacts{{ServiceAccount: "default", DataPlane: v1.Ambient}}},
 				{
 					Workload: intent.Workload{Namespace: "shop", Selector: "app=catalog", Service: "web"}, HasReadyPod: true, Pods: catalogPods,
 					Service: &intent.ServiceFacts{Ports: []intent.PortFacts{{Port: 80, TargetPorts: []int{80}, Protocol: "GRPC-WEB"}}, MissesPods: true, HasOtherPods: true},

@@ -13,6 +13,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/charts"
 	"github.com/meshwright/meshwright/internal/doctest"
 )
@@ -29,7 +30,7 @@ const (
 // A joiningCluster is an API server on which a test runs the join script.
 type joiningCluster struct {
 	*doctest.Session
-	record     *intent.ClusterSpec
+	record     *v1.ClusterSpec
 	invitation charts.Invitation
 }
 
@@ -49,9 +50,9 @@ func startJoiningCluster(t *testing.T) *joiningCluster {
 
 	return &joiningCluster{
 		Session: doctest.NewSession(t, doctest.Config{Env: append(c.environment(), "ISTIO="+moduleDir(t, "istio.io/istio"), "IMAGE=registry.example/meshwright:1")}),
-		record: &intent.ClusterSpec{
+		record: &v1.ClusterSpec{
 			Network: "depot", Region: "north", TrustDomain: "depot.example",
-			Gateways: []intent.Gateway{{Name: "cross", Role: intent.EastWest}, {Name: "entry", Role: intent.Ingress}, {Name: "exit", Role: intent.Egress}},
+			Gateways: []v1.Gateway{{Name: "cross", Role: v1.EastWest}, {Name: "entry", Role: v1.Ingress}, {Name: "exit", Role: v1.Egress}},
 		},
 		invitation: charts.Invitation{Token: "first", Hubs: []string{"hub.example:15012"}},
 	}
@@ -134,7 +135,7 @@ func TestScriptKeepsValues(t *testing.T) {
 		`{"kubernetes.io/metadata.name":"istio-system","name":"istio-system","team":"mesh","topology.istio.io/network":"depot"}`)
 
 	// Changing the release's revision would delete the istiod that the pods use.
-	c.record.Istio = &intent.IstioInstall{Revision: "canary"}
+	c.record.Istio = &v1.IstioInstall{Revision: "canary"}
 	c.runScript(t, 0, "Istio is unchanged")
 	c.checkOutput(t, listReleases, "agent:4 cross:3 istio-base:3 istiod:3")
 }
@@ -197,11 +198,11 @@ func TestScriptKeepsOtherInstallations(t *testing.T) {
 func TestScriptAddsAmbientMode(t *testing.T) {
 	t.Parallel()
 	c := startJoiningCluster(t)
-	c.record.Gateways, c.record.ClusterDomain, c.record.Istio = nil, "depot.internal", &intent.IstioInstall{Revision: "stable"}
+	c.record.Gateways, c.record.ClusterDomain, c.record.Istio = nil, "depot.internal", &v1.IstioInstall{Revision: "stable"}
 	c.runScript(t, 0, "")
 	c.checkOutput(t, listReleases, "agent:1 istio-base:1 istiod:1")
 
-	c.record.DataPlane = intent.Mixed
+	c.record.DataPlane = v1.Mixed
 	c.Exec(t, "helm install cni $ISTIO/manifests/charts/istio-cni -n kube-system")
 	c.runScript(t, 0, "Skipping daemonset.apps/istio-cni-node")
 	c.checkOutput(t, listReleases, "agent:2 istio-base:2 istiod:2 ztunnel:1")
@@ -229,6 +230,6 @@ func TestScriptWarnsAboutFailedCallReports(t *testing.T) {
 	c.record.Gateways, c.record.ReportFailedCalls = nil, true
 	c.runScript(t, 0, "reportFailedCalls is not tested with Istio 1.0.0") // the version of the charts in Istio's source tree
 
-	c.record.Istio = &intent.IstioInstall{Revision: "canary"}
+	c.record.Istio = &v1.IstioInstall{Revision: "canary"}
 	c.runScript(t, 0, "all open TCP connections close when that Istio first connects")
 }

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
@@ -58,7 +59,7 @@ type Cluster struct {
 	WANIP string            // the node's address, which is the source of the pods' calls to other clusters
 
 	mesh      *Mesh
-	record    *intent.ClusterSpec // as of the cluster's start
+	record    *v1.ClusterSpec // as of the cluster's start
 	istiod    *process.Process
 	ztunnel   *ztunnel         // nil unless the record's data plane is ambient or mixed
 	discovery corev1.Container // istiod's container, as rendered by its chart
@@ -123,13 +124,13 @@ func (m *Mesh) StartCluster(t testing.TB, name string) *Cluster {
 	record := m.readRecord(t, name)
 	return m.AddCluster(t, ClusterConfig{
 		Name: name, Region: record.Region, Zone: record.Zone, TrustDomain: record.TrustDomain,
-		EastWestIP: record.Gateway(intent.EastWest).Addresses[0], hasRecord: true,
+		EastWestIP: record.Gateway(v1.EastWest).Addresses[0], hasRecord: true,
 	})
 }
 
-func (m *Mesh) readRecord(t testing.TB, name string) *intent.ClusterSpec {
+func (m *Mesh) readRecord(t testing.TB, name string) *v1.ClusterSpec {
 	t.Helper()
-	var record struct{ Spec *intent.ClusterSpec }
+	var record struct{ Spec *v1.ClusterSpec }
 	m.Hub.Get(t, string(intent.ClusterPath("edge", name)), &record)
 	return record.Spec
 }

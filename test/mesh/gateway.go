@@ -3,7 +3,7 @@ package mesh
 import (
 	"testing"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Gateway returns the pod of the cluster's gateway for role (eastwest, ingress or egress), starting it on first
@@ -23,16 +23,16 @@ func (c *Cluster) Gateway(t testing.TB, role string) *Pod {
 
 func (c *Cluster) startGateway(t testing.TB, role string) *Pod {
 	t.Helper()
-	gateway := c.mesh.readRecord(t, c.Name).Gateway(intent.GatewayRole(role))
+	gateway := c.mesh.readRecord(t, c.Name).Gateway(v1.GatewayRole(role))
 	if gateway == nil {
 		t.Fatalf("the record of %s has no gateway with the role %s", c.Name, role)
 	}
 	// External IPs stand in for a load balancer that preserves the source addresses of outside callers.
 	var settings []string
 	switch gateway.Role {
-	case intent.EastWest:
+	case v1.EastWest:
 		settings = []string{"service.externalIPs={" + c.EastWestIP + "}"}
-	case intent.Ingress:
+	case v1.Ingress:
 		settings = []string{"service.externalIPs={" + c.IngressIP + "}", "service.externalTrafficPolicy=Local"}
 	}
 	chart := renderChart(t, "gateway", c.values(t, "--gateway", gateway.Name), settings, "service.yaml", "deployment.yaml")

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/mesh"
 )
@@ -20,13 +21,13 @@ func TestBoutique(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
 	var placements []intent.Placement
-	services := map[string]intent.ServiceSpec{} // by app
-	declared := map[[2]string][]string{}        // the allowed paths, by service and client
+	services := map[string]v1.ServiceSpec{} // by app
+	declared := map[[2]string][]string{}    // the allowed paths, by service and client
 	for document := range strings.SplitSeq(testfile.Read(t, "testdata/boutique-long.yaml"), "\n---\n") {
 		var d struct {
 			Anchor string
 			Spec   struct {
-				intent.ServiceSpec
+				v1.ServiceSpec
 				Placements []intent.Placement
 				URL        []string
 			}

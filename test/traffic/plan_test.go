@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/mesh"
 )
@@ -288,8 +288,8 @@ func (c *plannedCall) matches(t *testing.T, p response.Permission) bool {
 		"request.method": c.method, "request.path": c.path, "source.namespace": c.from.Namespace, "source.serviceAccount": account,
 		"source.principal": "cluster.local/ns/" + strings.Replace(account, "/", "/sa/", 1),
 	}
-	conditions := append([]intent.Condition{{Key: "request.method", Values: p.Methods}, {Key: "request.path", Values: p.Paths}}, p.When...)
-	return len(p.Users) == 0 && !slices.ContainsFunc(conditions, func(condition intent.Condition) bool {
+	conditions := append([]v1.Condition{{Key: "request.method", Values: p.Methods}, {Key: "request.path", Values: p.Paths}}, p.When...)
+	return len(p.Users) == 0 && !slices.ContainsFunc(conditions, func(condition v1.Condition) bool {
 		fact, isKnown := facts[condition.Key]
 		if !isKnown {
 			t.Fatalf("the graph has a condition on %s, which no policy of the fleet has", condition.Key)

@@ -106,3 +106,15 @@ func trimHost(s string) string {
 }
 
 func plainAddr(addr netip.Addr) string { return addr.Unmap().WithZone("").String() }
+
+// CheckCIDR checks that s is an address range without host bits, such as 10.1.0.0/16.
+func CheckCIDR(s string) string {
+	prefix, err := netip.ParsePrefix(s)
+	switch {
+	case err != nil:
+		return fmt.Sprintf("%q is not a CIDR such as 10.1.0.0/16", Clip(s))
+	case prefix.Masked() != prefix:
+		return fmt.Sprintf("%s has host bits set: write %s", s, prefix.Masked())
+	}
+	return ""
+}

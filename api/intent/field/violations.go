@@ -128,3 +128,20 @@ func (v *Violations) CheckLabels(labels map[string]string) {
 		v.In(k).Check(CheckLabelValue(labels[k]))
 	}
 }
+
+// maxAnnotationBytes bounds the value of an annotation.
+const maxAnnotationBytes = 4096
+
+// CheckAnnotations checks the annotations of a document.
+func (v *Violations) CheckAnnotations(annotations map[string]string) {
+	if len(annotations) > maxLabels {
+		v.Add("must have at most %d annotations, but has %d", maxLabels, len(annotations))
+		return
+	}
+	for _, k := range slices.Sorted(maps.Keys(annotations)) {
+		v.In(Clip(k)).Check(CheckLabelKey(k))
+		if size := len(annotations[k]); size > maxAnnotationBytes {
+			v.In(Clip(k)).Add("must be at most %d bytes, but is %d", maxAnnotationBytes, size)
+		}
+	}
+}

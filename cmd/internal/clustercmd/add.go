@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
@@ -26,7 +27,7 @@ A name such as shop-3 uses the default provider, edge. To use another provider, 
 // recordFlags are the flags that describe a cluster.
 type recordFlags struct {
 	labels  map[string]string
-	spec    intent.ClusterSpec
+	spec    v1.ClusterSpec
 	gateway []string // the addresses of the east-west gateway
 
 	omitsReports bool // the cluster does not report failed calls, contrary to the hub's default
@@ -34,7 +35,7 @@ type recordFlags struct {
 
 // specWithoutReports is encoded with "reportFailedCalls": false, which a ClusterSpec would omit.
 type specWithoutReports struct {
-	*intent.ClusterSpec
+	*v1.ClusterSpec
 	ReportFailedCalls bool `json:"reportFailedCalls"`
 }
 
@@ -44,7 +45,7 @@ func (f recordFlags) record(name string) *intent.Object {
 		return nil
 	}
 	if len(f.gateway) > 0 {
-		f.spec.Gateways = []intent.Gateway{{Name: "eastwestgateway", Role: intent.EastWest, Addresses: f.gateway}}
+		f.spec.Gateways = []v1.Gateway{{Name: "eastwestgateway", Role: v1.EastWest, Addresses: f.gateway}}
 	}
 	record := &intent.Object{Metadata: intent.Metadata{Name: name, Labels: f.labels}, Spec: &f.spec}
 	if f.omitsReports {

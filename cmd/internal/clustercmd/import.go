@@ -17,6 +17,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/importer"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/input"
@@ -95,7 +96,7 @@ func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster s
 		return err
 	}
 	var view struct{ Objects []unstructured.Unstructured } // unlike the bundle, it includes the objects that only xDS delivers
-	request := client.Request{Method: http.MethodGet, Path: string(path) + "/bundle", Query: url.Values{"project": {intent.AllProjects}}}
+	request := client.Request{Method: http.MethodGet, Path: string(path) + "/bundle", Query: url.Values{"project": {v1.AllProjects}}}
 	body, err := i.client.Do(cmd.Context(), request)
 	if err == nil {
 		err = json.Unmarshal(body, &view)
@@ -103,7 +104,7 @@ func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster s
 	if err != nil {
 		return err
 	}
-	i.cluster.Path, i.cluster.Spec, i.cluster.Bundle = path, record.Spec.(*intent.ClusterSpec), view.Objects
+	i.cluster.Path, i.cluster.Spec, i.cluster.Bundle = path, record.Spec.(*v1.ClusterSpec), view.Objects
 	i.plan = importer.NewPlan(i.objects, i.cluster)
 	return nil
 }
@@ -132,10 +133,10 @@ func (i *importCommand) store(ctx context.Context, items []*importer.Item) error
 	for len(items) > 0 {
 		var objects []document.Object
 		for _, item := range items {
-			objects = append(objects, document.Object{Path: item.Intent, Spec: i.cluster.ResourceSpec(*item), State: item.State()})
+			objects = append(objects, document.Object{Path: item.Intent, Spec: new(i.cluster.ResourceSpec(*item)), State: item.State()})
 		}
 		if !hasGroup {
-			objects = append(objects, document.Object{Path: i.cluster.Group(), Spec: intent.GroupSpec{Namespace: i.cluster.RootNamespace()}})
+			objects = append(objects, document.Object{Path: i.cluster.Group(), Spec: &intent.GroupSpec{Namespace: i.cluster.RootNamespace()}})
 		}
 		text, err := document.Marshal(objects)
 		if err != nil {

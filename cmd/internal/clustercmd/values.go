@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/charts"
 )
@@ -52,7 +52,7 @@ func newValues(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			record := object.Spec.(*intent.ClusterSpec)
+			record := object.Spec.(*v1.ClusterSpec)
 			var values charts.Values
 			if gateway != "" {
 				values, err = charts.GatewayValues(record, gateway)
@@ -83,15 +83,15 @@ func newValues(conn *cli.Connection) *cobra.Command {
 type configSource struct{ address, caFile string }
 
 // istiodValues returns the values for the istiod chart, with the source that the flags name.
-func istiodValues(name string, record *intent.ClusterSpec, flags configSource) (charts.Values, error) {
+func istiodValues(name string, record *v1.ClusterSpec, flags configSource) (charts.Values, error) {
 	source, port := charts.ConfigSource{Address: flags.address}, "15010"
-	if record.Delivery == intent.DeliverBundle {
+	if record.Delivery == v1.DeliverBundle {
 		if flags == (configSource{}) {
 			return charts.IstiodValues(name, record, source)
 		}
 		// The cluster is moving to xDS, and istiod must connect before the record changes.
 		record = new(*record)
-		record.Delivery = intent.DeliverBoth
+		record.Delivery = v1.DeliverBoth
 	}
 	if flags.caFile != "" {
 		var err error

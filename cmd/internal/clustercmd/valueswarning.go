@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -16,7 +16,7 @@ import (
 const firstTLSRelease = 26
 
 // istiodWarnings returns the reasons why the values for the istiod chart may not work for a cluster.
-func istiodWarnings(record *intent.ClusterSpec, source configSource, hasAgent bool) (warnings []string) {
+func istiodWarnings(record *v1.ClusterSpec, source configSource, hasAgent bool) (warnings []string) {
 	if record.DataPlane.HasZtunnel() && !record.Istio.Supports(plan.FirstAmbientRelease) {
 		warnings = append(warnings, fmt.Sprintf("ambient mode requires Istio 1.%d or later, but the cluster record specifies %s; upgrade Istio, and update istio.version",
 			plan.FirstAmbientRelease, record.Istio.Version))
@@ -25,7 +25,7 @@ func istiodWarnings(record *intent.ClusterSpec, source configSource, hasAgent bo
 		warnings = append(warnings, fmt.Sprintf("istiod %s ignores the TLS settings and connects in plaintext; upgrade to Istio 1.%d or later, or connect istiod to an agent without TLS",
 			record.Istio.Version, firstTLSRelease))
 	}
-	if source == (configSource{}) && record.Delivery == intent.DeliverBundle {
+	if source == (configSource{}) && record.Delivery == v1.DeliverBundle {
 		return warnings
 	}
 
@@ -45,7 +45,7 @@ func istiodWarnings(record *intent.ClusterSpec, source configSource, hasAgent bo
 }
 
 // directIstiodWarnings returns the warnings for an istiod that connects to the hub.
-func directIstiodWarnings(record *intent.ClusterSpec, source configSource, hasAgent bool) (warnings []string) {
+func directIstiodWarnings(record *v1.ClusterSpec, source configSource, hasAgent bool) (warnings []string) {
 	if hasAgent {
 		return []string{"the hub will refuse istiod, because the cluster has an agent; specify the agent's address with --config-source"}
 	}
@@ -55,10 +55,10 @@ func directIstiodWarnings(record *intent.ClusterSpec, source configSource, hasAg
 	if !record.AllowUnauthenticated {
 		warnings = append(warnings, "a hub that requires credentials will refuse istiod; set allowUnauthenticated in the cluster record, or specify an agent with --config-source")
 	}
-	if record.MeshCA == intent.CAFromHub {
+	if record.MeshCA == v1.CAFromHub {
 		warnings = append(warnings, `istiod will not receive a mesh CA, because only an agent can obtain one from the hub; set "meshCA: cluster" in the cluster record, or specify an agent with --config-source`)
 	}
-	if record.Delivery == intent.DeliverBoth && !record.DataPlane.HasZtunnel() { // ambient pods need the copies
+	if record.Delivery == v1.DeliverBoth && !record.DataPlane.HasZtunnel() { // ambient pods need the copies
 		warnings = append(warnings, "the cluster's bundle duplicates the objects that istiod receives from the hub, "+
 			"and an applied copy of a policy stays in effect after a revocation: set delivery: xds in the cluster record; see docs/integrations/istiod.md")
 	}
@@ -66,7 +66,7 @@ func directIstiodWarnings(record *intent.ClusterSpec, source configSource, hasAg
 }
 
 // isDefaultAgent reports whether host is a name of the Service to which proxies report failed calls by default.
-func isDefaultAgent(record *intent.ClusterSpec, host string) bool {
+func isDefaultAgent(record *v1.ClusterSpec, host string) bool {
 	receiver, _ := record.FailedCallsReceiver()
 	return strings.HasPrefix(receiver, host+".")
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 func TestIstiodWarnings(t *testing.T) {
@@ -16,12 +16,12 @@ func TestIstiodWarnings(t *testing.T) {
 		agent      = "agent.istio-system.svc:15010"
 	)
 	tls := configSource{caFile: "ca.crt"}
-	version := func(v string) func(*intent.ClusterSpec) {
-		return func(c *intent.ClusterSpec) { c.Istio = &intent.IstioInstall{Version: v} }
+	version := func(v string) func(*v1.ClusterSpec) {
+		return func(c *v1.ClusterSpec) { c.Istio = &v1.IstioInstall{Version: v} }
 	}
-	forAgent := func(c *intent.ClusterSpec) { c.AllowUnauthenticated, c.MeshCA = false, intent.CAFromHub }
+	forAgent := func(c *v1.ClusterSpec) { c.AllowUnauthenticated, c.MeshCA = false, v1.CAFromHub }
 	for name, test := range map[string]struct {
-		edit     func(*intent.ClusterSpec)
+		edit     func(*v1.ClusterSpec)
 		source   configSource
 		hasAgent bool
 		want     []string // without the remedies
@@ -38,14 +38,14 @@ func TestIstiodWarnings(t *testing.T) {
 		"an agent yet to join":    {edit: forAgent, source: configSource{address: agent}},
 		"a record for an agent":   {edit: forAgent, source: tls, want: []string{credential, "istiod will not receive a mesh CA, because only an agent can obtain one from the hub"}},
 		"bypassing the agent":     {source: tls, hasAgent: true, want: []string{"the hub will refuse istiod, because the cluster has an agent"}},
-		"bundles":                 {edit: func(c *intent.ClusterSpec) { forAgent(c); c.Delivery = intent.DeliverBundle }, hasAgent: true},
+		"bundles":                 {edit: func(c *v1.ClusterSpec) { forAgent(c); c.Delivery = v1.DeliverBundle }, hasAgent: true},
 		"ambient mode with 1.23": {
-			edit: func(c *intent.ClusterSpec) { version("1.23")(c); c.DataPlane = intent.Mixed }, source: configSource{address: agent},
+			edit: func(c *v1.ClusterSpec) { version("1.23")(c); c.DataPlane = v1.Mixed }, source: configSource{address: agent},
 			want: []string{"ambient mode requires Istio 1.24 or later, but the cluster record specifies 1.23"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			record := &intent.ClusterSpec{Authorities: []string{"shop.example"}, AllowUnauthenticated: true}
+			record := &v1.ClusterSpec{Authorities: []string{"shop.example"}, AllowUnauthenticated: true}
 			if test.edit != nil {
 				test.edit(record)
 			}

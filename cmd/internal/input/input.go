@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
-	"github.com/meshwright/meshwright/intentapi/documents"
 )
 
 // Input names the files that a command reads.
@@ -194,6 +193,6 @@ func (s *scanner) mayHoldDocuments(path string) bool {
 		return true
 	}
 	defer f.Close()
-	start, err := io.ReadAll(io.LimitReader(f, documents.MaxDocumentBytes))
+	start, err := io.ReadAll(io.LimitReader(f, document.MaxBytes))
 	return err != nil || s.key.Match(start)
 }

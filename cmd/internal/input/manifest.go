@@ -8,8 +8,8 @@ import (
 	"go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
@@ -44,7 +44,7 @@ func ReadManifests(in Input, defaultNamespace string) ([]unstructured.Unstructur
 }
 
 func readManifest(node *yaml.Node) (out unstructured.Unstructured, err error) {
-	value, err := manifest.DecodeYAML(node, documents.MaxDocumentBytes)
+	value, err := manifest.DecodeYAML(node, document.MaxBytes)
 	if err != nil {
 		return out, err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/natural"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/snapshot/lint"
@@ -200,7 +201,7 @@ func (a *assumptions) addStandIn(p intent.Path) {
 	case intent.KindTrafficGroup:
 		a.add(p, nil, intent.TrafficGroupSpec{})
 	case intent.KindLogicalCloud:
-		a.add(p, nil, intent.LogicalCloudSpec{Namespace: cmp.Or(a.namespaces[p], namespace)})
+		a.add(p, nil, v1.LogicalCloudSpec{Namespace: cmp.Or(a.namespaces[p], namespace)})
 	case intent.KindGroup:
 		spec := intent.GroupSpec{Namespace: namespace, ServiceAccounts: map[string]string{}, AppLabels: map[string]map[string]string{}}
 		for i, app := range a.apps[p] {
@@ -217,10 +218,10 @@ func (a *assumptions) addStandIn(p intent.Path) {
 func (a *assumptions) addCluster(p intent.Path, labels map[string]any) {
 	a.clusters[p] = true
 	n := len(a.clusters)
-	spec := intent.ClusterSpec{Network: fmt.Sprint(unknown, n), TrustDomain: fmt.Sprint(unknown, n, ".invalid")}
+	spec := v1.ClusterSpec{Network: fmt.Sprint(unknown, n), TrustDomain: fmt.Sprint(unknown, n, ".invalid")}
 	address := netip.AddrFrom4([4]byte{198, 18, byte(n >> 8), byte(n)}) // RFC 2544 reserves the range for tests
-	for _, role := range []intent.GatewayRole{"eastwest", "ingress", "egress"} {
-		spec.Gateways = append(spec.Gateways, intent.Gateway{Name: unknown + string(role), Role: role, Addresses: []string{address.String()}})
+	for _, role := range []v1.GatewayRole{"eastwest", "ingress", "egress"} {
+		spec.Gateways = append(spec.Gateways, v1.Gateway{Name: unknown + string(role), Role: role, Addresses: []string{address.String()}})
 	}
 	a.add(p, labels, spec)
 }

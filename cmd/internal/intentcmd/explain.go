@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/meshwright/meshwright/api/document"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/openapi"
 )
@@ -111,10 +112,7 @@ func findField(text string) (schemaField, error) {
 	if form == nil {
 		return schemaField{}, fmt.Errorf("%s are managed by the hub, and can't be written as documents", noun.Plural)
 	}
-	schema, err := api.ShortForm(form)
-	if err != nil {
-		return schemaField{}, err
-	}
+	schema := api.DocumentSchema(form.Name)
 	for i, name := range names[1:] {
 		var known []string
 		for _, p := range listProperties(schema) {
@@ -197,7 +195,7 @@ const explainWidth = 100
 
 // print describes a field and its direct subfields. If isRecursive is true, it lists all nested subfields instead.
 func (f schemaField) print(w io.Writer, isRecursive bool) {
-	fmt.Fprintf(w, "KIND:     %s\nVERSION:  %s\n", f.kind, document.APIVersion)
+	fmt.Fprintf(w, "KIND:     %s\nVERSION:  %s\n", f.kind, v1.APIVersion)
 	if f.path != "" {
 		fmt.Fprintf(w, "FIELD:    %s <%s>\n", f.path, formatType(f.schema))
 	}

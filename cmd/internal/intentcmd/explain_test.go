@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/repository"
 )
 
-const fieldReferenceHeader = `<!-- Generated from the API's schema. To update this page, run: go test ./cmd/internal/intentcmd -run TestFieldReference -update -->
+const fieldReferenceHeader = `<!-- Generated from the types in api/v1. To update this page, run: make generate -->
 # Fields
 
 This page describes every field of every kind of [document](documents.md). ` + "`meshwright explain`" + ` prints the same text.
@@ -55,8 +55,7 @@ func writeFieldList(w *strings.Builder, parent string, s *openapi.Schema, childr
 		child := slices.IndexFunc(children, func(f *document.Form) bool { return f.List == p.name })
 		if child >= 0 {
 			kind := children[child].Name
-			lastParagraph := description[strings.LastIndex(description, "\n")+1:]
-			description = fmt.Sprintf("Each entry has a `name` and the `spec` fields of [%s](#%s). %s", kind, strings.ToLower(kind), lastParagraph)
+			description += fmt.Sprintf("\n\nEach entry has a `name` and the `spec` fields of [%s](#%s).", kind, strings.ToLower(kind))
 		}
 		printWrapped(w, strings.TrimSpace(description+"\n"+describeValues(p.schema)), "  ")
 		if child < 0 {

@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/internal/state"
@@ -76,7 +77,7 @@ func validate(ctx context.Context, files []document.File) (*validationReport, er
 func (v *validator) addDocument(d documents.Document) {
 	if body, hasFingerprint := withoutFingerprint(d); hasFingerprint {
 		v.unchecked = append(v.unchecked, fmt.Sprintf("%s: the certificates, because the private key is given as a fingerprint and only the hub has the key", d.Place))
-		if d.Body = body; body == nil {
+		if d.Body, d.Decoded = body, nil; body == nil {
 			return
 		}
 	}
@@ -253,9 +254,9 @@ func placedApps(group *intent.GroupSpec) (apps []string) {
 // appOf returns the app that an intent refers to and the app's group, or empty values.
 func appOf(o *intent.Object) (app string, group intent.Path) {
 	switch spec := o.Spec.(type) {
-	case *intent.ServiceSpec:
+	case *v1.ServiceSpec:
 		return spec.App, o.Path.Group()
-	case *intent.ExternalServiceSpec:
+	case *v1.ExternalServiceSpec:
 		return spec.App, o.Path.Group()
 	case *intent.ClientSpec:
 		return spec.App, intent.ClientGroup(o)

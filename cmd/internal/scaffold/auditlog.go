@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // auditLine matches a line of the sidecars' audit log, after the optional prefix and timestamp of kubectl logs.
@@ -85,7 +85,7 @@ func (a *app) servicesAt(podPort int) []*service {
 	var regular, headless []*service
 	for _, s := range a.services {
 		switch {
-		case !slices.ContainsFunc(s.ports, func(p intent.ServicePort) bool { return p.TargetPort == podPort }):
+		case !slices.ContainsFunc(s.ports, func(p v1.ServicePort) bool { return p.TargetPort == podPort }):
 		case s.isHeadless:
 			headless = append(headless, s)
 		default:

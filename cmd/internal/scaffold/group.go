@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Options contains the settings that can't be derived from the manifests.
@@ -126,7 +127,7 @@ func writeDocument(out *bytes.Buffer, comments todos, kind string, metadata, spe
 	for _, comment := range slices.Compact(slices.Sorted(slices.Values(comments))) {
 		fmt.Fprintln(out, "# TODO:", strings.ReplaceAll(wordwrap.WrapString(comment, 112), "\n", "\n#       "))
 	}
-	text, err := document.WriteYAML(object{"apiVersion": document.APIVersion, "kind": kind, "metadata": metadata, "spec": spec})
+	text, err := document.WriteYAML(object{"apiVersion": v1.APIVersion, "kind": kind, "metadata": metadata, "spec": spec})
 	out.Write(text)
 	return err
 }

@@ -8,14 +8,14 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/facts"
 )
 
 // service is the content of a Service document.
 type service struct {
 	name       string
-	ports      []intent.ServicePort // an unknown protocol or target port is empty
+	ports      []v1.ServicePort // an unknown protocol or target port is empty
 	isHeadless bool
 	clients    []string // may contain duplicates
 	todos      todos
@@ -33,7 +33,7 @@ func newService(source *corev1.Service, workloads []*workload) *service {
 			s.todos.add("Port %d/%s bypasses the sidecars, so only a NetworkPolicy can protect it.", p.Port, p.Protocol)
 			continue
 		}
-		port := intent.ServicePort{Port: int(p.Port), TargetPort: resolveTargetPort(p, workloads), Protocol: declaredProtocol(p)}
+		port := v1.ServicePort{Port: int(p.Port), TargetPort: resolveTargetPort(p, workloads), Protocol: declaredProtocol(p)}
 		if port.TargetPort == 0 {
 			s.todos.add("Port %d has no targetPort, because the container port %q is missing or differs between the pods.", p.Port, p.TargetPort.StrVal)
 		}
@@ -48,7 +48,7 @@ func newService(source *corev1.Service, workloads []*workload) *service {
 func isTCP(p corev1.ServicePort) bool { return p.Protocol == "" || p.Protocol == corev1.ProtocolTCP }
 
 // declaredProtocol returns the application protocol of a TCP port, or "".
-func declaredProtocol(p corev1.ServicePort) intent.Protocol {
+func declaredProtocol(p corev1.ServicePort) v1.Protocol {
 	appProtocol := ""
 	if p.AppProtocol != nil {
 		appProtocol = *p.AppProtocol
@@ -89,7 +89,7 @@ func (s *service) spec(a *app) object {
 		spec["ports"] = more
 	}
 
-	spec["authorization"] = intent.AuthorizeAudit
+	spec["authorization"] = v1.AuthorizeAudit
 	if a.name != s.name {
 		spec["app"] = a.name
 	}
@@ -105,7 +105,7 @@ func (s *service) spec(a *app) object {
 	return spec
 }
 
-func portSpec(port intent.ServicePort) object {
+func portSpec(port v1.ServicePort) object {
 	spec := object{"port": json.Number(strconv.Itoa(port.Port))}
 	if port.TargetPort != 0 {
 		spec["targetPort"] = json.Number(strconv.Itoa(port.TargetPort))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -142,7 +143,7 @@ func measureSlowestWrite(b *testing.B, store *raftstore.Store) (stop func() time
 			start := time.Now()
 			_, err := rules.Commit(context.Background(), store, rules.Command{Kind: rules.Transact, Ops: []intent.Op{{
 				Method: intent.Create, Path: intent.ClusterPath("others", fmt.Sprint("edge-", i)),
-				Object: &intent.Object{Metadata: intent.Metadata{Name: fmt.Sprint("edge-", i)}, Spec: &intent.ClusterSpec{}},
+				Object: &intent.Object{Metadata: intent.Metadata{Name: fmt.Sprint("edge-", i)}, Spec: &v1.ClusterSpec{}},
 			}}})
 			if err != nil {
 				b.Error(err)
@@ -235,7 +236,7 @@ func serviceRecords(n int) func(yield func(state.Record, error) bool) {
 			}
 		}
 		for i := range 10 {
-			add(intent.ClusterPath("acme", fmt.Sprint("edge-", i)), &intent.ClusterSpec{Authorities: []string{fmt.Sprintf("edge-%d.example", i)}})
+			add(intent.ClusterPath("acme", fmt.Sprint("edge-", i)), &v1.ClusterSpec{Authorities: []string{fmt.Sprintf("edge-%d.example", i)}})
 		}
 		for i := range n / 100 {
 			add(group(i), &intent.GroupSpec{Namespace: fmt.Sprint("ns-", i), Placements: []intent.Placement{
@@ -246,19 +247,19 @@ func serviceRecords(n int) func(yield func(state.Record, error) bool) {
 			add(group(i)+"/traffic-group-intents/t", &intent.TrafficGroupSpec{})
 		}
 		for i := range n {
-			add(service(i), &intent.ServiceSpec{App: "cart", AppLabel: fmt.Sprint("app=service-", i), ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"})
+			add(service(i), &v1.ServiceSpec{App: "cart", AppLabel: fmt.Sprint("app=service-", i), ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"})
 		}
 		for i := range n {
 			add(service(i)+"/clients/front", &intent.ClientSpec{App: "front", AppLabel: "app=front", Namespaces: []string{"front"}, CIDRs: []string{}, ServiceAccount: "front"})
 		}
 		for i := range n {
-			add(service(i)+"/clients/front/access-points/read", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/api/*"}, Access: []string{"GET"}})
+			add(service(i)+"/clients/front/access-points/read", &v1.AccessPointSpec{Action: v1.Allow, URL: []string{"/api/*"}, Access: []string{"GET"}})
 		}
 		for i := range n {
 			four, six := [4]byte{}, [16]byte{0x20, 1, 0, 2}
 			binary.BigEndian.PutUint32(four[:], 240<<24|uint32(i))
 			binary.BigEndian.PutUint32(six[12:], uint32(i))
-			vip := intent.VIP{V4: netip.AddrFrom4(four), V6: netip.AddrFrom16(six)}
+			vip := v1.VIP{V4: netip.AddrFrom4(four), V6: netip.AddrFrom16(six)}
 			yield(state.Record{VIP: &state.StoredVIP{Host: fmt.Sprintf("service-%d.ns-%d.mesh.internal", i, i/100), VIP: vip}}, nil)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -63,7 +64,7 @@ func (app *appContext) addTo(stored *intent.GroupSpec, isActive bool) error {
 		isActive = isActive || contexts[i].Active
 		contexts = slices.Delete(contexts, i, i+1)
 	}
-	stored.AppContexts = append(contexts, intent.AppContext{ID: app.id, Active: isActive})
+	stored.AppContexts = append(contexts, v1.AppContext{ID: app.id, Active: isActive})
 	stored.Placements = unitePlacements(stored.Placements, app.placements)
 	return nil
 }
@@ -71,12 +72,12 @@ func (app *appContext) addTo(stored *intent.GroupSpec, isActive bool) error {
 // trackIn adds an app context that EMCO has installed earlier to its group, unless the group already lists it.
 func (app *appContext) trackIn(spec *intent.GroupSpec) {
 	if spec != nil && len(spec.Placements) > 0 && indexOfContext(spec, app.id) < 0 {
-		spec.AppContexts = slices.Concat([]intent.AppContext{{ID: app.id, Active: true}}, spec.AppContexts)
+		spec.AppContexts = slices.Concat([]v1.AppContext{{ID: app.id, Active: true}}, spec.AppContexts)
 	}
 }
 
 func indexOfContext(spec *intent.GroupSpec, id string) int {
-	return slices.IndexFunc(spec.AppContexts, func(c intent.AppContext) bool { return c.ID == id })
+	return slices.IndexFunc(spec.AppContexts, func(c v1.AppContext) bool { return c.ID == id })
 }
 
 func indexOfApp(placements []intent.Placement, app string) int {

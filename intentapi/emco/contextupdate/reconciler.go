@@ -12,6 +12,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/backoff"
@@ -75,7 +76,7 @@ func (r *Reconciler) reconcile(ctx context.Context, client clientv3.KV, group *i
 	reading, cancel := context.WithTimeout(ctx, etcdTimeout)
 	defer cancel()
 
-	var remaining []intent.AppContext
+	var remaining []v1.AppContext
 	for _, c := range group.GroupSpec().AppContexts {
 		stage, err := readStage(reading, client, group.Path, c, r.Now().Sub(group.Metadata.UpdatedAt), r.isTracked)
 		if err != nil {
@@ -113,7 +114,7 @@ func (r *Reconciler) isTracked(app *appContext) bool {
 var errGroupChanged = errors.New("the group has changed")
 
 // narrow writes the result of reconcile, unless the group has changed since it was read.
-func (r *Reconciler) narrow(ctx context.Context, group *intent.Object, remaining []intent.AppContext, needed []intent.Placement) error {
+func (r *Reconciler) narrow(ctx context.Context, group *intent.Object, remaining []v1.AppContext, needed []intent.Placement) error {
 	author := *access.Unrestricted
 	author.Name = "emco-reconciler"
 	writes := pipeline.Pipeline{Store: r.Store, Now: r.Now}
@@ -145,7 +146,7 @@ const (
 )
 
 // readStage returns the stage of an app context of group. age is the time since the group last changed.
-func readStage(ctx context.Context, client clientv3.KV, group intent.Path, c intent.AppContext, age time.Duration, isTracked func(*appContext) bool) (stage, error) {
+func readStage(ctx context.Context, client clientv3.KV, group intent.Path, c v1.AppContext, age time.Duration, isTracked func(*appContext) bool) (stage, error) {
 	event, err := readLastEvent(ctx, client, c.ID)
 	switch {
 	case err != nil:

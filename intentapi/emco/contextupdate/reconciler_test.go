@@ -8,6 +8,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/emco/emcotest"
 )
 
@@ -81,7 +82,7 @@ func TestReadStage(t *testing.T) {
 		}
 
 		isTracked := func(app *appContext) bool { return app.id != "3" }
-		got, err := readStage(t.Context(), etcd, group, intent.AppContext{ID: "1", Active: test.isActive}, test.age, isTracked)
+		got, err := readStage(t.Context(), etcd, group, v1.AppContext{ID: "1", Active: test.isActive}, test.age, isTracked)
 		if got != test.want || (err != nil) != test.wantErr {
 			t.Errorf("%s: got stage %d and error %v, want %d", test.name, got, err, test.want)
 		}

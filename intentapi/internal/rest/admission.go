@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // The maximum number of watches that one tenant may have open on one node. clusterWatches applies if the tenant
@@ -148,7 +149,7 @@ func (r *Request) limiterName() string {
 		return r.Caller.Name
 	case r.tenant == "":
 		return "this user, together with all other users without a role,"
-	case r.tenant == intent.ProjectPath(intent.AllProjects):
+	case r.tenant == intent.ProjectPath(v1.AllProjects):
 		return "this user, together with all other users who can view all projects,"
 	case r.tenant.Kind() == intent.KindCluster:
 		return "cluster " + r.tenant.ShortClusterName()

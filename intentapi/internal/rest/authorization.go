@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -30,7 +31,7 @@ func (r *Request) require(st *state.State, needed intent.RoleRequirement) error 
 		return nil
 	}
 	rejection := intent.MissingRole(r.Caller.Name, needed)
-	if slices.Contains(needed.Roles, intent.Installer) && st.IsShutOut(intent.ParseClusterName(needed.Cluster)) {
+	if slices.Contains(needed.Roles, v1.Installer) && st.IsShutOut(intent.ParseClusterName(needed.Cluster)) {
 		rejection.Detail += ", and the roles of a quarantined or retired cluster are not in effect"
 	}
 	return rejection
@@ -38,14 +39,14 @@ func (r *Request) require(st *state.State, needed intent.RoleRequirement) error 
 
 // RequireAdmin returns an error unless the caller is an admin, regardless of what the route allows.
 func (r *Request) RequireAdmin() error {
-	return r.require(r.roleState(), intent.RoleRequirement{Roles: []intent.Role{intent.Admin}})
+	return r.require(r.roleState(), intent.RoleRequirement{Roles: []v1.Role{v1.Admin}})
 }
 
 // routeRequirement returns the roles that allow the request, for the project or cluster
 // in its path.
 func (r *Request) routeRequirement() intent.RoleRequirement {
 	if project, ok := r.ViewedProject(); ok {
-		return intent.RoleRequirement{Roles: []intent.Role{intent.Viewer, intent.Editor, intent.Admin}, Project: project}
+		return intent.RoleRequirement{Roles: []v1.Role{v1.Viewer, v1.Editor, v1.Admin}, Project: project}
 	}
 	needed := intent.RoleRequirement{Roles: r.allowedRoles(r.Route.Method, r.Route.Template), Project: r.params.ByName("project")}
 	if cluster := r.params.ByName("cluster"); cluster != "" {
@@ -122,7 +123,7 @@ func (r *Request) RoleFor(op intent.Op) intent.RoleRequirement {
 	// Both require an admin. Setting the state can make an object appear older than other users' objects.
 	// Editors may call the project routes only for EMCO's format, which stores nothing.
 	if op.State != nil || op.Path.Kind() == intent.KindProject {
-		needed.Roles = []intent.Role{intent.Admin}
+		needed.Roles = []v1.Role{v1.Admin}
 	}
 	return needed
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // A viewer may send a dry run of any write that an editor of the same project may send. The dry run is
@@ -21,7 +22,7 @@ var platformKinds = []intent.Kind{intent.KindCluster, intent.KindProject, intent
 // the written paths include one of the platformKinds. The request must supply each role binding as a whole,
 // because the result of a patch or a rollback would reveal the stored role binding.
 func (r *Request) PlanAsAdmin(written []intent.Path) {
-	isAdmin := r.Caller.HasRole(r.State, intent.RoleRequirement{Roles: []intent.Role{intent.Admin}})
+	isAdmin := r.Caller.HasRole(r.State, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}})
 	r.isAdminPlan = !isAdmin && r.IsDryRun() && r.Caller.HasRole(r.State, intent.ViewAllProjects) && slices.ContainsFunc(written, isPlatformObject)
 }
 
@@ -41,10 +42,10 @@ func (r *Request) IsDryRun() bool {
 }
 
 // allowedRoles returns the roles that allow an operation of the OpenAPI document in this request.
-func (r *Request) allowedRoles(method, template string) []intent.Role {
+func (r *Request) allowedRoles(method, template string) []v1.Role {
 	roles := r.server.document.Operation(method, template).Roles
-	if slices.Contains(roles, intent.Editor) && !slices.Contains(roles, intent.Viewer) && r.IsDryRun() {
-		return append([]intent.Role{intent.Viewer}, roles...)
+	if slices.Contains(roles, v1.Editor) && !slices.Contains(roles, v1.Viewer) && r.IsDryRun() {
+		return append([]v1.Role{v1.Viewer}, roles...)
 	}
 	return roles
 }

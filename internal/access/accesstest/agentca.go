@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access"
 )
 
@@ -19,7 +19,7 @@ func NewAgentCA(t testing.TB, now time.Time) *access.CA {
 }
 
 // SpecOf returns an agent CA in its stored form.
-func SpecOf(t testing.TB, ca *access.CA) *intent.AgentCASpec {
+func SpecOf(t testing.TB, ca *access.CA) *v1.AgentCASpec {
 	t.Helper()
 	spec, err := ca.Spec()
 	if err != nil {

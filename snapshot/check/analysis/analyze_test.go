@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -147,7 +148,7 @@ func TestGeneratedObjects(t *testing.T) {
 	files := testfile.Glob(t, "../../generate/testdata/*/out.*.yaml")
 	for _, file := range files {
 		for _, f := range Analyze(readStream(t, testfile.Read(t, file)), false) {
-			if f.Name == "" || strings.HasPrefix(f.Name, intent.GeneratedPrefix) {
+			if f.Name == "" || strings.HasPrefix(f.Name, v1.GeneratedPrefix) {
 				t.Errorf("%s: %s", file, lines([]Finding{f}))
 			}
 		}

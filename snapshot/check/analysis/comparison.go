@@ -9,7 +9,7 @@ import (
 	"istio.io/istio/pkg/config/analysis/analyzers/util"
 	istioresource "istio.io/istio/pkg/config/resource"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -47,7 +47,7 @@ func selectRelated(objects []resource.Config) []*resource.Config {
 }
 
 // isGenerated reports whether an object was generated from intents.
-func isGenerated(o *resource.Config) bool { return strings.HasPrefix(o.Name, intent.GeneratedPrefix) }
+func isGenerated(o *resource.Config) bool { return strings.HasPrefix(o.Name, v1.GeneratedPrefix) }
 
 // hostsOf returns the hosts that o applies to or routes to. Short service names are expanded to fully qualified
 // names.

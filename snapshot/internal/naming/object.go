@@ -6,12 +6,13 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 const (
 	// Prefix is the name prefix of every generated object. User-written IstioResources may not use it, so the
 	// names can't collide.
-	Prefix = intent.GeneratedPrefix
+	Prefix = v1.GeneratedPrefix
 
 	maxObjectName = 63
 	hashLength    = 16 // in base32: 80 bits, so that nobody can craft a name that collides

@@ -5,13 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // Subset returns the name of the subset that selects a version, a cluster or both, or "" for neither. The name
 // is a DNS-1123 label of at most 63 characters. A version with a single label whose key has no dash gets a
 // plain name, such as version-v2. A name that would be too long or ambiguous ends in two dashes and a hash.
-func Subset(version *routing.Version, cluster string) string {
+func Subset(version *v1.Version, cluster string) string {
 	if version == nil && !strings.Contains(cluster, "/") {
 		return cluster // either empty or a name that represents several clusters
 	}

@@ -9,20 +9,20 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"pgregory.net/rapid"
 
-	"github.com/meshwright/meshwright/api/intent/routing"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 // TestSubsetNames checks that names are readable, and have a hash only if they need one.
 func TestSubsetNames(t *testing.T) {
-	version := func(pairs ...string) *routing.Version {
-		v := &routing.Version{Labels: map[string]string{}}
+	version := func(pairs ...string) *v1.Version {
+		v := &v1.Version{Labels: map[string]string{}}
 		for i := 0; i < len(pairs); i += 2 {
 			v.Labels[pairs[i]] = pairs[i+1]
 		}
 		return v
 	}
 	for _, test := range []struct {
-		version *routing.Version
+		version *v1.Version
 		cluster string
 		want    string
 	}{
@@ -47,7 +47,7 @@ func TestSubsetNames(t *testing.T) {
 func TestSubsetNamesDiffer(t *testing.T) {
 	names := map[string]string{}
 	rapid.Check(t, func(rt *rapid.T) {
-		v := &routing.Version{Labels: rapid.MapOfN(
+		v := &v1.Version{Labels: rapid.MapOfN(
 			rapid.SampledFrom([]string{"a", "a-b", "b", "on", "x.io/a", "x.io/A-b", "c", "d", "e", "f", "g", "h"}),
 			rapid.SampledFrom([]string{"", "v1", "b-v1", "V1", "1.0", "a--b", strings.Repeat("long-", 12) + "x"}), 1, 12).Draw(rt, "labels")}
 		cluster := rapid.SampledFrom([]string{"", "edge/a", "edge.a/b", "edge/a.b", strings.Repeat("p", 63) + "/" + strings.Repeat("C", 63)}).Draw(rt, "cluster")

@@ -17,7 +17,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 	mcp "istio.io/api/mcp/v1alpha1"
 
-	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -55,7 +55,7 @@ func Serve(name, xdsAddr, httpAddr string) error {
 
 // ServeHTTP applies the update in the request body.
 func (update updateFunc) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	var manifests []intent.KubernetesObject
+	var manifests []v1.KubernetesObject
 	err := json.NewDecoder(r.Body).Decode(&manifests)
 	var objects []*mcp.Resource
 	for _, m := range manifests {

@@ -1,8 +1,14 @@
-package intent
+package v1
 
 import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
 	"net/netip"
+	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -14,8 +20,12 @@ var LocalClusterFields = []string{"ipFamilies", "istio.pathNormalization", "isti
 // WritableFields specifies which cluster record fields an installer may change in addition to
 // [LocalClusterFields]. It is part of the role binding, which only admins can write.
 type WritableFields struct {
-	Fields       []string `json:"fields,omitempty"`       // names from [ClusterFields]
-	GatewayCIDRs []string `json:"gatewayCIDRs,omitempty"` // ranges that new gateway addresses must be in
+	// The writable fields of the cluster record, such as zone, gateways or istio.version. An installer may change
+	// istio.version only if the record already has a version, and may not lower it.
+	Fields []string `json:"fields,omitempty"`
+	// The IP ranges within which the installer may assign new gateway addresses. These ranges also apply if `fields`
+	// includes gateways.
+	GatewayCIDRs []string `json:"gatewayCIDRs,omitempty"`
 }
 
 func (a *WritableFields) validate(v *field.Violations) {
@@ -80,4 +90,53 @@ func (a *WritableFields) covers(address string) bool {
 		prefix, err := netip.ParsePrefix(text)
 		return err == nil && prefix.Contains(ip)
 	})
+}
+
+// ClusterFields are the field names of a cluster record. Fields nested under istio have dotted names, such as
+// istio.version. The list is derived from the type, so by default installers can't change a newly added field.
+var ClusterFields = slices.Sorted(maps.Keys(fieldsOf(&ClusterSpec{Istio: &IstioInstall{}})))
+
+// fieldsOf returns the settable fields of c, keyed by name. c.Istio must not be nil.
+func fieldsOf(c *ClusterSpec) map[string]reflect.Value {
+	out := map[string]reflect.Value{}
+	for prefix, v := range map[string]reflect.Value{"": reflect.ValueOf(c).Elem(), "istio.": reflect.ValueOf(c.Istio).Elem()} {
+		for i := range v.NumField() {
+			name, _, _ := strings.Cut(v.Type().Field(i).Tag.Get("json"), ",")
+			out[prefix+name] = v.Field(i)
+		}
+	}
+	delete(out, "istio")
+	delete(out, "retired") // it is not stored, and only an admin may retire a cluster
+	return out
+}
+
+// WithFields returns a copy of c in which the named fields are taken from other. Each name must be one of
+// [ClusterFields].
+func (c *ClusterSpec) WithFields(other *ClusterSpec, names []string) *ClusterSpec {
+	out := c.withOwnIstio()
+	to, from := fieldsOf(out), fieldsOf(other.withOwnIstio())
+	for _, name := range names {
+		to[name].Set(from[name])
+	}
+	if *out.Istio == (IstioInstall{}) {
+		out.Istio = nil
+	}
+	return out
+}
+
+// withOwnIstio returns a shallow copy whose Istio is neither nil nor shared.
+func (c *ClusterSpec) withOwnIstio() *ClusterSpec {
+	out := *c
+	out.Istio = &IstioInstall{}
+	if c.Istio != nil {
+		*out.Istio = *c.Istio
+	}
+	return &out
+}
+
+// FieldDigest returns the hex-encoded SHA-256 hash of the named field's value. name must be one of
+// [ClusterFields].
+func (c *ClusterSpec) FieldDigest(name string) string {
+	text, _ := json.Marshal(new(ClusterSpec).WithFields(c, []string{name})) //nolint:errchkjson // A cluster record always encodes.
+	return fmt.Sprintf("%x", sha256.Sum256(text))
 }

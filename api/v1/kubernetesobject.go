@@ -1,4 +1,4 @@
-package intent
+package v1
 
 import (
 	"bytes"
@@ -18,17 +18,29 @@ const GeneratedPrefix = "mw-"
 
 // KubernetesObject is a Kubernetes object. Its spec is validated by Istio's rules.
 type KubernetesObject struct {
-	APIVersion string             `json:"apiVersion"`
-	Kind       string             `json:"kind"`
-	Metadata   KubernetesMetadata `json:"metadata"`
-	Spec       json.RawMessage    `json:"spec,omitempty"`
+	// The object's API version, such as networking.istio.io/v1. For Istio's kinds, any version is accepted, because
+	// Istio treats all versions the same; the object is delivered in the version that Meshwright uses for generated
+	// objects. Kinds that are delivered only in bundles (Gateway API kinds, NetworkPolicy and DNSEndpoint) keep the
+	// version that you specify, so the selected clusters must support it.
+	APIVersion string `json:"apiVersion"`
+	// The kind of the object, such as EnvoyFilter or Telemetry.
+	Kind string `json:"kind"`
+	// The Kubernetes metadata of the object.
+	Metadata KubernetesMetadata `json:"metadata"`
+	// The object's spec, with the fields that its kind defines. `meshwright validate` checks these fields, but schema
+	// validation in a text editor does not.
+	Spec json.RawMessage `json:"spec,omitempty"`
 }
 
 // KubernetesMetadata holds the metadata fields that the author of a Kubernetes object may set.
 type KubernetesMetadata struct {
-	Name        string            `json:"name"`
-	Namespace   string            `json:"namespace,omitempty"` // defaults to the group's namespace
-	Labels      map[string]string `json:"labels,omitempty"`
+	// The name of the object in its namespace.
+	Name string `json:"name"`
+	// The object's namespace. Defaults to the group's namespace.
+	Namespace string `json:"namespace,omitempty"`
+	// The labels to set on the object in the clusters.
+	Labels map[string]string `json:"labels,omitempty"`
+	// The annotations to set on the object in the clusters.
 	Annotations map[string]string `json:"annotations,omitempty" max:"262144"`
 }
 
@@ -42,7 +54,7 @@ func (o *KubernetesObject) Group() string {
 }
 
 // normalize rewrites the spec as compact JSON with sorted keys, so that equal specs have identical bytes.
-func (o *KubernetesObject) normalize() {
+func (o *KubernetesObject) Normalize() {
 	if string(o.Spec) == "null" {
 		o.Spec = nil
 	}
@@ -69,7 +81,8 @@ func checkKind(kind string) string {
 	return ""
 }
 
-func (o *KubernetesObject) validate(v *field.Violations) {
+// Validate adds the violations that can be detected without other documents to v.
+func (o *KubernetesObject) Validate(v *field.Violations) {
 	if !apiVersionRE.MatchString(o.APIVersion) {
 		v.In("apiVersion").Add("%q is not an API version such as networking.istio.io/v1", field.Clip(o.APIVersion))
 	}

@@ -1,4 +1,4 @@
-package intent
+package v1
 
 import (
 	"cmp"
@@ -21,20 +21,36 @@ const (
 
 // Gateway describes one of a cluster's gateway workloads.
 type Gateway struct {
-	Name      string            `json:"name"` // name of the gateway's Kubernetes Service
-	Role      GatewayRole       `json:"role"`
-	Namespace string            `json:"namespace,omitempty"` // default istio-system
-	Selector  map[string]string `json:"selector,omitempty"`  // defaults to the pod label set by Istio's Helm charts
-	Addresses []string          `json:"addresses,omitempty"` // IPs, or one host name
-	Ports     *GatewayPorts     `json:"ports,omitempty"`
-	TCPPorts  []PortMapping     `json:"tcpPorts,omitempty"`
+	// The name of the gateway's Kubernetes Service, such as istio-egressgateway.
+	Name string `json:"name"`
+	// The gateway's purpose: `eastwest` carries calls between clusters, `ingress` accepts calls from outside the mesh,
+	// and `egress` carries calls that leave the mesh.
+	Role GatewayRole `json:"role" jsonschema:"enum=eastwest,enum=ingress,enum=egress"`
+	// The namespace of the gateway's pods and Service.
+	Namespace string `json:"namespace,omitempty" jsonschema:"default=istio-system"`
+	// The labels of the gateway's pods. Defaults to the label that Istio's Helm charts set: the key `istio`, with the
+	// gateway's name minus the `istio-` prefix as the value. For example, istio-egressgateway defaults to `istio:
+	// egressgateway`.
+	Selector map[string]string `json:"selector,omitempty"`
+	// The addresses at which callers reach the gateway: a list of IP addresses, or a single host name.
+	Addresses []string `json:"addresses,omitempty"`
+	// The ports that callers connect to at the gateway's addresses. If a port is in the NodePort range (30000 to
+	// 32767), Meshwright assumes that it forwards to the following port of the gateway's Service: 15443 for `tls`, 80
+	// for `http`, or 443 for `https`.
+	Ports *GatewayPorts `json:"ports,omitempty"`
+	// The plain TCP ports of an ingress gateway's Service, with their target ports. A TCP port that is restricted to
+	// certain `cidrs` is exposed only if it is listed here, because the authorization policy must refer to the port of
+	// the gateway's pods.
+	TCPPorts []PortMapping `json:"tcpPorts,omitempty"`
 }
 
 // A PortMapping maps a plain TCP port of a gateway's Service to the port on the gateway's pods. Policies can
 // match a connection only by the pod port.
 type PortMapping struct {
-	Port       int `json:"port"`
-	TargetPort int `json:"targetPort"`
+	// The port of the gateway's Service, which callers connect to.
+	Port int `json:"port" jsonschema:"minimum=1,maximum=65535"`
+	// The port on the gateway's pods that `port` forwards to.
+	TargetPort int `json:"targetPort" jsonschema:"minimum=1,maximum=65535"`
 }
 
 // TargetPort returns the port of the gateway's pods for a plain TCP port, or 0 if it is unknown.
@@ -47,9 +63,12 @@ func (g *Gateway) TargetPort(port int) int {
 
 // GatewayPorts are the ports on which a gateway is reachable from outside the cluster.
 type GatewayPorts struct {
-	TLS   int `json:"tls,omitempty"`   // default 15443
-	HTTP  int `json:"http,omitempty"`  // default 80
-	HTTPS int `json:"https,omitempty"` // default 443
+	// The port on which an east-west gateway accepts calls from other clusters.
+	TLS int `json:"tls,omitempty" jsonschema:"minimum=1,maximum=65535,default=15443"`
+	// The port on which an ingress gateway accepts plain HTTP.
+	HTTP int `json:"http,omitempty" jsonschema:"minimum=1,maximum=65535,default=80"`
+	// The port on which an ingress or egress gateway accepts TLS.
+	HTTPS int `json:"https,omitempty" jsonschema:"minimum=1,maximum=65535,default=443"`
 }
 
 func (g *Gateway) normalize() {

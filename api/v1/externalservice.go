@@ -1,4 +1,4 @@
-package intent
+package v1
 
 import (
 	"cmp"
@@ -10,31 +10,103 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
+// ExternalService describes a service outside the mesh that an app calls.
+type ExternalService struct {
+	TypeMeta
+	// The document's name, and descriptive data for people and tools.
+	Metadata IntentMetadata `json:"metadata"`
+	// The external service is available only to the group's namespace, on the clusters where the app runs.
+	//
+	// External services with the same host in the same namespace and cluster share one ServiceEntry, so they must have
+	// the same `resolution`, `endpoints` and `egressGateway`. If they also have the same port, they must use the same
+	// protocol, and must either all originate TLS with the same `sni` or not originate TLS at all. Their credentials
+	// may differ only if their `appLabel` differs.
+	//
+	// The host must not be a service's global name or Kubernetes name, and must not appear in an IstioResource's
+	// ServiceEntry on the same cluster.
+	Spec ExternalServiceSpec `json:"spec"`
+	Exported
+}
+
 // ExternalServiceSpec describes a service outside the mesh that apps may call. The app speaks Protocol on Port.
 // If TLS is set, the mesh originates TLS to the service.
 type ExternalServiceSpec struct {
-	App                 string              `json:"app"`
-	AppLabel            string              `json:"appLabel,omitempty"`  // key=value label of the calling pods; only these pods receive the credentials or may use the egress gateway
-	ExternalServiceName string              `json:"externalServiceName"` // host name, or *.domain with resolution NONE
-	Port                int                 `json:"port"`
-	Protocol            Protocol            `json:"protocol"`
-	Resolution          string              `json:"resolution,omitempty"` // DNS (default), STATIC, NONE
-	Endpoints           []string            `json:"endpoints,omitempty"`
-	TLS                 *ExternalServiceTLS `json:"tls,omitempty"`
-	EgressGateway       bool                `json:"egressGateway,omitempty"`
+	// The app that calls the external service. The app's placement determines which clusters receive the configuration.
+	App string `json:"app"`
+	// The label of the calling pods, as key=value, such as `app=checkout`. The labels that the group specifies for the
+	// app are not used here.
+	//
+	// This field is required if `tls` has certificates or a `credentialName` and the calls don't go through an egress
+	// gateway, because Istio provides a Secret only to sidecars that are selected by label. Other pods in the namespace
+	// originate TLS without the credentials. If the calls go through an egress gateway, the gateway refuses calls from
+	// those other pods.
+	AppLabel string `json:"appLabel,omitempty"`
+	// The fully qualified host name of the external service, such as api.example.com. With `resolution: NONE`, it may
+	// be a wildcard such as *.example.com. Defaults to the document's name.
+	ExternalServiceName string `json:"externalServiceName,omitempty" jsonschema:"minLength=1"`
+	// The port that the app calls. The external service must listen on the same port, with one exception: calls to port
+	// 80 with TLS mode SIMPLE or MUTUAL are sent to port 443.
+	Port int `json:"port" jsonschema:"minimum=1,maximum=65535"`
+	// The protocol that the app uses. If `tls` is set, this is the protocol inside the TLS connection. TLS and HTTPS
+	// mean that the app originates TLS itself, so they can't be combined with TLS mode SIMPLE or MUTUAL. UDP is not
+	// supported.
+	//
+	// Proxies recognize HTTP calls by host, TLS connections by server name, and all other protocols by destination
+	// address. With `resolution: STATIC`, the destination addresses are those in `endpoints`, and two hosts can't use
+	// the same address and port. With `resolution: DNS`, the host is assigned virtual addresses, and Istio's DNS
+	// capture resolves the host name to them. Any other host that has `endpoints` is also assigned virtual addresses.
+	//
+	// Defaults to HTTPS for port 443, to HTTP for port 80 with `resolution: NONE`, and otherwise to TCP.
+	Protocol Protocol `json:"protocol,omitempty" jsonschema:"minLength=1"`
+	// How the proxy finds the destination addresses.
+	//
+	// - DNS: resolves `endpoints`, or the host if there are no endpoints.
+	// - STATIC: uses `endpoints`, which must be IP addresses.
+	// - NONE: sends calls to the address that the app connected to. NONE can't be used with an egress gateway, or with
+	//   a protocol that carries no host name.
+	Resolution string `json:"resolution,omitempty" jsonschema:"enum=DNS,enum=STATIC,enum=NONE,default=DNS"`
+	// The host names or IP addresses to send calls to. Defaults to the host itself.
+	Endpoints []string `json:"endpoints,omitempty"`
+	// Makes the mesh originate TLS for the app's calls. The server's certificate must be valid for the name in `sni`,
+	// and be signed by `caCertificate` or by the CA in the `credentialName` Secret. If neither is set, it must be
+	// signed by a CA that the proxy's image trusts.
+	//
+	// Inline certificates are stored in a Secret in the namespace of the proxies that use them: the egress gateway's
+	// namespace, or else the group's. Secrets are delivered only in bundles. On a cluster that receives no bundle,
+	// calls fail, and the status reports the missing Secret. A sidecar can load a client certificate only if its
+	// service account may list Secrets in its namespace.
+	TLS *ExternalServiceTLS `json:"tls,omitempty"`
+	// Sends the calls through the cluster's egress gateway (the gateway with `role: egress`). Sidecars connect with
+	// mutual TLS to the `https` port of the Kubernetes Service that has the gateway's name and namespace. Calls never
+	// bypass the gateway: on a cluster without one, they fail, and the status explains why.
+	//
+	// The gateway admits only the app's pods, identified by `appLabel` and by the service account that the group
+	// specifies for the app. If neither is known, the gateway admits all pods in the namespace, or no pods if a client
+	// certificate is configured.
+	EgressGateway bool `json:"egressGateway,omitempty"`
 }
 
 // ExternalServiceTLS configures TLS origination to an external service.
 type ExternalServiceTLS struct {
-	Mode              string `json:"mode,omitempty"` // SIMPLE (default), MUTUAL, NONE
-	SNI               string `json:"sni,omitempty"`
+	// The TLS mode: SIMPLE (the default), MUTUAL or NONE. Case-insensitive.
+	Mode string `json:"mode,omitempty" jsonschema_extras:"x-any-case=SIMPLE,x-any-case=MUTUAL,x-any-case=NONE"`
+	// The server name to send in the TLS handshake (SNI). The server's certificate must be valid for this name.
+	// Defaults to the host.
+	SNI string `json:"sni,omitempty"`
+	// The client certificate that proxies present in mode MUTUAL, as base64-encoded PEM.
 	ClientCertificate string `json:"clientCertificate,omitempty" max:"65536"`
-	ClientPrivateKey  string `json:"clientPrivateKey,omitempty" max:"65536"`
-	CACertificate     string `json:"caCertificate,omitempty" max:"262144"`
-	CredentialName    string `json:"credentialName,omitempty"`
+	// The private key for `clientCertificate`, as base64-encoded PEM. Responses show only its fingerprint (sha256:…).
+	ClientPrivateKey string `json:"clientPrivateKey,omitempty" max:"65536"`
+	// The CA certificate for verifying the server's certificate, as base64-encoded PEM. Required if `clientCertificate`
+	// is set.
+	CACertificate string `json:"caCertificate,omitempty" max:"262144"`
+	// The name of an existing Secret in the namespace of the proxies that originate TLS. It must contain ca.crt, and
+	// for mode MUTUAL also tls.crt and tls.key.
+	CredentialName string `json:"credentialName,omitempty"`
 }
 
-func (o *ExternalServiceSpec) normalize() {
+// Normalize converts values to their canonical form, and fills in defaults.
+func (o *ExternalServiceSpec) Normalize() {
 	o.Protocol = Protocol(strings.ToUpper(string(o.Protocol)))
 	o.ExternalServiceName = strings.ToLower(o.ExternalServiceName)
 	o.Resolution = cmp.Or(strings.ToUpper(o.Resolution), "DNS")
@@ -115,7 +187,8 @@ func (o *ExternalServiceSpec) NeedsVIP() bool {
 	return len(o.Addresses()) == 0 && (o.IsOpaque() || len(o.Endpoints) > 0)
 }
 
-func (o *ExternalServiceSpec) validate(v *field.Violations) {
+// Validate adds the violations that can be detected without other documents to v.
+func (o *ExternalServiceSpec) Validate(v *field.Violations) {
 	v.In("app").Check(field.CheckName(o.App))
 	if o.AppLabel != "" {
 		v.In("appLabel").Check(field.CheckAppLabel(o.AppLabel))

@@ -1,5 +1,4 @@
-// Package routing defines the parts of a route and a service's traffic policy.
-package routing
+package v1
 
 import (
 	"fmt"
@@ -11,18 +10,27 @@ import (
 
 // StringMatch matches a string in one of three ways.
 type StringMatch struct {
-	Exact  string `json:"exact,omitempty"`
+	// Matches a value that equals this string.
+	Exact string `json:"exact,omitempty"`
+	// Matches a value that starts with this string.
 	Prefix string `json:"prefix,omitempty"`
-	Regex  string `json:"regex,omitempty"` // RE2
+	// Matches a value against this regular expression, in RE2 syntax. The expression must match the whole value.
+	Regex string `json:"regex,omitempty"`
 }
 
 // Match is a set of conditions that a request must all meet.
 type Match struct {
-	Path        *StringMatch           `json:"path,omitempty"`
-	Headers     map[string]StringMatch `json:"headers,omitempty"`
+	// Matches the request path. Specify one of `exact`, `prefix` and `regex`.
+	Path *StringMatch `json:"path,omitempty"`
+	// Matches request headers, keyed by header name. All listed headers must match.
+	Headers map[string]StringMatch `json:"headers,omitempty"`
+	// Matches query parameters, keyed by parameter name. All listed parameters must match.
 	QueryParams map[string]StringMatch `json:"queryParams,omitempty"`
-	Methods     []string               `json:"methods,omitempty"`
-	Clients     []string               `json:"clients,omitempty"` // names of the service's clients
+	// Matches any of these HTTP methods. If omitted, all methods match.
+	Methods []string `json:"methods,omitempty"`
+	// Matches calls from any of these clients of the service, by name. Clients are identified by namespace and pod
+	// labels, so callers outside the mesh never match.
+	Clients []string `json:"clients,omitempty"`
 }
 
 // Validate adds the violations in m to v.

@@ -1,4 +1,4 @@
-package intent
+package v1
 
 import (
 	"maps"
@@ -7,6 +7,14 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent/field"
 )
+
+// AccessPointEntry is an access point of a client.
+type AccessPointEntry struct {
+	// The entry's name, which must be unique in its list.
+	Name string `json:"name"`
+	AccessPointSpec
+	Metadata
+}
 
 // Action specifies whether an access point allows or denies the calls that match it.
 type Action string
@@ -19,37 +27,66 @@ const (
 
 // AccessPointSpec is a rule that allows or denies the matching calls from a client.
 type AccessPointSpec struct {
-	Action Action      `json:"action"`
-	URL    []string    `json:"url"`             // request paths
-	Access []string    `json:"access"`          // HTTP methods, or * for all
-	Ports  []int       `json:"ports,omitempty"` // workload ports
-	Users  []User      `json:"users,omitempty" max:"64"`
-	When   []Condition `json:"when,omitempty"`
+	// Whether matching calls are allowed or denied: ALLOW or DENY. DENY takes precedence over any ALLOW.
+	Action Action `json:"action" jsonschema_extras:"x-any-case=ALLOW,x-any-case=DENY"`
+	// The request paths to match. A path can be exact (`/items`), have a * at one end (`/items/*`), or contain the
+	// template segments {*} and {**}. An empty list matches all paths. A DENY also matches everything below a path, and
+	// the path with a trailing slash or parameters (`/admin/`, `/admin;x=1`).
+	URL []string `json:"url"`
+	// The HTTP methods to match, such as GET, or * for all methods. Partial wildcards are not supported. An empty list
+	// matches all methods. Denying GET also denies HEAD.
+	Access []string `json:"access"`
+	// The pod ports that the access point applies to. Defaults to all of the service's ports.
+	Ports []int `json:"ports,omitempty" jsonschema:"minimum=1,maximum=65535"`
+	// The end users that the access point applies to. A user must match at least one entry. A token matches an entry if
+	// it comes from the entry's `issuer`, has one of the entry's `subjects` (if any are listed), and has one of the
+	// listed values for each of the entry's `claims`. The issuer must be listed in the service's `jwt`.
+	//
+	// TCP and TLS ports carry no tokens. On these ports, an ALLOW with `users` allows nothing, and a DENY with `users`
+	// denies all of the client's calls if the port is in `ports`.
+	Users []User `json:"users,omitempty" max:"64"`
+	// Additional conditions. A call must meet all of them. The keys are Istio's condition keys
+	// (https://istio.io/latest/docs/reference/config/security/conditions/): `request.headers[NAME]`,
+	// `request.auth.principal`, `request.auth.audiences`, `request.auth.presenter`, `request.auth.claims[NAME]`,
+	// `source.ip`, `remote.ip`, `source.namespace`, `source.principal`, `destination.ip`, `destination.port`,
+	// `connection.sni` and `experimental.envoy.filters.FILTER[KEY]`. Like `users`, keys that start with `request`
+	// require an HTTP port.
+	When []Condition `json:"when,omitempty"`
 }
 
 // User matches end users by a JWT from Issuer. If Subjects is set, the token's subject must be in the list. For
 // each entry in Claims, the token's claim must have one of the listed values. If an access point lists several
 // users, a call must match at least one of them.
 type User struct {
-	Issuer   string              `json:"issuer"`
-	Subjects []string            `json:"subjects,omitempty"`
-	Claims   map[string][]string `json:"claims,omitempty"` // keyed by claim name, or by [outer][inner] for a nested claim
+	// The issuer of the user's token. It must be listed in the service's `jwt`.
+	Issuer string `json:"issuer"`
+	// The accepted values of the token's `sub` claim. If omitted, any subject matches.
+	Subjects []string `json:"subjects,omitempty"`
+	// The required claims, as a map from claim name to accepted values. Write a nested claim with brackets, such as
+	// `[realm_access][roles]`. The claim in the token must be a string or a list of strings. A value with a * at one
+	// end is a pattern.
+	Claims map[string][]string `json:"claims,omitempty"`
 }
 
 // Condition is one of Istio's authorization conditions:
 // https://istio.io/latest/docs/reference/config/security/conditions/
 type Condition struct {
-	Key       string   `json:"key"`
-	Values    []string `json:"values,omitempty"`
+	// The attribute to check, such as request.headers[x-team] or source.ip.
+	Key string `json:"key"`
+	// The attribute must have one of these values.
+	Values []string `json:"values,omitempty"`
+	// The attribute must have none of these values.
 	NotValues []string `json:"notValues,omitempty"`
 }
 
-func (a *AccessPointSpec) normalize() {
+// Normalize converts values to their canonical form, and fills in defaults.
+func (a *AccessPointSpec) Normalize() {
 	a.Action = Action(strings.ToUpper(string(a.Action)))
 	field.UpperMethods(a.Access)
 }
 
-func (a *AccessPointSpec) validate(v *field.Violations) {
+// Validate adds the violations that can be detected without other documents to v.
+func (a *AccessPointSpec) Validate(v *field.Violations) {
 	v.In("action").OneOf(string(a.Action), string(Allow), string(Deny))
 	v.In("url").Check(field.CheckRequired(a.URL, `["*"] for all`))
 	for i, u := range a.URL {

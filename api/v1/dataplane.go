@@ -1,4 +1,4 @@
-package intent
+package v1
 
 import (
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -20,7 +20,8 @@ func (d DataPlane) HasSidecars() bool { return d != Ambient }
 // HasZtunnel reports whether ztunnel may handle the calls of some pods.
 func (d DataPlane) HasZtunnel() bool { return d == Ambient || d == Mixed }
 
-func (d DataPlane) validate(v *field.Violations) {
+// Validate adds the violations that can be detected without other documents to v.
+func (d DataPlane) Validate(v *field.Violations) {
 	if d != "" {
 		v.In("dataPlane").OneOf(string(d), string(Sidecar), string(Ambient), string(Mixed))
 	}

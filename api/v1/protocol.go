@@ -1,4 +1,4 @@
-package intent
+package v1
 
 import (
 	"fmt"
@@ -19,6 +19,9 @@ var protocols = map[string]bool{
 	"HTTPS": false, "TLS": false, "TCP": false, "MONGO": false, "MYSQL": false, "REDIS": false, "UDP": false,
 }
 
+// Protocols returns the valid protocols, sorted.
+func Protocols() []string { return slices.Sorted(maps.Keys(protocols)) }
+
 // IsHTTP reports whether proxies parse the protocol as HTTP, which is required for rules that match on methods,
 // paths or headers.
 func (p Protocol) IsHTTP() bool { return protocols[string(p)] }
@@ -28,7 +31,10 @@ func (p Protocol) IsTLS() bool { return p == "TLS" || p == "HTTPS" }
 
 func checkProtocol(p Protocol) string {
 	if _, ok := protocols[string(p)]; !ok {
-		return fmt.Sprintf("%q is not one of %s", field.Clip(string(p)), strings.Join(slices.Sorted(maps.Keys(protocols)), ", "))
+		return fmt.Sprintf("%q is not one of %s", field.Clip(string(p)), strings.Join(Protocols(), ", "))
 	}
 	return ""
 }
+
+// IsKnown reports whether p is a valid protocol for a service port.
+func (p Protocol) IsKnown() bool { return checkProtocol(p) == "" }

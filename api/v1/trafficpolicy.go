@@ -1,4 +1,4 @@
-package routing
+package v1
 
 import (
 	"maps"
@@ -11,35 +11,61 @@ import (
 
 // TrafficPolicy configures how clients distribute their calls among a service's instances.
 type TrafficPolicy struct {
-	LoadBalancing   *LoadBalancing   `json:"loadBalancing,omitempty"`
+	// How a caller's proxy chooses an instance. Specify either `type` or `consistentHash`.
+	LoadBalancing *LoadBalancing `json:"loadBalancing,omitempty"`
+	// Per-caller limits on connections and requests, and the conditions for ejecting a failing endpoint (outlier
+	// detection).
 	CircuitBreaking *CircuitBreaking `json:"circuitBreaking,omitempty"`
-	Locality        *Locality        `json:"locality,omitempty"`
-	TCPKeepalive    *TCPKeepalive    `json:"tcpKeepalive,omitempty"`
-	IdleTimeout     string           `json:"idleTimeout,omitempty"` // duration; Istio's default is one hour
+	// How calls are distributed among the clusters that run the service.
+	Locality *Locality `json:"locality,omitempty"`
+	// TCP keepalive settings. Proxies start to probe a connection once it has been idle for `time`, and close it after
+	// `probes` unanswered probes. Keepalive is always enabled for calls between clusters. The defaults are a `time` of
+	// 15s, an `interval` of 5s, and 3 `probes`. Between clusters, callers also close a connection whose peer has
+	// accepted no data for time + probes × interval. Durations must be whole seconds from 1s to 1h.
+	TCPKeepalive *TCPKeepalive `json:"tcpKeepalive,omitempty"`
+	// How long a connection may be idle before the caller's proxy closes it. An HTTP connection is idle if it has no
+	// requests, and any other connection if it carries no data. Defaults to 1h. If a service with HTTP ports is called
+	// from other clusters, a shorter timeout may not apply to TCP connections within the service's own cluster.
+	IdleTimeout string `json:"idleTimeout,omitempty"`
 }
 
 // TCPKeepalive configures how proxies probe an idle connection. They close the connection if nothing is
 // received for Time + Probes*Interval.
 type TCPKeepalive struct {
-	Time     string `json:"time,omitempty"`     // idle duration before the first probe
-	Interval string `json:"interval,omitempty"` // duration between probes
-	Probes   int    `json:"probes,omitempty"`
+	// How long a connection must be idle before the first probe is sent, such as 30s.
+	Time string `json:"time,omitempty"`
+	// The time between probes, such as 10s.
+	Interval string `json:"interval,omitempty"`
+	// The number of unanswered probes after which the connection is closed.
+	Probes int `json:"probes,omitempty" jsonschema:"minimum=0,maximum=127"`
 }
 
 // LoadBalancing is either a simple algorithm or a consistent hash.
 type LoadBalancing struct {
-	Type           string          `json:"type,omitempty"` // ROUND_ROBIN, LEAST_REQUEST, RANDOM, PASSTHROUGH
+	// The load balancing algorithm: ROUND_ROBIN, LEAST_REQUEST (or its alias LEAST_CONN), RANDOM or PASSTHROUGH.
+	Type string `json:"type,omitempty" jsonschema_extras:"x-any-case=ROUND_ROBIN,x-any-case=LEAST_REQUEST,x-any-case=LEAST_CONN,x-any-case=RANDOM,x-any-case=PASSTHROUGH"`
+	// Session affinity through consistent hashing. Specify exactly one of `httpHeader`, `httpCookie`,
+	// `httpQueryParameter` and `useSourceIp`.
 	ConsistentHash *ConsistentHash `json:"consistentHash,omitempty"`
-	WarmupSeconds  int             `json:"warmupSeconds,omitempty"`
+	// The warm-up period in seconds, during which a new instance receives a gradually increasing share of the calls.
+	// Requires the type ROUND_ROBIN or LEAST_REQUEST.
+	WarmupSeconds int `json:"warmupSeconds,omitempty" jsonschema:"minimum=0,maximum=86400"`
 }
 
 // ConsistentHash specifies which part of a request is hashed to select an instance.
 type ConsistentHash struct {
-	HTTPHeader         string      `json:"httpHeader,omitempty"`
-	HTTPCookie         *HTTPCookie `json:"httpCookie,omitempty"`
-	HTTPQueryParameter string      `json:"httpQueryParameter,omitempty"`
-	UseSourceIP        bool        `json:"useSourceIp,omitempty"`
-	MinimumRingSize    uint64      `json:"minimumRingSize,omitempty"`
+	// The name of a header. Calls with the same value for this header go to the same instance.
+	HTTPHeader string `json:"httpHeader,omitempty"`
+	// Calls with the same value for this cookie go to the same instance. If a call has no such cookie, the proxy sets
+	// one.
+	HTTPCookie *HTTPCookie `json:"httpCookie,omitempty"`
+	// The name of a query parameter. Calls with the same value for this parameter go to the same instance.
+	HTTPQueryParameter string `json:"httpQueryParameter,omitempty"`
+	// Calls from the same IP address go to the same instance.
+	UseSourceIP bool `json:"useSourceIp,omitempty"`
+	// The minimum number of entries in the hash ring. A larger ring distributes calls more evenly, but uses more
+	// memory.
+	MinimumRingSize uint64 `json:"minimumRingSize,omitempty" jsonschema:"minimum=0,maximum=16384"`
 }
 
 // maxRingSize limits the memory of a hash ring, which every proxy of a cluster builds for each port and subset.
@@ -48,36 +74,60 @@ const maxRingSize = 16384
 // HTTPCookie is the cookie for a consistent hash. Proxies set it if it is
 // missing.
 type HTTPCookie struct {
+	// The name of the cookie.
 	Name string `json:"name"`
+	// The path attribute of the cookie that the proxy sets. Must start with a slash.
 	Path string `json:"path,omitempty"`
-	TTL  string `json:"ttl,omitempty"` // duration; if empty, the cookie is a session cookie
+	// The cookie's lifetime, such as 1h. If omitted, the proxy sets a session cookie.
+	TTL string `json:"ttl,omitempty"`
 }
 
 // CircuitBreaking limits the connections of each client and ejects failing
 // instances.
 type CircuitBreaking struct {
-	MaxConnections           int    `json:"maxConnections,omitempty"`
-	ConnectTimeout           string `json:"connectTimeout,omitempty"`
-	HTTP1MaxPendingRequests  int    `json:"http1MaxPendingRequests,omitempty"`
-	HTTP2MaxRequests         int    `json:"http2MaxRequests,omitempty"`
-	MaxRequestsPerConnection int    `json:"maxRequestsPerConnection,omitempty"`
-	Consecutive5xxErrors     *int   `json:"consecutive5xxErrors,omitempty"` // default 5
-	Interval                 string `json:"interval,omitempty"`
-	BaseEjectionTime         string `json:"baseEjectionTime,omitempty"`
-	MaxEjectionPercent       int    `json:"maxEjectionPercent,omitempty"`
+	// The maximum number of HTTP/1.1 or TCP connections from one caller to the service.
+	MaxConnections int `json:"maxConnections,omitempty" jsonschema:"minimum=0"`
+	// The timeout for establishing a connection. Defaults to 10s, or to 2s for calls that can go to another cluster.
+	ConnectTimeout string `json:"connectTimeout,omitempty"`
+	// The maximum number of requests per caller that may wait for a connection. Additional requests fail with status
+	// 503.
+	HTTP1MaxPendingRequests int `json:"http1MaxPendingRequests,omitempty" jsonschema:"minimum=0"`
+	// The maximum number of concurrent requests per caller. Despite the name, it applies to all HTTP versions.
+	HTTP2MaxRequests int `json:"http2MaxRequests,omitempty" jsonschema:"minimum=0"`
+	// The number of requests after which a caller closes a connection. By default, there is no limit.
+	MaxRequestsPerConnection int `json:"maxRequestsPerConnection,omitempty" jsonschema:"minimum=0"`
+	// The number of consecutive 5xx responses after which an endpoint is ejected. Defaults to 5 if all endpoints are
+	// pods. Otherwise an endpoint may represent a whole cluster, so by default an endpoint is ejected only after 5
+	// gateway errors (502, 503 or 504). Callers that can reach other clusters also eject an endpoint after 2
+	// consecutive connection failures.
+	Consecutive5xxErrors *int `json:"consecutive5xxErrors,omitempty" jsonschema:"minimum=0"`
+	// How often the proxy checks for endpoints to eject or restore, such as 10s.
+	Interval string `json:"interval,omitempty"`
+	// How long an endpoint stays ejected the first time, such as 30s. Repeated ejections last longer.
+	BaseEjectionTime string `json:"baseEjectionTime,omitempty"`
+	// The maximum percentage of endpoints that can be ejected at the same time.
+	MaxEjectionPercent int `json:"maxEjectionPercent,omitempty" jsonschema:"minimum=0,maximum=100"`
 }
 
 // Locality configures how calls are distributed among the clusters that run a service.
 type Locality struct {
-	Mode     string         `json:"mode,omitempty"` // local-first, weighted, none
-	Failover []Failover     `json:"failover,omitempty"`
-	Weights  map[string]int `json:"weights,omitempty" max:"1000"` // percentages, keyed by provider/cluster
+	// How calls are distributed among clusters. With `local-first`, callers use the nearest instance and fail over to
+	// the others. With `weighted`, calls are distributed according to `weights`. With `none`, all clusters receive
+	// equal shares.
+	Mode string `json:"mode,omitempty" jsonschema:"enum=local-first,enum=weighted,enum=none"`
+	// For each region, the region that its callers fail over to first.
+	Failover []Failover `json:"failover,omitempty"`
+	// The percentage of calls for each cluster with mode `weighted`, keyed by provider/cluster. The weights must add up
+	// to 100.
+	Weights map[string]int `json:"weights,omitempty" max:"1000"`
 }
 
 // Failover sends calls to the region To when the region From fails.
 type Failover struct {
+	// The callers' region.
 	From string `json:"from"`
-	To   string `json:"to"`
+	// The region that receives the calls when the `from` region has no healthy instance.
+	To string `json:"to"`
 }
 
 // Normalize converts values to their canonical form. t may be nil.

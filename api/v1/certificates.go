@@ -1,4 +1,4 @@
-package intent
+package v1
 
 import (
 	"strings"
@@ -8,10 +8,17 @@ import (
 
 // Certificates holds either inline certificates, as base64-encoded PEM, or the name of an existing Secret.
 type Certificates struct {
+	// The server certificate followed by its intermediate certificates, as base64-encoded PEM.
 	ServiceCertificate string `json:"serviceCertificate,omitempty" max:"65536"`
-	ServicePrivateKey  string `json:"servicePrivateKey,omitempty" max:"65536"`
-	CACertificate      string `json:"caCertificate,omitempty" max:"262144"`
-	CredentialName     string `json:"credentialName,omitempty"`
+	// The unencrypted private key for `serviceCertificate`, as base64-encoded PEM. Responses show only its fingerprint
+	// (sha256:…).
+	ServicePrivateKey string `json:"servicePrivateKey,omitempty" max:"65536"`
+	// A CA certificate, as base64-encoded PEM. If set, clients must present a certificate that this CA has signed
+	// (mutual TLS).
+	CACertificate string `json:"caCertificate,omitempty" max:"262144"`
+	// The name of an existing TLS Secret in the ingress gateways' namespace. Client certificates are not required with
+	// this option; for mutual TLS, specify the certificates inline instead.
+	CredentialName string `json:"credentialName,omitempty"`
 }
 
 func (c *Certificates) validate(v *field.Violations) {

@@ -1,4 +1,4 @@
-package intent
+package v1
 
 import (
 	"path"
@@ -11,10 +11,22 @@ import (
 
 // External configures how clients outside the mesh reach a service.
 type External struct {
+	// The certificate that ingress gateways use to terminate TLS. Specify either the certificate and key, or the name
+	// of an existing Secret. Inline certificates are delivered in the bundle, as a Secret in each ingress gateway's
+	// namespace.
 	ExternalCerts *Certificates `json:"externalCerts,omitempty"`
-	PathPrefix    string        `json:"pathPrefix,omitempty" max:"256"` // matches whole segments; the default is every path
-	HTTPSRedirect bool          `json:"httpsRedirect,omitempty"`
-	ClientsOnly   bool          `json:"clientsOnly,omitempty"` // allow only clients with CIDRs, even if the service has no such client
+	// Exposes the service only under this path prefix, such as `/api`. The prefix consists of whole path segments. By
+	// default, all paths are exposed. Services in one project can share a host by using different prefixes, provided
+	// that their other `external` fields match. The longest matching prefix wins, and the service receives the full
+	// path, including the prefix.
+	PathPrefix string `json:"pathPrefix,omitempty" max:"256"`
+	// Redirects plain HTTP requests for the host to HTTPS, with status 301. Requires `externalCerts`.
+	HTTPSRedirect bool `json:"httpsRedirect,omitempty"`
+	// Admits callers from outside the mesh only if they match a client's `cidrs`. This restriction always applies while
+	// any client has `cidrs`. If this field is set and no client has `cidrs`, all outside callers are refused. A write
+	// that removes an exposed service's last `cidrs` sets this field automatically, unless the same transaction also
+	// writes the service.
+	ClientsOnly bool `json:"clientsOnly,omitempty"`
 }
 
 // IngressPort identifies the ingress gateway port on which a service is exposed, which determines how the
@@ -134,7 +146,7 @@ func (s *ServiceSpec) RedirectsToHTTPS() bool {
 
 // NeedsOutsideToken reports whether callers outside the mesh need a token by default.
 func (s *ServiceSpec) NeedsOutsideToken() bool {
-	return s.ExternalSupport && len(s.JWT) > 0 && s.restrictsCallers()
+	return s.ExternalSupport && len(s.JWT) > 0 && s.RestrictsCallers()
 }
 
 // IsWithinWildcard reports whether wildcard has the form *.example.com and matches host. It returns false if

@@ -1,0 +1,121 @@
+package v1
+
+import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// AgentAuthority describes the CA that issues the agents' certificates.
+type AgentAuthority struct {
+	TypeMeta
+	// The document's name, and descriptive data for people and tools.
+	Metadata AgentAuthorityMetadata `json:"metadata,omitzero"`
+	// The CA's certificate and key. The key also signs the configuration that agents cache on disk.
+	Spec AgentCASpec `json:"spec"`
+	Exported
+}
+
+// AgentAuthorityMetadata is the metadata of the [AgentAuthority], which has no name.
+type AgentAuthorityMetadata struct{ Metadata }
+
+// AgentCASpec is the CA that issues the certificates of agents.
+type AgentCASpec struct {
+	// The CA's certificate, in PEM format. It may be followed by the certificates of earlier CAs, so that the agent
+	// certificates that they issued stay valid.
+	Certificate string `json:"certificate" max:"65536"`
+	// The ECDSA P-256 private key for the first certificate, in PEM format. Responses show only its fingerprint
+	// (sha256:…).
+	PrivateKey string `json:"privateKey" max:"65536"`
+}
+
+// Normalize converts values to their canonical form, and fills in defaults.
+func (a *AgentCASpec) Normalize() {}
+
+// Validate adds the violations that can be detected without other documents to v.
+func (a *AgentCASpec) Validate(v *field.Violations) {
+	if _, _, err := a.Parse(); err != nil {
+		v.Add("%v", err)
+	}
+}
+
+// Parse returns the CA certificates and the first certificate's private key. It returns an error if the PEM
+// data is invalid, the key is not a matching ECDSA P-256 key, or a certificate is not a CA. Errors never
+// contain key material.
+func (a *AgentCASpec) Parse() ([]*x509.Certificate, *ecdsa.PrivateKey, error) {
+	pair, err := tls.X509KeyPair([]byte(a.Certificate), []byte(a.PrivateKey))
+	if err != nil { // the error may quote the key
+		return nil, nil, errors.New("the first certificate and the private key cannot be parsed or do not match")
+	}
+	key, ok := pair.PrivateKey.(*ecdsa.PrivateKey)
+	if !ok || key.Curve != elliptic.P256() {
+		return nil, nil, errors.New("the private key must be an ECDSA key on the curve P-256")
+	}
+	var certificates []*x509.Certificate
+	for i, der := range pair.Certificate {
+		c, err := x509.ParseCertificate(der)
+		if err != nil {
+			return nil, nil, fmt.Errorf("certificate %d cannot be parsed", i)
+		}
+		if !c.IsCA || c.KeyUsage != 0 && c.KeyUsage&x509.KeyUsageCertSign == 0 {
+			return nil, nil, fmt.Errorf("certificate %d is not a CA certificate: it is not allowed to sign certificates", i)
+		}
+		certificates = append(certificates, c)
+	}
+	return certificates, key, nil
+}
+
+// Keys returns all private keys that can be parsed.
+func (a *AgentCASpec) Keys() (keys []*ecdsa.PrivateKey) {
+	for _, k := range parseKeys(a.PrivateKey) {
+		keys = append(keys, k.key)
+	}
+	return keys
+}
+
+// WithKeysOf returns the CA with only the private keys that match its certificates, taken from a or from
+// earlier. The hub uses the older keys to authenticate itself to agents that were offline during a CA rotation.
+// If a cannot be parsed, it is returned unchanged.
+func (a *AgentCASpec) WithKeysOf(earlier *AgentCASpec) *AgentCASpec {
+	certificates, _, err := a.Parse()
+	if err != nil {
+		return a
+	}
+	known, text := slices.Concat(parseKeys(a.PrivateKey), parseKeys(earlier.PrivateKey)), ""
+	for _, c := range certificates {
+		if i := slices.IndexFunc(known, func(k pemKey) bool { return k.key.PublicKey.Equal(c.PublicKey) }); i >= 0 {
+			text += string(pem.EncodeToMemory(known[i].block))
+		}
+	}
+	next := &AgentCASpec{Certificate: a.Certificate, PrivateKey: text}
+	if slices.EqualFunc(a.Keys(), next.Keys(), func(a, b *ecdsa.PrivateKey) bool { return a.Equal(b) }) {
+		return a // preserve the original PEM formatting
+	}
+	return next
+}
+
+// pemKey is a private key and the PEM block that it was parsed from.
+type pemKey struct {
+	key   *ecdsa.PrivateKey
+	block *pem.Block
+}
+
+func parseKeys(text string) (keys []pemKey) {
+	for block, rest := pem.Decode([]byte(text)); block != nil; block, rest = pem.Decode(rest) {
+		parsed, err := x509.ParsePKCS8PrivateKey(block.Bytes)
+		if err != nil {
+			parsed, err = x509.ParseECPrivateKey(block.Bytes)
+		}
+		if key, ok := parsed.(*ecdsa.PrivateKey); ok && err == nil {
+			keys = append(keys, pemKey{key, block})
+		}
+	}
+	return keys
+}

@@ -1,0 +1,39 @@
+// Package v1 defines the documents that users write: their fields, defaults and validation. Start reading here.
+//
+//	apiVersion: meshwright.io/v1
+//	kind: Service
+//	metadata: {name: catalog, project: shop, group: prod}
+//	spec:
+//	  port: 8080
+//	  clients:
+//	  - till
+//	  - name: frontend
+//	    allow: [GET /items/*]
+//	  routes:
+//	  - {name: patient, timeout: 30s}
+//
+// Each kind is a struct in the file with its name. A [Cluster] describes a cluster, a [Group] places apps on
+// clusters, and a [Service] says who may call an app, and how. Package api/document decodes these types, and converts
+// them into the objects that the store keeps.
+//
+// # Comments and tags
+//
+// A field's comment is its help text for users, so it refers to other fields by their JSON names. `make generate`
+// copies it into the JSON Schema, the OpenAPI document, `meshwright explain` and docs/reference/fields.md.
+//
+//   - A field is required unless its json tag has omitempty or omitzero. Use omitzero if an empty list differs from
+//     an omitted one.
+//   - The jsonschema tag adds ranges, enumerations and defaults to the schema. Only minLength=1 is enforced by the
+//     decoder. Check the others in Validate, which can explain what to do.
+//   - The max tag overrides the size limit of [field.CheckSizes].
+//
+// # Adding a field to a Service
+//
+//  1. Add the field to [ServiceSpec], with a comment and a json tag. If all Services that describe one Kubernetes
+//     Service must agree on it, tag it service:"shared".
+//  2. Check it in [ServiceSpec.Validate].
+//  3. Use it in package snapshot/plan, and render the result in package snapshot/generate.
+//
+// Then run `make generate` and `make test`, which reports the test cases that the field still lacks. A field that
+// holds a private key must also be redacted from responses, in intentapi/codec/privatekey.go.
+package v1

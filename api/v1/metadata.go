@@ -1,0 +1,58 @@
+package v1
+
+// APIVersion is the apiVersion of all documents.
+const APIVersion = "meshwright.io/v1"
+
+// TypeMeta identifies the type of a document.
+type TypeMeta struct {
+	// The version of the document format.
+	APIVersion string `json:"apiVersion"`
+	// The kind of the document.
+	Kind string `json:"kind"`
+}
+
+// Metadata is the descriptive data that all documents and list entries may have.
+type Metadata struct {
+	// A free-form description for people. It has no effect on any cluster.
+	Description string `json:"description,omitempty" jsonschema:"maxLength=4096"`
+	// Kubernetes-style labels, at most 64. Cluster selectors match on them, and you can filter lists by them.
+	Labels map[string]string `json:"labels,omitempty"`
+	// Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any
+	// cluster.
+	Annotations map[string]string `json:"annotations,omitempty"`
+	// Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
+	UserData1 string `json:"userData1,omitempty" jsonschema:"maxLength=4096"`
+	// Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
+	UserData2 string `json:"userData2,omitempty" jsonschema:"maxLength=4096"`
+}
+
+// Common returns m. The metadata of each kind of document inherits this method.
+func (m Metadata) Common() Metadata { return m }
+
+// NamedMetadata is the metadata of a document that belongs to no project.
+type NamedMetadata struct {
+	// The name of the object: at most 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit.
+	Name string `json:"name" jsonschema:"pattern=^[-A-Za-z0-9_.]+$,maxLength=63"`
+	Metadata
+}
+
+// ProjectScopedMetadata is the metadata of a document that belongs to a project.
+type ProjectScopedMetadata struct {
+	NamedMetadata
+	// The project.
+	Project string `json:"project,omitempty" jsonschema:"default=default"`
+}
+
+// GroupScopedMetadata is the metadata of a document that belongs to a group.
+type GroupScopedMetadata struct {
+	ProjectScopedMetadata
+	// The name of the group. For a group that came from EMCO, write COMPOSITE-APP/VERSION/NAME.
+	Group string `json:"group,omitempty" jsonschema:"default=default"`
+}
+
+// IntentMetadata is the metadata of a [Service], an [ExternalService] or an [IstioResource].
+type IntentMetadata struct {
+	GroupScopedMetadata
+	// The traffic group, a named set of intents within the group. It is created if it does not exist.
+	TrafficGroup string `json:"trafficGroup,omitempty" jsonschema:"default=default"`
+}

@@ -1,0 +1,156 @@
+package openapi
+
+import (
+	"encoding/json"
+	"maps"
+	"net/netip"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/invopop/jsonschema"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/meshwright/meshwright/api/document"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/testing/repository"
+)
+
+// TestDocumentSchemas checks that documents.yaml matches the types in api/v1. With -update, it generates the file.
+func TestDocumentSchemas(t *testing.T) {
+	t.Chdir(repository.Path(t, "."))
+	types := map[string]reflect.Type{} // by schema name
+	reflector := jsonschema.Reflector{Mapper: schemaOfScalar, Namer: func(t reflect.Type) string {
+		name := t.Name()
+		if isDocument(t) {
+			name += "Document" // EMCO's resources have the plain names
+		}
+		types[name] = t
+		return name
+	}}
+	if err := reflector.AddGoComments("github.com/meshwright/meshwright", "api/v1", jsonschema.WithFullComment()); err != nil {
+		t.Fatal(err)
+	}
+	schemas := jsonschema.Definitions{}
+	for _, form := range document.Forms {
+		maps.Copy(schemas, reflector.ReflectFromType(form.Type).Definitions)
+	}
+	for _, root := range []any{v1.ServiceSpec{}, v1.ObjectState{}} { // documents only embed them
+		maps.Copy(schemas, reflector.Reflect(root).Definitions)
+	}
+
+	for name, schema := range schemas {
+		schemas[name] = completeStruct(t, types[name], schema)
+	}
+	schemas["Document"] = documentUnion()
+	schemas["InboundSpec"] = requiring(schemas["ServiceSpec"], "app", "serviceName", "port", "protocol")
+	schemas["InboundPort"] = requiring(schemas["ServicePort"], "port", "protocol")
+	schemas["InboundSpec"].Properties.Value("ports").Items.Ref = schemaPrefix + "InboundPort"
+	schemas["OutboundSpec"] = requiring(schemas["ExternalServiceSpec"], "app", "externalServiceName", "port", "protocol")
+	delete(schemas, "ServiceSpec")
+	golden.Check(t, "intentapi/openapi/documents.yaml", "# Generated from the types in api/v1. To update this file, run: make generate\n"+formatSchemas(t, schemas))
+}
+
+func isDocument(t reflect.Type) bool {
+	return slices.ContainsFunc(document.Forms, func(form document.Form) bool { return form.Type == t })
+}
+
+// schemaOfScalar returns the schema of a type that reflection would get wrong, or nil.
+func schemaOfScalar(t reflect.Type) *jsonschema.Schema {
+	switch t {
+	case reflect.TypeFor[json.RawMessage]():
+		return &jsonschema.Schema{Type: "object"}
+	case reflect.TypeFor[netip.Addr]():
+		return &jsonschema.Schema{Type: "string"}
+	case reflect.TypeFor[v1.Protocol]():
+		return &jsonschema.Schema{Type: "string", Extras: object{"x-any-case": v1.Protocols()}}
+	case reflect.TypeFor[v1.DataPlane]():
+		return &jsonschema.Schema{Type: "string", Enum: []any{v1.Sidecar, v1.Ambient, v1.Mixed}}
+	}
+	return nil
+}
+
+// softLineBreak matches a line break within a paragraph or a list item.
+var softLineBreak = regexp.MustCompile(`([^\n])\n *([^\n-]|-\S)`)
+
+// completeStruct returns the schema of a struct with the rules of the decoder, and with descriptions for users.
+func completeStruct(t *testing.T, typ reflect.Type, schema *jsonschema.Schema) *jsonschema.Schema {
+	// Only the comment on a document type is written for users.
+	_, summary, _ := strings.Cut(schema.Description, " describes ")
+	schema.Description, schema.Required = "", nil
+	if isDocument(typ) {
+		schema.Description = strings.ToUpper(summary[:1]) + strings.ReplaceAll(summary[1:], "\n", " ")
+		schema.Properties.Value("apiVersion").Enum, schema.Properties.Value("kind").Enum = []any{v1.APIVersion}, []any{typ.Name()}
+	}
+
+	for pair := schema.Properties.Oldest(); pair != nil; pair = pair.Next() {
+		name, property := pair.Key, pair.Value
+		if property.Description == "" {
+			t.Errorf("the field %s of %s has no comment", name, typ)
+		}
+		property.Description = softLineBreak.ReplaceAllString(property.Description, "$1 $2")
+		if document.FieldsOf(typ)[name].IsRequired {
+			schema.Required = append(schema.Required, name)
+		}
+		if property.Extras["minProperties"] == "1" { // the library has no tag for it, and reads extras as strings
+			property.Extras["minProperties"] = 1
+		}
+	}
+
+	if short, isShort := reflect.TypeAssert[v1.Shorthand](reflect.Zero(typ)); isShort {
+		text := &jsonschema.Schema{Type: "string", Description: schema.Properties.Value(short.ShortField()).Description}
+		return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{text, schema}}
+	}
+	return schema
+}
+
+// documentUnion returns the schema of a document of any kind.
+func documentUnion() *jsonschema.Schema {
+	mapping := object{}
+	union := &jsonschema.Schema{Extras: object{"discriminator": object{"propertyName": "kind", "mapping": mapping}}}
+	for _, form := range document.Forms {
+		reference := schemaPrefix + form.Name + "Document"
+		union.OneOf, mapping[form.Name] = append(union.OneOf, &jsonschema.Schema{Ref: reference}), reference
+	}
+	return union
+}
+
+// requiring returns a copy of a spec's schema for EMCO's paths, on which the named fields have no defaults.
+func requiring(spec *jsonschema.Schema, names ...string) *jsonschema.Schema {
+	out := *spec
+	out.Required = names
+	return &out
+}
+
+// formatSchemas returns the schemas as YAML, with their properties in the order of the structs' fields.
+func formatSchemas(t *testing.T, schemas jsonschema.Definitions) string {
+	text, err := json.Marshal(schemas)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var root yaml.Node
+	if err := yaml.Unmarshal([]byte(strings.ReplaceAll(string(text), "#/$defs/", schemaPrefix)), &root); err != nil {
+		t.Fatal(err)
+	}
+	var useBlockStyle func(*yaml.Node)
+	useBlockStyle = func(node *yaml.Node) {
+		if !slices.Contains([]string{"yes", "no", "on"}, node.Value) { // YAML 1.1 would read booleans
+			node.Style = 0
+		}
+		for _, child := range node.Content {
+			useBlockStyle(child)
+		}
+	}
+	useBlockStyle(&root)
+
+	var out strings.Builder
+	encoder := yaml.NewEncoder(&out)
+	encoder.SetIndent(2)
+	if err := encoder.Encode(&root); err != nil {
+		t.Fatal(err)
+	}
+	return out.String()
+}
