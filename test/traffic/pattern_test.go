@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
@@ -87,14 +89,15 @@ func TestPattern(t *testing.T) {
 		t.Errorf("the till does not check that the printer is %s:\n%s", want, dump)
 	}
 
+	c.awaitPush(t, 7000) // the baseline must include all of the setup
 	before := c.inboundListener(t)
 	if !strings.Contains(before, `"spiffe://shop-"`) || strings.Contains(before, "shop-1") {
 		t.Fatalf("the catalog's listener has no pattern, or names a shop:\n%s", before)
 	}
 	c.Apply(t, chainShopDoc(chainShops))
 	c.awaitPush(t, 7001)
-	if after := c.inboundListener(t); after != before {
-		t.Errorf("a new shop has changed the catalog's listener, which ends its connections:\n%s", after)
+	if diff := cmp.Diff(before, c.inboundListener(t)); diff != "" {
+		t.Errorf("a new shop has changed the catalog's listener, which ends its connections (-before +after):\n%s", diff)
 	}
 
 	c.Apply(t, c.runningShopDoc("quarantine"))
