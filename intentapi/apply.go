@@ -80,6 +80,9 @@ func deleteDocuments(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := docs.CheckWellFormed(); err != nil {
+		return nil, err
+	}
 	return r.deleteObjects(docs, options, "")
 }
 

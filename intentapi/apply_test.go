@@ -224,3 +224,12 @@ func TestApplyLimitsTenants(t *testing.T) {
 		s.withToken(issuer.Token("editor")).do("POST", "/v2/apply", large).report(t))
 	diff(t, "an admin", "created group shop/a", s.withToken(issuer.Token("root")).do("POST", "/v2/apply", large).report(t))
 }
+
+// TestDeleteWithMisplacedName checks that a part of the name in the spec does not lead to the deletion of another object.
+func TestDeleteWithMisplacedName(t *testing.T) {
+	s := start(t)
+	const group = `{"apiVersion":"meshwright.io/v1","kind":"Group","metadata":{"name":"prod"}%s}`
+	s.must(200, "POST", "/v2/apply", fmt.Sprintf(group, ""))
+	s.must(400, "POST", "/v2/delete", fmt.Sprintf(group, `,"spec":{"project":"shop"}`))
+	s.must(200, "POST", "/v2/delete", fmt.Sprintf(group, ""))
+}

@@ -116,7 +116,10 @@ func PathOf(document map[string]any) intent.Path {
 }
 
 // isWithin reports whether the JSON pointer at refers to parent, or to a value within it.
-func isWithin(at, parent string) bool { return strings.HasPrefix(at+"/", parent+"/") }
+func isWithin(at, parent string) bool {
+	rest, hasPrefix := strings.CutPrefix(at, parent)
+	return hasPrefix && (rest == "" || rest[0] == '/')
+}
 
 // decoder converts one document into objects.
 type decoder struct {
@@ -127,7 +130,7 @@ type decoder struct {
 // refuse adds a violation, unless it may only follow from an earlier one.
 func (d *decoder) refuse(at, format string, args ...any) {
 	isRelated := func(v field.Violation) bool { return isWithin(at, v.Field) || isWithin(v.Field, at) }
-	if !slices.ContainsFunc(d.violations, isRelated) {
+	if len(d.violations) < MaxViolations && !slices.ContainsFunc(d.violations, isRelated) {
 		d.add(at, fmt.Sprintf(format, args...))
 	}
 }

@@ -145,17 +145,22 @@ func (d *strictDecoder) assignFields(at string, members map[string]any, out refl
 		}
 	}
 
-	var missing []string
+	var names []string
 	for name, f := range fields {
 		if _, isPresent := members[name]; f.IsRequired && !isPresent && !isMeant[name] {
-			missing = append(missing, name)
+			names = append(names, name)
 		}
 	}
-	slices.Sort(missing)
-	for _, name := range missing {
-		d.add(pointerTo(at, name), "is missing")
+	slices.Sort(names)
+	for _, name := range names {
+		d.add(pointerTo(at, name), missing)
 	}
 }
+
+const missing = "is missing"
+
+// IsMissing reports whether v, a violation of a [Decoded] object, says that a required field is absent.
+func IsMissing(v field.Violation) bool { return v.Message == missing }
 
 // pointerTo returns the JSON pointer of a member of the object at the pointer at.
 func pointerTo(at, name string) string { return at + "/" + problem.EscapePointer(field.Clip(name)) }

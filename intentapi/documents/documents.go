@@ -29,7 +29,17 @@ type Documents struct {
 	Objects []Document // parents first, and otherwise in the order of the files
 	Skipped []Skipped
 
-	emptyFiles []string // files that contain nothing, not even a comment
+	emptyFiles []string          // files that contain nothing, not even a comment
+	malformed  []field.Violation // the violations of Objects, except for missing fields
+}
+
+// CheckWellFormed returns a problem if a document has a fault other than a missing field. A document needs no spec to
+// name an object, but an unknown field in its spec may be a misplaced part of that name.
+func (d Documents) CheckWellFormed() error {
+	if len(d.malformed) > 0 {
+		return problem.New(http.StatusBadRequest, "the documents are invalid", d.malformed...)
+	}
+	return nil
 }
 
 // CheckComplete returns an error if the input may be meant to describe objects that are missing from Objects.
@@ -109,6 +119,9 @@ func Parse(files []document.File, limits Limits) (Documents, error) {
 		}
 		for i := 0; i < len(nodes) && len(p.violations) < document.MaxViolations; i++ {
 			p.add(Place{file: f.Name, index: i + 1, node: nodes[i]})
+			if len(p.malformed) >= document.MaxViolations { // suggestions and positions are too expensive to find for all
+				return Documents{}, p.CheckWellFormed()
+			}
 			if p.left < 0 || len(p.Objects)+len(p.Skipped) > limits.Objects {
 				return Documents{}, limits.Exceeded()
 			}
@@ -185,7 +198,10 @@ func (d *parser) addShort(place Place, fields map[string]any) error {
 		doc := Document{Action: Put, Path: o.Object.Path, Decoded: o, IsWhole: o.IsWhole, IsImplied: o.IsImplied, Place: place}
 		doc.Place.source, doc.Place.defaults = o.Source, o.Defaults
 		for _, v := range o.Violations {
-			doc.Violations = append(doc.Violations, place.Violation(v.Field, v.Message))
+			located := place.Violation(v.Field, v.Message)
+			if doc.Violations = append(doc.Violations, located); !document.IsMissing(v) {
+				d.malformed = append(d.malformed, located)
+			}
 		}
 		if o.IsImplied {
 			doc.Action = CreateIfAbsent

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/problem"
 )
 
 func TestLimits(t *testing.T) {
@@ -36,5 +39,17 @@ func TestLimits(t *testing.T) {
 		if _, err := parseText(c.text, limits); describe(err) != c.want {
 			t.Errorf("%s: got %q, want %q", name, describe(err), c.want)
 		}
+	}
+}
+
+// TestManyMalformedDocuments checks that the parser stops early, because each violation costs much more than its text.
+func TestManyMalformedDocuments(t *testing.T) {
+	var text strings.Builder
+	for i := range 1000 {
+		fmt.Fprintf(&text, "---\n{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: c%d}, spec: {zoen: a}}\n", i)
+	}
+	_, err := parseText(text.String(), TenantLimits)
+	if err == nil || len(problem.From(err).Errors) != document.MaxViolations {
+		t.Errorf("got %.200s, want %d violations", describe(err), document.MaxViolations)
 	}
 }
