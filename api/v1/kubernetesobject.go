@@ -53,7 +53,7 @@ func (o *KubernetesObject) Group() string {
 	return group
 }
 
-// normalize rewrites the spec as compact JSON with sorted keys, so that equal specs have identical bytes.
+// Normalize rewrites the spec as compact JSON with sorted keys, so that equal specs have identical bytes.
 func (o *KubernetesObject) Normalize() {
 	if string(o.Spec) == "null" {
 		o.Spec = nil
