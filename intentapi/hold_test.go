@@ -670,3 +670,18 @@ func TestRetirementWithDirectIstiod(t *testing.T) {
 	s.must(409, "PUT", clustersPath+"/edge-2/retirement", "")
 	s.must(200, "PUT", clustersPath+"/edge-2/retirement?force=true", "")
 }
+
+// TestRevocationBesideDeletion revokes a client while a rollout deletes another service of the same app. That service
+// has other pods, and nothing replaces it, so it keeps its clients until the rollout reaches its cluster.
+func TestRevocationBesideDeletion(t *testing.T) {
+	r := newRepository(t)
+	delete(r.files, "service pay")
+	r.service("stock", "clients: [till, kiosk]")
+	r.service("refunds", "app: stock, appLabel: app=refunds, clients: [kiosk]")
+	r.apply(200)
+	delete(r.files, "service refunds")
+	r.startRollout()
+	r.service("stock", "clients: [till]")
+	r.commit(200)
+	r.expect("sa/kiosk", "", "sa/kiosk")
+}

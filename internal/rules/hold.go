@@ -319,7 +319,8 @@ func (h *heldWrite) twinsOf(p intent.Path) (twins []intent.Path) {
 		if o.Kind() != intent.KindService || o.Path.Project() != p.Project() || stored.Get(o.Path) != nil {
 			continue
 		}
-		if o.ServiceSpec().App == service.ServiceSpec().App || held.PodLabels(o) == stored.PodLabels(service) {
+		isRenamed := held.Get(service.Path) == nil && o.ServiceSpec().App == service.ServiceSpec().App
+		if isRenamed || held.PodLabels(o) == stored.PodLabels(service) {
 			services = append(services, o.Path)
 		}
 	}
