@@ -118,6 +118,7 @@ func TestWhyHidesOtherProjects(t *testing.T) {
 	answers := func(caller *server, queries ...string) (out []any) {
 		for _, query := range queries {
 			if r := caller.do("GET", query, ""); r.status == 200 {
+				r.body = timestamps.ReplaceAllString(r.body, "T") // each visit changes when a cluster was last seen
 				out = append(out, r.member(t, "message"), r.member(t, "document"), r.member(t, "callers"))
 			} else {
 				out = append(out, r.problem(t))

@@ -71,9 +71,10 @@ func TestNoPathsForPeople(t *testing.T) {
 		{"", "rollout status rollout 8", 0},
 		{"", "status service catalog", 0},
 		{"", "rollout abort 8", 0},
+		{"", "rollout status 8 --wait", 1}, // the next results depend on whether the rollback has ended
 		{"", "delete service catalog", 1},
 		{"", "rollout forget 8", 0},
-		{"", "rollback service catalog 1", 1},
+		{"", "rollback service catalog 1", 0},
 		{"", "cluster token shop-2", 0},
 		{"", "cluster quarantine shop-2", 0},
 		{"", "cluster release shop-2", 0},
