@@ -118,7 +118,10 @@ func (tx *txn) continuedRollouts(c Command, changes []state.Change) (out []*inte
 			hold, err := tx.holdAfter(o, changes, true)
 			isContinued = err != nil || !isSameEncoded(hold.Versions, old.Versions) || slices.ContainsFunc(changes, func(c state.Change) bool {
 				_, isHeld := old.Version(c.Path)
-				return isHeld
+				// A host consists of a service's name and its group's namespace. If two rollouts held one each, neither
+				// would reserve addresses for the combination.
+				group := c.Path.Group()
+				return isHeld || group != "" && old.HasWithin(group) && !maps.Equal(hold.VIPs, old.VIPs)
 			})
 			if !isContinued && !maps.Equal(hold.VIPs, old.VIPs) {
 				r := *o.RolloutSpec()
