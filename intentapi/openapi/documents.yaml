@@ -367,93 +367,95 @@ ClientEntry:
   anyOf:
     - type: string
       description: The entry's name, which must be unique in its list.
-    - properties:
-        name:
-          type: string
-          description: The entry's name, which must be unique in its list.
-        app:
-          type: string
-          minLength: 1
-          description: The calling app. The app's placement determines which clusters receive a route to the service. Defaults to the client's name.
-        allow:
-          items:
-            type: string
-            pattern: ^([A-Z]+|[*]) [^ ]+$
-          type: array
-          description: The only calls that the client may make, each as a method and a path, such as `GET /items/*`. The method `*` matches all methods. An empty list allows no calls. If `allow` is omitted and the client has no ALLOW access points, all calls are allowed.
-        accessPoints:
-          items:
-            $ref: '#/components/schemas/AccessPointEntry'
-          type: array
-          description: |-
-            Rules that deny calls, or that also match ports, end users and conditions.
+    - $ref: '#/components/schemas/ClientEntryFields'
+ClientEntryFields:
+  properties:
+    name:
+      type: string
+      description: The entry's name, which must be unique in its list.
+    app:
+      type: string
+      minLength: 1
+      description: The calling app. The app's placement determines which clusters receive a route to the service. Defaults to the client's name.
+    allow:
+      items:
+        type: string
+        pattern: ^([A-Z]+|[*]) [^ ]+$
+      type: array
+      description: The only calls that the client may make, each as a method and a path, such as `GET /items/*`. The method `*` matches all methods. An empty list allows no calls. If `allow` is omitted and the client has no ALLOW access points, all calls are allowed.
+    accessPoints:
+      items:
+        $ref: '#/components/schemas/AccessPointEntry'
+      type: array
+      description: |-
+        Rules that deny calls, or that also match ports, end users and conditions.
 
-            Applying the document replaces the whole list: stored access points that no document describes are deleted.
-        access:
-          type: string
-          enum:
-            - all
-            - listed
-          description: |-
-            Which calls the client may make. With `all`, it may make any call. With `listed`, it may make only the calls that its allow rules (ALLOW access points) match. Deny rules apply in both cases.
+        Applying the document replaces the whole list: stored access points that no document describes are deleted.
+    access:
+      type: string
+      enum:
+        - all
+        - listed
+      description: |-
+        Which calls the client may make. With `all`, it may make any call. With `listed`, it may make only the calls that its allow rules (ALLOW access points) match. Deny rules apply in both cases.
 
-            Defaults to `listed` if the client has an allow rule, and to `all` otherwise. A write that deletes the client's last allow rule, or turns it into a deny rule, sets `listed` automatically, unless the same transaction also writes the client.
-        group:
-          type: string
-          minLength: 1
-          description: The group that contains the client's app. Defaults to the service's group. For a group that came from EMCO, write COMPOSITE-APP/VERSION/NAME.
-        project:
-          type: string
-          minLength: 1
-          description: The project that contains the client's group. Defaults to the service's project. A tenant may refer to another project only if that project lists the service's project in its `clientProjects`.
-        appLabel:
-          type: string
-          description: The label of the calling pods, as key=value, such as `app=frontend`. It overrides the labels that the group specifies for the app. Routes and NetworkPolicies identify the client by its labels.
-        serviceAccount:
-          type: string
-          description: The Kubernetes service account that identifies the client. If neither this field nor the group specifies a service account for the app, the client is identified by namespace only, so every workload in that namespace has the same access.
-        namespaces:
-          items:
-            type: string
-          type: array
-          description: The namespaces that the client calls from. Defaults to the namespace of the client's group.
-        cidrs:
-          items:
-            type: string
-          type: array
-          description: The IP ranges that the client calls from, directly or through an ingress gateway, such as 192.0.2.0/24. If any client of an exposed service has `cidrs`, all other callers outside the mesh are refused (see `external.clientsOnly`). A client that has only `cidrs`, and whose app is not placed on any cluster, is treated as running outside the mesh.
-        plaintext:
-          type: boolean
-          description: Set this if the client has no sidecar and calls the pods directly from its `cidrs`. The service's ports then accept plaintext from these addresses, while all other callers still need mutual TLS. A plaintext client's `cidrs` don't apply to calls through an ingress gateway.
-        serviceName:
-          type: string
-          description: The client's own Kubernetes Service. It is accepted for compatibility with EMCO, and is not used to identify the caller.
-        description:
-          type: string
-          maxLength: 4096
-          description: A free-form description for people. It has no effect on any cluster.
-        labels:
-          additionalProperties:
-            type: string
-          type: object
-          description: Kubernetes-style labels, at most 64. Cluster selectors match on them, and you can filter lists by them.
-        annotations:
-          additionalProperties:
-            type: string
-          type: object
-          description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
-        userData1:
-          type: string
-          maxLength: 4096
-          description: Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
-        userData2:
-          type: string
-          maxLength: 4096
-          description: Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
-      additionalProperties: false
+        Defaults to `listed` if the client has an allow rule, and to `all` otherwise. A write that deletes the client's last allow rule, or turns it into a deny rule, sets `listed` automatically, unless the same transaction also writes the client.
+    group:
+      type: string
+      minLength: 1
+      description: The group that contains the client's app. Defaults to the service's group. For a group that came from EMCO, write COMPOSITE-APP/VERSION/NAME.
+    project:
+      type: string
+      minLength: 1
+      description: The project that contains the client's group. Defaults to the service's project. A tenant may refer to another project only if that project lists the service's project in its `clientProjects`.
+    appLabel:
+      type: string
+      description: The label of the calling pods, as key=value, such as `app=frontend`. It overrides the labels that the group specifies for the app. Routes and NetworkPolicies identify the client by its labels.
+    serviceAccount:
+      type: string
+      description: The Kubernetes service account that identifies the client. If neither this field nor the group specifies a service account for the app, the client is identified by namespace only, so every workload in that namespace has the same access.
+    namespaces:
+      items:
+        type: string
+      type: array
+      description: The namespaces that the client calls from. Defaults to the namespace of the client's group.
+    cidrs:
+      items:
+        type: string
+      type: array
+      description: The IP ranges that the client calls from, directly or through an ingress gateway, such as 192.0.2.0/24. If any client of an exposed service has `cidrs`, all other callers outside the mesh are refused (see `external.clientsOnly`). A client that has only `cidrs`, and whose app is not placed on any cluster, is treated as running outside the mesh.
+    plaintext:
+      type: boolean
+      description: Set this if the client has no sidecar and calls the pods directly from its `cidrs`. The service's ports then accept plaintext from these addresses, while all other callers still need mutual TLS. A plaintext client's `cidrs` don't apply to calls through an ingress gateway.
+    serviceName:
+      type: string
+      description: The client's own Kubernetes Service. It is accepted for compatibility with EMCO, and is not used to identify the caller.
+    description:
+      type: string
+      maxLength: 4096
+      description: A free-form description for people. It has no effect on any cluster.
+    labels:
+      additionalProperties:
+        type: string
       type: object
-      required:
-        - name
+      description: Kubernetes-style labels, at most 64. Cluster selectors match on them, and you can filter lists by them.
+    annotations:
+      additionalProperties:
+        type: string
+      type: object
+      description: 'Data for your own tools, as in Kubernetes: at most 64 entries of 4096 bytes. Annotations have no effect on any cluster.'
+    userData1:
+      type: string
+      maxLength: 4096
+      description: Free-form text for your own tools, as in EMCO. Meshwright stores it but does not interpret it.
+    userData2:
+      type: string
+      maxLength: 4096
+      description: Additional free-form text for your own tools, like `userData1`. Meshwright stores it but does not interpret it.
+  additionalProperties: false
+  type: object
+  required:
+    - name
 ClientScopedMetadata:
   properties:
     name:
@@ -632,18 +634,20 @@ ClusterReference:
   anyOf:
     - type: string
       description: The name of the cluster. To use a provider other than the default (edge), write PROVIDER/NAME.
-    - properties:
-        name:
-          type: string
-          description: The name of the cluster. To use a provider other than the default (edge), write PROVIDER/NAME.
-        clusterProvider:
-          type: string
-          description: The provider whose clusters `clusterLabel` selects, such as edge.
-        clusterLabel:
-          type: string
-          description: Selects the provider's clusters that have this EMCO label, which is a name without a value. It can't be combined with `name`.
-      additionalProperties: false
-      type: object
+    - $ref: '#/components/schemas/ClusterReferenceFields'
+ClusterReferenceFields:
+  properties:
+    name:
+      type: string
+      description: The name of the cluster. To use a provider other than the default (edge), write PROVIDER/NAME.
+    clusterProvider:
+      type: string
+      description: The provider whose clusters `clusterLabel` selects, such as edge.
+    clusterLabel:
+      type: string
+      description: Selects the provider's clusters that have this EMCO label, which is a name without a value. It can't be combined with `name`.
+  additionalProperties: false
+  type: object
 ClusterSpec:
   properties:
     network:
@@ -1235,20 +1239,22 @@ GroupClient:
   anyOf:
     - type: string
       description: The name of the app.
-    - properties:
-        name:
-          type: string
-          description: The name of the app.
-        allow:
-          items:
-            type: string
-          type: array
-          minItems: 1
-          description: The only calls that the app may make, such as `GET /metrics`. If omitted, all calls are allowed. If set, the app is a client of the group's HTTP services only.
-      additionalProperties: false
-      type: object
-      required:
-        - name
+    - $ref: '#/components/schemas/GroupClientFields'
+GroupClientFields:
+  properties:
+    name:
+      type: string
+      description: The name of the app.
+    allow:
+      items:
+        type: string
+      type: array
+      minItems: 1
+      description: The only calls that the app may make, such as `GET /metrics`. If omitted, all calls are allowed. If set, the app is a client of the group's HTTP services only.
+  additionalProperties: false
+  type: object
+  required:
+    - name
 GroupDocument:
   properties:
     apiVersion:

@@ -42,8 +42,13 @@ func TestDocumentSchemas(t *testing.T) {
 		maps.Copy(schemas, reflector.Reflect(root).Definitions)
 	}
 
-	for name, schema := range schemas {
-		schemas[name] = completeStruct(t, types[name], schema)
+	for name, schema := range maps.Clone(schemas) {
+		completeStruct(t, types[name], schema)
+		if short, isShort := reflect.TypeAssert[v1.Shorthand](reflect.Zero(types[name])); isShort {
+			text := &jsonschema.Schema{Type: "string", Description: schema.Properties.Value(short.ShortField()).Description}
+			schemas[name+"Fields"] = schema // generators of clients need a name for it
+			schemas[name] = &jsonschema.Schema{AnyOf: []*jsonschema.Schema{text, {Ref: schemaPrefix + name + "Fields"}}}
+		}
 	}
 	schemas["Document"] = documentUnion()
 	schemas["InboundSpec"] = requiring(schemas["ServiceSpec"], "app", "serviceName", "port", "protocol")
@@ -76,8 +81,8 @@ func schemaOfScalar(t reflect.Type) *jsonschema.Schema {
 // softLineBreak matches a line break within a paragraph or a list item.
 var softLineBreak = regexp.MustCompile(`([^\n])\n *([^\n-]|-\S)`)
 
-// completeStruct returns the schema of a struct with the rules of the decoder, and with descriptions for users.
-func completeStruct(t *testing.T, typ reflect.Type, schema *jsonschema.Schema) *jsonschema.Schema {
+// completeStruct adds the rules of the decoder to the schema of a struct, and adapts its descriptions for users.
+func completeStruct(t *testing.T, typ reflect.Type, schema *jsonschema.Schema) {
 	// Only the comment on a document type is written for users.
 	_, summary, _ := strings.Cut(schema.Description, " describes ")
 	schema.Description, schema.Required = "", nil
@@ -99,12 +104,6 @@ func completeStruct(t *testing.T, typ reflect.Type, schema *jsonschema.Schema) *
 			property.Extras["minProperties"] = 1
 		}
 	}
-
-	if short, isShort := reflect.TypeAssert[v1.Shorthand](reflect.Zero(typ)); isShort {
-		text := &jsonschema.Schema{Type: "string", Description: schema.Properties.Value(short.ShortField()).Description}
-		return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{text, schema}}
-	}
-	return schema
 }
 
 // documentUnion returns the schema of a document of any kind.

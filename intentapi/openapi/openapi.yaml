@@ -1182,6 +1182,7 @@ components:
         metadata: { $ref: '#/components/schemas/Metadata' }
         warnings: { $ref: '#/components/schemas/Warnings' }
         spec:
+          title: Fields # generated clients would otherwise name it like the spec of a document
           type: object
           required: [app]
           additionalProperties: false
@@ -1264,6 +1265,7 @@ components:
         metadata: { $ref: '#/components/schemas/Metadata' }
         warnings: { $ref: '#/components/schemas/Warnings' }
         spec:
+          title: Fields # generated clients would otherwise name it like the spec of a document
           type: object
           required: [clusters, resource]
           additionalProperties: false

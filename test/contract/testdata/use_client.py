@@ -28,12 +28,12 @@ def reviews(port):
     return models.ServiceDocument(
         api_version=models.ServiceDocumentApiVersion("meshwright.io/v1"),
         kind=models.ServiceDocumentKind.SERVICE,
-        metadata=models.ServiceDocumentMetadata(name="reviews", project="shop", group="prod"),
+        metadata=models.IntentMetadata(name="reviews", project="shop", group="prod"),
         spec=models.ServiceDocumentSpec(
             app="catalog",
             app_label="app=reviews",
             port=port,
-            clients=[models.ServiceDocumentSpecClientsItemType1(name="frontend", allow=["GET /reviews/*"])],
+            clients=[models.ClientEntryFields(name="frontend", allow=["GET /reviews/*"])],
         ),
     )
 
