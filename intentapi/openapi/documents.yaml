@@ -2028,15 +2028,12 @@ ObjectState:
   properties:
     createdAt:
       type: string
-      format: date-time
       description: When the object was created. If two objects conflict, Istio prefers the older one.
     quarantinedAt:
       type: string
-      format: date-time
       description: When the cluster was quarantined.
     retiredAt:
       type: string
-      format: date-time
       description: When the cluster was retired.
     virtualAddresses:
       $ref: '#/components/schemas/VIP'
@@ -2909,15 +2906,12 @@ State:
   properties:
     createdAt:
       type: string
-      format: date-time
       description: When the object was created. If two objects conflict, Istio prefers the older one.
     quarantinedAt:
       type: string
-      format: date-time
       description: When the cluster was quarantined.
     retiredAt:
       type: string
-      format: date-time
       description: When the cluster was retired.
     virtualAddresses:
       $ref: '#/components/schemas/VIP'

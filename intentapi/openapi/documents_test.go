@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/invopop/jsonschema"
 	"go.yaml.in/yaml/v3"
@@ -68,7 +69,7 @@ func schemaOfScalar(t reflect.Type) *jsonschema.Schema {
 	switch t {
 	case reflect.TypeFor[json.RawMessage]():
 		return &jsonschema.Schema{Type: "object"}
-	case reflect.TypeFor[netip.Addr]():
+	case reflect.TypeFor[netip.Addr](), reflect.TypeFor[time.Time](): // with a format, generated clients would rewrite exported times
 		return &jsonschema.Schema{Type: "string"}
 	case reflect.TypeFor[v1.Protocol]():
 		return &jsonschema.Schema{Type: "string", Extras: object{"x-any-case": v1.Protocols()}}
