@@ -5,11 +5,10 @@ info:
   version: v2
   summary: Traffic intents for a fleet of Istio clusters.
   license: { name: Apache-2.0, identifier: Apache-2.0 }
+  # /docs shows the first paragraph as its introduction, and the other paragraphs below the operations.
   description: |
     **Documents** are the main interface. `POST /v2/apply` accepts the same files as `meshwright apply`, and
     `/v2/documents/{kind}/{objectName}` reads, edits or deletes a single document.
-
-    **EMCO's paths** address the same objects one at a time, as `{metadata, spec}`. A `PUT` may omit the name.
 
     **Bodies.** Every operation that accepts JSON also accepts YAML as `application/yaml`. The operations do not list
     that media type, because some client generators do not support it. Unknown fields, duplicate fields and unknown
@@ -26,13 +25,10 @@ info:
     when it applies a write, after all earlier writes. You can read an object, edit it and send it back, because the
     metadata that the store sets is ignored. A `resourceVersion` in the body does not make a write conditional.
 
-    **Aliases.** In a path, `traffic-group-intent` is an alias for `traffic-group-intents`, and `security` for
-    `access-points`. The schemas list the aliases of fields. A body must not contain both a field and its alias.
+    **Aliases.** The schemas list the aliases of fields. A body must not contain both a field and its alias.
 
-    **Collections** are plain arrays. Listing a collection below an object that does not exist returns 404. A collection
-    below a project without groups is empty instead, because the path segments above a group are not objects. Each page
-    reflects the store at the time of its own request. To follow later changes, watch from the first page's
-    `Meshwright-Revision`.
+    **Collections.** Each page reflects the store at the time of its own request. To follow later changes, watch from
+    the first page's `Meshwright-Revision`.
 
     **Private keys** are never returned. Responses, events and previews contain a fingerprint instead. If you send the
     fingerprint back in a `PUT`, the object keeps its key.
@@ -58,23 +54,33 @@ info:
     and `X-Request-Id`. Every path returns 405 for an unsupported method, and supports `HEAD` if it supports `GET`.
 tags:
   - { name: documents, description: 'Services, clusters and all other kinds, by kind and name.' }
+  - { name: status, description: 'Whether changes have reached the clusters, and what needs attention.' }
+  - { name: traffic, description: 'Which calls are allowed, and why.' }
+  - { name: history, description: 'Past changes, and how to undo them.' }
+  - { name: rollouts, description: 'Changes that are delivered to clusters in waves. A write with the `rollout` query parameter starts a rollout.' }
   - { name: clusters, description: 'The fleet''s clusters and their configuration.' }
   - { name: agents, description: 'Joining and revoking agents, which deliver configuration to clusters.' }
-  - { name: intents, description: 'Traffic intents.' }
-  - { name: rollouts, description: 'Changes that are delivered to clusters in waves. A write with the `rollout` query parameter starts a rollout.' }
-  - name: emco
-    description: >-
-      EMCO-specific resources, which let EMCO's clients and files work unchanged. Labels are stored as part of clusters,
-      and app intents as part of groups, so a change made through either API is visible in the other.
-  - { name: access, description: 'Projects and roles.' }
-  - { name: generators, description: 'External generators, which produce additional objects for clusters.' }
-  - { name: store, description: 'The store and the fleet as a whole.' }
+  - { name: access, description: 'Signing in, and the caller''s identity and roles.' }
+  - { name: store, description: 'The store as a whole: exports, searches, watches, leases, members and backups.' }
   - { name: node, description: 'A single node of the hub.' }
   - name: registry
     description: >-
       A read-only OCI registry. Clients pull a cluster's bundle from `oci://HOST/bundles/PROVIDER/CLUSTER`. It contains
       the objects that the `bundle` channel delivers to the cluster. To authenticate, send a token as the basic
       authentication password, with any user name.
+  - name: emco
+    x-displayName: EMCO compatibility
+    description: |
+      You need these paths only for EMCO's clients and files, which work unchanged. The paths address the same objects
+      as documents do, one at a time, as `{metadata, spec}`. A `PUT` may omit the name. Labels are stored as part of
+      clusters, and app intents as part of groups, so a change made through either API is visible in the other.
+
+      **Aliases.** In a path, `traffic-group-intent` is an alias for `traffic-group-intents`, and `security` for
+      `access-points`.
+
+      **Collections** are plain arrays. Listing a collection below an object that does not exist returns 404. A
+      collection below a project without groups is empty instead, because the path segments above a group are not
+      objects.
 security:
   - certificate: []
   - token: []

@@ -20,18 +20,26 @@ var pageTemplate string
 //go:embed page.css
 var pageStyle string
 
-// PagePolicy is the page's Content-Security-Policy, which allows only the page's own inline style.
-var PagePolicy = func() string {
-	sum := sha256.Sum256([]byte(pageStyle))
-	return "default-src 'none'; style-src 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
-}()
+//go:embed page.js
+var pageScript string
 
-// Page returns the document as a web page. It has no scripts, and loads nothing.
+// PagePolicy is the page's Content-Security-Policy, which allows only the page's own inline style and script.
+var PagePolicy = "default-src 'none'; style-src " + hashSource(pageStyle) + "; script-src " + hashSource(pageScript) +
+	"; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+
+// hashSource returns the Content-Security-Policy source that allows an inline element with the given content.
+func hashSource(content string) string {
+	sum := sha256.Sum256([]byte(content))
+	return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
+}
+
+// Page returns the document as a web page. It loads nothing, and needs its script only for the search box.
 func (d *Document) Page() ([]byte, error) { return d.page() }
 
 func (d *Document) renderPage() ([]byte, error) {
 	t, err := template.New("page").Funcs(template.FuncMap{
 		"style":    func() template.CSS { return template.CSS(pageStyle) },
+		"script":   func() template.JS { return template.JS(pageScript) },
 		"name":     func(ref any) string { return path.Base(fmt.Sprint(ref)) },
 		"upper":    strings.ToUpper,
 		"text":     formatText,
@@ -39,6 +47,7 @@ func (d *Document) renderPage() ([]byte, error) {
 		"words":    joinWords,
 		"contains": containsWord,
 		"entries":  entriesOf,
+		"split":    splitIntroduction,
 	}).Parse(pageTemplate)
 	if err != nil {
 		return nil, fmt.Errorf("parse the template of the API's page: %w", err)
@@ -56,6 +65,15 @@ func (d *Document) renderPage() ([]byte, error) {
 		return nil, fmt.Errorf("write the API's page: %w", err)
 	}
 	return page.Bytes(), nil
+}
+
+// description is the description of the whole API, in the two parts that the page shows separately.
+type description struct{ Introduction, Conventions string }
+
+// splitIntroduction splits the API's description after its first paragraph.
+func splitIntroduction(text string) description {
+	introduction, conventions, _ := strings.Cut(text, "\n\n")
+	return description{introduction, conventions}
 }
 
 // joinWords lists the values of an array, or returns a single value.

@@ -7,8 +7,8 @@ import sys
 
 import generated
 from generated import models
-from generated.api.clusters import put_cluster
 from generated.api.documents import apply_documents, get_document
+from generated.api.emco import put_cluster
 from generated.api.store import export
 from generated.types import File
 
