@@ -49,6 +49,7 @@ func (s *stream) handleRequest(r request) error {
 func (s *stream) handleACK(sub *subscription) {
 	sub.awaitingACK, sub.rejected = false, false
 	sub.lastAcked, sub.initialVersions = sub.sent, nil
+	s.sentState.claim(s)
 	s.countACK(sub, "ack")
 	sub.recordAnswer("")
 	if sub.resourceType != nil {

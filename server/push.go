@@ -41,6 +41,7 @@ func (s *stream) push(published bool) error {
 	span.end()
 	s.saveRoutes(snap)
 	s.pushAgain = s.releaseForHosts(snap) || s.pushAgain
+	s.storeSentRecord()
 	s.confirmSnapshot(snap)
 	s.scheduleWakeUp()
 	if s.nodeKnown && s.subscribeDeadline.IsZero() { // further responses may wait for acknowledgments
@@ -109,6 +110,7 @@ func (s *stream) pushType(sub *subscription, snap *snapshot.Snapshot, span *push
 	case sub.resourceType.ID == resource.ServiceEntry:
 		s.recordSentHosts(snap)
 	}
+	s.storeSentRecord()
 	response := s.protocol.encodeResponse(sub, next)
 	if response == nil { // the resources match the client's again
 		sub.sent, sub.rejected = next, false

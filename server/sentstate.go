@@ -1,7 +1,7 @@
 package server
 
 import (
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -23,11 +23,38 @@ type nodeKey struct {
 // and which routes it has, so that new routes can be delayed. A client may reconnect before the server detects
 // that its previous stream has ended, so streams update the state continuously rather than when they end.
 type sentState struct {
-	resources [len(resource.Types)]atomic.Pointer[snapshot.ResourceSet]
-	snapshot  atomic.Pointer[snapshot.Snapshot] // the last snapshot whose routes were sent
+	mu     sync.Mutex
+	record sentRecord
+	owner  *stream // the only stream that may update record; nil after that stream has ended
 
 	streams   int       // guarded by the server's mu
 	lastEnded time.Time // guarded by the server's mu
+}
+
+// sentRecord is the content of a sentState. Each stream works on its own copy, and loads and stores the record
+// as a whole. A mix of two records could contain a host without its DestinationRule.
+type sentRecord struct {
+	resources [len(resource.Types)]*snapshot.ResourceSet
+	snapshot  *snapshot.Snapshot // the last snapshot whose routes were sent
+}
+
+// claim makes a stream the owner, and returns the current record. A stream calls it for its first request. It
+// calls it again for each ACK, because the server may read the first request of an abandoned stream after the
+// first request of its replacement.
+func (s *sentState) claim(owner *stream) sentRecord {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.owner = owner
+	return s.record
+}
+
+// disown undoes claim, so that the state does not keep an ended stream in memory.
+func (s *sentState) disown(ended *stream) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.owner == ended {
+		s.owner = nil
+	}
 }
 
 // acquireSentState returns a client's sentState for use by a stream, which must call releaseSentState when it
@@ -47,11 +74,13 @@ func (s *Server) acquireSentState(key nodeKey) *sentState {
 	return state
 }
 
-// releaseSentState undoes acquireSentState. The state may be nil.
-func (s *Server) releaseSentState(state *sentState) {
+// releaseSentState undoes acquireSentState, if the ended stream has called it.
+func (s *Server) releaseSentState(ended *stream) {
+	state := ended.sentState
 	if state == nil {
 		return
 	}
+	state.disown(ended)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	state.streams--
@@ -81,7 +110,7 @@ func (s *stream) resume(snap *snapshot.Snapshot) {
 	}
 	s.hasResumed = true
 	guess := s.server.config.PreviousSnapshot
-	if s.previous = s.sentState.snapshot.Load(); s.previous != nil || guess == nil {
+	if s.previous = s.sentRecord.snapshot; s.previous != nil || guess == nil {
 		return
 	}
 	previous := guess(snap)
@@ -90,18 +119,21 @@ func (s *stream) resume(snap *snapshot.Snapshot) {
 	}
 	s.previous = previous
 	for _, id := range []resource.TypeID{resource.Sidecar, resource.DestinationRule, resource.ServiceEntry} {
-		isNew := s.sentState.resources[id].CompareAndSwap(nil, previous.XDSResources(id)) // for later subscriptions
-		if sub := s.subscriptionTo(id); isNew && sub != nil {
+		if s.sentRecord.resources[id] != nil {
+			continue
+		}
+		s.sentRecord.resources[id] = previous.XDSResources(id) // for later subscriptions
+		if sub := s.subscriptionTo(id); sub != nil {
 			sub.usedByRoutes = previous.XDSResources(id)
 		}
 	}
 }
 
-// saveRoutes records a snapshot in the sentState if the client was sent its routes.
+// saveRoutes records a snapshot in the sentRecord if the client was sent its routes.
 func (s *stream) saveRoutes(snap *snapshot.Snapshot) {
 	if routes := s.subscriptionTo(resource.VirtualService); routes != nil && routes.sent == snap.XDSResources(resource.VirtualService) {
 		s.previous = nil
-		s.sentState.snapshot.Store(snap)
+		s.sentRecord.snapshot = snap
 	}
 }
 
@@ -114,9 +146,21 @@ func (s *stream) setUsedByRoutes(sub *subscription, set *snapshot.ResourceSet) {
 	s.saveInUse(sub)
 }
 
-// saveInUse copies the resources of a type that are in use to the sentState.
+// saveInUse copies the resources of a type that are in use to the sentRecord.
 func (s *stream) saveInUse(sub *subscription) {
-	if s.sentState != nil {
-		s.sentState.resources[sub.resourceType.ID].Store(sub.inUse.all())
+	s.sentRecord.resources[sub.resourceType.ID] = sub.inUse.all()
+}
+
+// storeSentRecord makes the stream's sentRecord available to the client's next stream, unless the client has
+// already moved to another stream. This stream does not know what the other stream has sent.
+func (s *stream) storeSentRecord() {
+	state := s.sentState
+	if state == nil {
+		return
+	}
+	state.mu.Lock()
+	defer state.mu.Unlock()
+	if state.owner == s {
+		state.record = s.sentRecord
 	}
 }

@@ -24,6 +24,7 @@ type stream struct {
 	warmUp               warmUp
 	acknowledgedRevision intent.Revision    // the revision of the last snapshot that the client acknowledged in full
 	sentState            *sentState         // nil before the first request
+	sentRecord           sentRecord         // this stream's copy of the record in sentState
 	hasResumed           bool               // see resume
 	previous             *snapshot.Snapshot // the snapshot whose routes the client may have until this stream sends its first routes; nil if unknown
 	pushAgain            bool               // a response may be ready to send, but no event would trigger it
@@ -33,7 +34,7 @@ type stream struct {
 // serveClient serves an istiod, or any other client that needs its resources in dependency order.
 func (s *Server) serveClient(session *session, send sendFunc, requests <-chan request, watch *snapshot.Watch) error {
 	st := &stream{session: session, server: s, send: send}
-	defer func() { s.releaseSentState(st.sentState) }()
+	defer s.releaseSentState(st)
 	return st.run(requests, watch)
 }
 
@@ -70,6 +71,7 @@ func (s *stream) run(requests <-chan request, watch *snapshot.Watch) error {
 func (s *stream) identifyNode(r request) {
 	node := r.node.GetId()
 	s.sentState = s.server.acquireSentState(nodeKey{s.cluster, truncate(node)})
+	s.sentRecord = s.sentState.claim(s)
 	s.subscribeDeadline = time.Now().Add(s.server.config.SubscribeTimeout)
 	s.identify(node, r.node.GetMetadata().GetFields()["ISTIO_REVISION"].GetStringValue())
 }

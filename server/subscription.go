@@ -52,8 +52,8 @@ func (s *stream) subscribe(r request) error {
 		return status.Errorf(codes.ResourceExhausted, "a stream may subscribe to at most %d types", maxSubscriptions)
 	}
 	sub := &subscription{typeURL: r.typeURL, resourceType: resourceType, initialVersions: r.initialVersions}
-	if known && s.sentState != nil {
-		sub.usedByRoutes = s.sentState.resources[resourceType.ID].Load()
+	if known {
+		sub.usedByRoutes = s.sentRecord.resources[resourceType.ID]
 	}
 	i, _ := slices.BinarySearchFunc(s.subscriptions, sub, func(a, b *subscription) int {
 		return cmp.Or(cmp.Compare(a.sortKey(), b.sortKey()), strings.Compare(a.typeURL, b.typeURL))
